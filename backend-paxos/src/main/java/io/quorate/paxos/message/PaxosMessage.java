@@ -163,6 +163,11 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     public boolean isHeartbeat() {
       return true;
     }
+
+    @Override
+    public long committedSlot() {
+      return commit;
+    }
   }
 
   /**

@@ -199,6 +199,11 @@ public sealed interface RaftMessage extends ProtocolMessage {
           + round
           + ")";
     }
+
+    @Override
+    public long committedSlot() {
+      return commit;
+    }
   }
 
   /**

@@ -43,6 +43,11 @@ public sealed interface S3Message extends ProtocolMessage {
     public boolean isHeartbeat() {
       return true;
     }
+
+    @Override
+    public long committedSlot() {
+      return committed;
+    }
   }
 
   /**
@@ -90,5 +95,11 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param committed the last slot that the sender knows to be committed, or 0 if not provided
    * @param log the low 64 bits of the log id, or 0 if not provided
    */
-  record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {}
+  record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {
+
+    @Override
+    public long committedSlot() {
+      return committed;
+    }
+  }
 }

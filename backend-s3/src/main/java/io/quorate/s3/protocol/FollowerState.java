@@ -4,6 +4,7 @@ package io.quorate.s3.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
@@ -484,6 +485,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     if (nowNanos - reader.lastSuccessNanos() >= timing.rootPollInterval().toNanos()) {
       refreshRoot(now, out);
     }
+    updateKnownLeader(now, out);
     if (state.phase() != ReplicaPhase.FOLLOWER) {
       return;
     }
@@ -500,6 +502,25 @@ final class FollowerState implements TakeoverAttempt.Listener {
       out.send(new Outgoing(root.leader().node(), new S3Message.Ping(root.epoch())));
     }
     checkLeaderTimeout(now, out);
+  }
+
+  /**
+   * Reports no leader while neither the leader nor the store responds. The replica cannot learn of
+   * new entries then, and must not appear to be up to date.
+   */
+  private void updateKnownLeader(Now now, Effects out) {
+    NodeId leader = rootCache.requireRoot().leader().node();
+    if (state.phase().role() != Role.FOLLOWER || leader.equals(context.self())) {
+      return;
+    }
+    long timeoutNanos = context.config().timing().stepDownAfter().toNanos();
+    boolean cutOff =
+        state.phase() == ReplicaPhase.SUSPECT
+            && reader.failingSinceNanos() <= now.monotonicNanos() - timeoutNanos;
+    if (cutOff != (state.leader() == null)) {
+      String reason = cutOff ? "neither the leader nor the store responds" : "regained contact";
+      state.transitionTo(state.phase(), state.epoch(), cutOff ? null : leader, reason, out);
+    }
   }
 
   /** Starts checking whether the leader has failed as soon as the failure timeout expires. */

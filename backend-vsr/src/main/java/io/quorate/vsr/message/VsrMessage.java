@@ -239,6 +239,11 @@ public sealed interface VsrMessage extends ProtocolMessage {
     public boolean mayOvertake() {
       return op == 0;
     }
+
+    @Override
+    public long committedSlot() {
+      return commit;
+    }
   }
 
   /**

@@ -130,7 +130,8 @@ final class MonitoringServer implements AutoCloseable {
       ReplicaReport report = present.node.status();
       boolean stopping = present.stopping.getAsBoolean();
       if (readiness && !stopping && !present.node.isReady()) {
-        boolean catchingUp = report.isServed() && !report.hasLocalNetworkFault();
+        boolean catchingUp =
+            report.isServed() && !report.isStalled() && !report.hasLocalNetworkFault();
         return healthResponse(false, catchingUp ? "is catching up" : report.health(), report);
       }
       boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);

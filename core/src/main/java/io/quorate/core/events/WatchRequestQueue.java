@@ -35,6 +35,7 @@ public final class WatchRequestQueue {
   private final EventRingBuffer ring;
   private final LongSupplier appliedIndex;
   private final BooleanSupplier hasLeader;
+  private final BooleanSupplier isStalled;
   private final Consumer<ReplySink> markForFlush;
   private final PriorityQueue<WatchRequest> waiting =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos, b.deadlineNanos));
@@ -50,16 +51,19 @@ public final class WatchRequestQueue {
    *
    * @param hasLeader returns true if this replica knows a leader. A replica without a leader may be
    *     missing events that other replicas have.
+   * @param isStalled returns true if this replica cannot obtain entries that others have
    * @param markForFlush called with each sink that received a response and needs a flush
    */
   public WatchRequestQueue(
       EventRingBuffer ring,
       LongSupplier appliedIndex,
       BooleanSupplier hasLeader,
+      BooleanSupplier isStalled,
       Consumer<ReplySink> markForFlush) {
     this.ring = ring;
     this.appliedIndex = appliedIndex;
     this.hasLeader = hasLeader;
+    this.isStalled = isStalled;
     this.markForFlush = markForFlush;
   }
 
@@ -81,6 +85,8 @@ public final class WatchRequestQueue {
     List<Event> events = ring.readFrom(request.from);
     if (!events.isEmpty()) {
       respond(request, encodeOnce(events));
+    } else if (isStalled.getAsBoolean()) {
+      reject(request, Refusal.of(RefusalCode.NOT_READY, "this replica is behind its group"));
     } else if (waiting.size() < WAITING_MAX) {
       waiting.add(request);
     } else {

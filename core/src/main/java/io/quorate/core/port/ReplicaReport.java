@@ -47,6 +47,9 @@ public record ReplicaReport(
   /** The key of the status detail that explains why a running replica rejects clients. */
   public static final String SUSPENDED = "suspended";
 
+  /** The key of the status detail that is present if the replica {@link #isStalled}. */
+  public static final String STALLED = "replication_stalled";
+
   /** The name of the metric that reports the highest version that the state machine supports. */
   public static final String VERSION = "state_machine_version";
 
@@ -119,6 +122,11 @@ public record ReplicaReport(
   @Override
   public boolean isServed() {
     return protocol.leader() != null && !protocol.details().containsKey(SUSPENDED);
+  }
+
+  /** Returns true if this follower is behind its group, and is not receiving entries. */
+  public boolean isStalled() {
+    return protocol.details().containsKey(STALLED);
   }
 
   /** Returns true if this replica's own certificate or settings prevent connections. */

@@ -39,4 +39,12 @@ public interface ProtocolMessage {
   default boolean isHeartbeat() {
     return false;
   }
+
+  /**
+   * Returns a slot that the sender knows to be committed, or 0. A follower that stops short of it
+   * is not ready, and sends its watchers to other replicas. Heartbeats should report one.
+   */
+  default long committedSlot() {
+    return 0;
+  }
 }

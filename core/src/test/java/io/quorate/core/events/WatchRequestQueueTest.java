@@ -22,8 +22,9 @@ class WatchRequestQueueTest {
   private int pagesMax = Integer.MAX_VALUE;
   private long applied = 10;
   private boolean hasLeader = true;
+  private boolean stalled;
   private final WatchRequestQueue requests =
-      new WatchRequestQueue(ring, () -> applied, () -> hasLeader, sink -> {});
+      new WatchRequestQueue(ring, () -> applied, () -> hasLeader, () -> stalled, sink -> {});
 
   /** Records responses as {@code tag: events, next}. */
   private final ReplySink sink =
@@ -125,6 +126,13 @@ class WatchRequestQueueTest {
     turn(100);
     assertThat(responses)
         .containsExactly("1: NOT_READY timed out waiting for this replica to apply index 15");
+  }
+
+  @Test
+  void stalledReplicaRefusesToWait() {
+    stalled = true;
+    addRequest(1, 11, 100);
+    assertThat(responses).containsExactly("1: NOT_READY this replica is behind its group");
   }
 
   @Test

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower's commit position never exceeds its own log, so it does not show how far behind the
  * follower is. This class uses a read barrier instead, which completes once the replica has applied
- * everything that the group had committed. The result is cached until the replica loses its leader,
- * so repeated readiness probes do not wake an idle group or cause object store requests.
+ * everything that the group had committed. The result is cached until the replica loses its leader
+ * or stalls, so repeated readiness probes do not wake an idle group or cause object store requests.
  */
 public final class ReadinessCheck {
   /**
@@ -51,7 +51,10 @@ public final class ReadinessCheck {
    * Returns true if the replica has caught up. Starts a read barrier if needed, but does not block.
    */
   public synchronized boolean isReady(ReplicaReport report) {
-    if (!report.isServed() || report.role() == Role.RECOVERING || report.hasLocalNetworkFault()) {
+    if (!report.isServed()
+        || report.isStalled()
+        || report.role() == Role.RECOVERING
+        || report.hasLocalNetworkFault()) {
       barrier = null;
       return false;
     }

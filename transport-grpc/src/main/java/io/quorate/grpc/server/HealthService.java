@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.plain.PlainServices;
 import io.quorate.grpc.proto.HostGrpc;
@@ -45,7 +46,8 @@ final class HealthService extends HealthGrpc.HealthImplBase {
   public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
     String service = request.getService();
     ReplicaDoor handler = clients.isOpen() ? clients.handler() : null;
-    boolean serves = handler != null && handler.report().isServed();
+    ReplicaReport report = handler == null ? null : handler.report();
+    boolean serves = report != null && report.isServed() && !report.isStalled();
     if (ALWAYS_OFFERED.contains(service)) {
       respond(reply, serves);
     } else if (service.equals(LogGrpc.SERVICE_NAME) || service.equals(KvGrpc.SERVICE_NAME)) {

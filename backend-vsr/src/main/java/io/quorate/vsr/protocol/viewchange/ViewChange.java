@@ -128,6 +128,11 @@ public final class ViewChange {
     }
     if (nowNanos >= timer.deadlineNanos() && state.status() != ViewStatus.PRIMARY) {
       timer.restart(now);
+      if (state.primary() != null && timer.isPrimaryLost(now)) {
+        // An isolated replica never leaves its view, and must not appear to be up to date.
+        state.transitionTo(state.status(), null, "lost contact with the primary");
+        reportRole(out);
+      }
       if (!log.isRecovering() && group.isVoter(group.self())) {
         out.trace(
             new Trace.Noted(

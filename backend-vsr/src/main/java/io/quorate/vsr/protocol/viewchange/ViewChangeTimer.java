@@ -62,6 +62,11 @@ final class ViewChangeTimer {
     return now.monotonicNanos() - lastContactNanos >= timeout.minNanos(now);
   }
 
+  /** Returns true if the primary has been silent for longer than any view-change timeout. */
+  boolean isPrimaryLost(Now now) {
+    return now.monotonicNanos() - lastHeartbeatNanos >= timeout.limitNanos();
+  }
+
   /** Extends the deadline if a heartbeat may have arrived while this process was paused. */
   void extendAfterProcessPause(Now now) {
     long nowNanos = now.monotonicNanos();

@@ -90,7 +90,9 @@ public final class CommittedEntryProcessor {
     lapStartNanos = clock.now().monotonicNanos();
     long endNanos = lapStartNanos + TURN_NANOS_MAX;
     for (int entries = 0; entries < ENTRIES_PER_TURN_MAX && lapStartNanos < endNanos; ) {
-      boolean blocked = stalled || unverified || retryNanos != Long.MAX_VALUE;
+      boolean unreadable = stalled || retryNanos != Long.MAX_VALUE;
+      queue.setUnreadable(unreadable);
+      boolean blocked = unreadable || unverified;
       if (range != null && !blocked) {
         entries += applyRange(range, now);
         continue;

@@ -251,4 +251,8 @@ public final class OutputDispatcher implements Effects {
   public void trace(Trace trace) {
     observer.onTrace(trace);
   }
+
+  boolean isWriterBacklogged() {
+    return writer.isBacklogged();
+  }
 }

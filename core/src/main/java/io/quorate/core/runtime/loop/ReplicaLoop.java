@@ -19,6 +19,7 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.ReplicationStallDetector;
 import io.quorate.core.time.ConsensusClock;
 
 /**
@@ -38,6 +39,7 @@ public final class ReplicaLoop implements Actor {
   private final MaintenanceTasks maintenance;
   private final LeaderBalancer balancer;
   private final ApplyProgress progress;
+  private final ReplicationStallDetector stall;
   private final DiskMonitor disk;
   private final ConsensusClock time;
   private final HaltController halt;
@@ -63,6 +65,7 @@ public final class ReplicaLoop implements Actor {
       MaintenanceTasks maintenance,
       LeaderBalancer balancer,
       ApplyProgress progress,
+      ReplicationStallDetector stall,
       DiskMonitor disk,
       ConsensusClock time,
       HaltController halt) {
@@ -74,6 +77,7 @@ public final class ReplicaLoop implements Actor {
     this.maintenance = maintenance;
     this.balancer = balancer;
     this.progress = progress;
+    this.stall = stall;
     this.disk = disk;
     this.time = time;
     this.halt = halt;
@@ -105,6 +109,11 @@ public final class ReplicaLoop implements Actor {
   /** Returns the sleep state of the replica. Thread-safe. */
   public SleepingCore sleep() {
     return core;
+  }
+
+  /** Returns true if this follower cannot obtain the committed entries. Thread-safe. */
+  public boolean isStalled() {
+    return stall.isStalled();
   }
 
   /** Returns the latest role. Thread-safe. */
@@ -189,6 +198,7 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
+    stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
     if (core.isAsleep()) {
       due = Math.min(due, Math.min(core.wakeUpNanos(), maintenance.idleDeadlineNanos(now)));
     }
@@ -217,12 +227,16 @@ public final class ReplicaLoop implements Actor {
         balancer.receive(received.from(), balance, core, now, out);
         continue;
       }
+      if (message instanceof Event.Received received) {
+        stall.onPeerCommit(
+            received.message().committedSlot(), received.from().equals(out.role().leader()));
+      }
       electionBuffer.onEvent(message, out.role());
-      if (disk.isExhausted()
+      if ((disk.isExhausted() || out.isWriterBacklogged())
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
         // Drop messages that carry log entries, to keep the remaining disk space for persisting
-        // votes.
+        // votes, and so that a hung disk does not fill the heap.
         queue.countDropped();
       } else {
         core.step(message, now, out);

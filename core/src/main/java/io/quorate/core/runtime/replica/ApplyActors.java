@@ -165,7 +165,11 @@ final class ApplyActors {
             replies,
             shared.tasks.limiter().readTime()),
         new WatchRequestQueue(
-            applier.events(), applier::appliedIndex, hasLeader, replies::markForFlush),
+            applier.events(),
+            applier::appliedIndex,
+            hasLeader,
+            shared.stall::isStalled,
+            replies::markForFlush),
         new RetryDeduplicator(applier, shared.batcher, metrics, role, shared.queue::wake, replies),
         new TimerScheduler(applier, shared.batcher, shared.time, role, shared.queue, shared.tasks),
         snapshots,

@@ -276,6 +276,7 @@ public final class Replica implements AutoCloseable {
         maintenance,
         balancer,
         shared.progress,
+        shared.stall,
         shared.disk,
         shared.time,
         halt);

@@ -147,6 +147,9 @@ final class ReplicaHealthReporter {
           waitReason == null
               ? "no leader known: " + status.roleReason()
               : "waiting to join: " + waitReason;
+    } else if (loop.isStalled()) {
+      // It stays healthy, because it may be receiving a snapshot, which a restart would abort.
+      health = "behind the leader, and waiting for entries or a snapshot";
     }
     String diskProblem = halted == null ? disk.health() : "";
     if (!diskProblem.isEmpty()) {
@@ -212,6 +215,9 @@ final class ReplicaHealthReporter {
     boolean running = halted == null;
     if (running && loop.sleep().isAsleep()) {
       details.put("asleep", "true");
+    }
+    if (running && loop.isStalled()) {
+      details.put(ReplicaReport.STALLED, "true");
     }
     Role stoppedRole = halt.excluded() ? Role.RECOVERING : Role.HALTED;
     String stoppedPhase = halt.excluded() ? ReplicaStatus.ASIDE : "halted";

@@ -23,6 +23,7 @@ import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.ReplicationStallDetector;
 import io.quorate.core.runtime.shared.StartupReplay;
 import io.quorate.core.time.ConsensusClock;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class SharedState {
   final ControlStateTracker control;
   final DiskMonitor disk;
   final ApplyProgress progress;
+  final ReplicationStallDetector stall;
   final CorruptionReporter corruption;
   final ConsensusClock time;
   final StateMachineVersionManager versions;
@@ -84,6 +86,7 @@ final class SharedState {
             excludeIfRequired);
     disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore);
     progress = new ApplyProgress(applier);
+    stall = new ReplicationStallDetector(progress::appliedSlot, tasks::isApplying);
     corruption = new CorruptionReporter(queue, components.backend().repairs());
     time = new ConsensusClock(clock.now());
     boolean autoUpgrade = components.applyOptions().autoUpgrade();

@@ -78,6 +78,7 @@ public final class ApplyQueue {
   private final AtomicLong submissions = new AtomicLong();
   public final ActorWaker waker = new ActorWaker();
   private final WaitingTimeLimiter limiter;
+  private volatile boolean unreadable;
 
   /** Creates a queue that has no batcher or clock. */
   public ApplyQueue() {
@@ -165,6 +166,18 @@ public final class ApplyQueue {
   /** Returns the size of the committed entries that are waiting to be applied. */
   public long backlogBytes() {
     return backlogBytes.get();
+  }
+
+  /** Records whether the next committed entry cannot be read. Called by the apply loop. */
+  public void setUnreadable(boolean value) {
+    if (unreadable != value) {
+      unreadable = value;
+    }
+  }
+
+  /** Returns true if the apply loop has committed entries that it can apply. */
+  public boolean isApplying() {
+    return backlogBytes.get() != 0 && !unreadable;
   }
 
   /** Returns the number of repairs signaled so far. */

@@ -20,6 +20,7 @@ import io.quorate.core.runtime.shared.PeerSender;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
 /**
@@ -33,6 +34,9 @@ public final class LogWriter implements Actor {
    */
   private static final long GROUP_BYTES_MAX = 4L << 20;
 
+  /** The size of the queued entries above which the replica accepts no more from its peers. */
+  private static final long BACKLOG_BYTES_MAX = 64L << 20;
+
   /** The retry interval while the disk is full. */
   private static final long RETRY_INTERVAL_NANOS = 500_000_000;
 
@@ -41,12 +45,12 @@ public final class LogWriter implements Actor {
    */
   private static final long IDLE_NANOS = 2_000_000_000;
 
-  private record Request(DurableWrite write, List<Outgoing> releases) {}
+  private record Request(DurableWrite write, long appendBytes, List<Outgoing> releases) {}
 
-  // This queue needs no limit, because the protocol pauses proposals and acknowledgements while
-  // writes are outstanding.
+  // A leader limits its own proposals, and a follower checks isBacklogged().
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(256);
+  private final AtomicLong queuedBytes = new AtomicLong();
   private final LogStore store;
   private final PeerSender sender;
   private final HaltController halt;
@@ -89,7 +93,17 @@ public final class LogWriter implements Actor {
 
   /** Queues a write. The replica loop calls this method and then wakes the writer. */
   public void offer(DurableWrite write, List<Outgoing> releases) {
-    queue.add(new Request(write, releases));
+    long appendBytes = 0;
+    for (Entry entry : write.append()) {
+      appendBytes += entry.sizeBytes();
+    }
+    queuedBytes.addAndGet(appendBytes);
+    queue.add(new Request(write, appendBytes, releases));
+  }
+
+  /** Returns true if too many entries are waiting for a slow or hung disk. Thread-safe. */
+  public boolean isBacklogged() {
+    return queuedBytes.get() > BACKLOG_BYTES_MAX;
   }
 
   @Override
@@ -175,9 +189,8 @@ public final class LogWriter implements Actor {
       sender.enqueue(next.releases);
       token = next.write.token();
       synced |= !next.write.isNote();
-      for (Entry entry : next.write.append()) {
-        bytes += entry.sizeBytes();
-      }
+      bytes += next.appendBytes;
+      queuedBytes.addAndGet(-next.appendBytes);
       for (Entry entry : next.write.repair()) {
         bytes += entry.sizeBytes();
         repaired++;

@@ -1,0 +1,126 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.watch.Watch;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.node.replica.ReadinessCheck;
+import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.SimMachines;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scenarios in which one replica stays broken, and clients must use the others. */
+public class BrokenMinorityTest {
+  private static final Duration SOON = Duration.ofSeconds(20);
+
+  @ParameterizedTest
+  @CsvSource({
+    "raft, fill-disk",
+    "vsr, fill-disk",
+    "paxos, fill-disk",
+    "raft, stall-disk",
+    "vsr, stall-disk",
+    "raft, mute",
+    "vsr, mute",
+    "paxos, mute",
+    "raft, deafen",
+    "vsr, deafen",
+    "paxos, deafen",
+    "s3, store-cut",
+    "s3, store-cut deafen"
+  })
+  void brokenFollowerIsUnreadyAndLosesItsWatch(String backend, String faults)
+      throws InterruptedException {
+    Scenario s = Scenario.of(Backends.simulated(backend)).nodes(3).startCold();
+    var unused = new SimMachines(List.of(s.cluster()));
+    s.puts(1, 1, 0);
+    SimNode broken = s.follower(1);
+    Watch watch = clientOn(s, broken).watch(s.cluster().oracle().lastIndex() + 1);
+    assertThat(countEvents(s, watch, Duration.ofSeconds(3))).isZero(); // The group falls asleep.
+
+    for (String fault : faults.split(" ")) {
+      s.happens(fault + " " + broken.id() + " for 25s");
+    }
+    // The follower misses entries and an election, so it needs its disk and its links to catch up.
+    s.happens("isolate " + broken.id() + " for 2s");
+    s.puts(1, 5, 10_000);
+    s.leader().order(new AdminCommand.TransferLeadership(s.follower(2).id()));
+    s.run(Duration.ofSeconds(3));
+    s.puts(1, 5, 0);
+
+    assertThat(countEvents(s, watch, SOON)).as("events").isEqualTo(10);
+    assertThat(s.cluster().nodes()).filteredOn(node -> !isReady(node)).containsExactly(broken);
+    s.heal();
+    s.until(() -> isReady(broken), SOON, "the follower is ready again");
+    s.check();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void groupWithFullDisksStaysReadyForDeletes(String backend) {
+    Scenario s = Scenario.of(Backends.simulated(backend)).nodes(3).start();
+    s.puts(1, 1, 0);
+    s.happens("fill-disk n1+n2+n3");
+    for (int i = 0; i < 10; i++) {
+      s.client(1).put(1, i);
+      s.run(Duration.ofSeconds(1));
+      assertThat(s.cluster().nodes()).allMatch(BrokenMinorityTest::isReady);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vsr", "paxos"})
+  @Tag("full")
+  void followerWithHungDiskStopsFetchingEntries(String backend) {
+    Scenario s = Scenario.of(Backends.simulated(backend)).nodes(3).start();
+    s.puts(1, 1, 0);
+    SimNode broken = s.follower(1);
+    s.stallDisk(broken, Duration.ofSeconds(10));
+    s.puts(1, 80, 1_000_000);
+    s.run(Duration.ofSeconds(6));
+    var status = requireNonNull(broken.status());
+    assertThat(status.lastSlot() - status.durableSlot()).as("megabytes in memory").isLessThan(75);
+    assertThat(isReady(broken)).isFalse();
+    s.untilEqual();
+  }
+
+  private static LogClient clientOn(Scenario s, SimNode first) {
+    List<NodeId> known = new ArrayList<>(s.cluster().members());
+    known.remove(first.id());
+    known.addFirst(first.id());
+    return s.cluster().client("reader", ClientOptions.DEFAULT, known);
+  }
+
+  /** Runs the readiness check of a replica that has caught up once. */
+  private static boolean isReady(SimNode node) {
+    return new ReadinessCheck(CompletableFuture::completedFuture)
+        .isReady(requireNonNull(node.report()));
+  }
+
+  private static int countEvents(Scenario s, Watch watch, Duration time)
+      throws InterruptedException {
+    int count = 0;
+    for (long millis = 0; millis < time.toMillis(); millis += 50) {
+      s.run(Duration.ofMillis(50));
+      while (watch.next(Duration.ZERO) != null) {
+        count++;
+      }
+    }
+    return count;
+  }
+}
