@@ -8,6 +8,8 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.client.MemberLocator;
+import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupView;
@@ -23,7 +25,7 @@ import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.JvmClientPlatform;
-import io.quorate.node.client.MemberConnectionManager;
+import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -59,7 +61,7 @@ public final class QuorateClient implements AutoCloseable {
 
   private final GroupConfig group;
   private final Network network;
-  private final MemberConnectionManager directory;
+  private final MemberLocator directory;
   private final LogClient log;
   private final Duration callTimeout;
 
@@ -72,7 +74,12 @@ public final class QuorateClient implements AutoCloseable {
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
-    this.directory = new MemberConnectionManager(group.group(), group.members(), named, network);
+    this.directory =
+        MemberLocator.remote(
+            group.group(),
+            NetworkConnector.toText(group.members()),
+            named,
+            new NetworkConnector(group.group(), network));
     this.log =
         LogClient.start(
             directory,
@@ -271,7 +278,9 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Returns the members known to this client, with their addresses. */
   public SortedMap<NodeId, Endpoint> members() {
-    return directory.addresses();
+    SortedMap<NodeId, Endpoint> members = new TreeMap<>();
+    directory.addresses().forEach((node, address) -> members.put(node, Endpoint.parse(address)));
+    return Collections.unmodifiableSortedMap(members);
   }
 
   /**
@@ -279,7 +288,7 @@ public final class QuorateClient implements AutoCloseable {
    * have failed or timed out.
    */
   public void findMembers(Duration timeout) {
-    directory.discoverMembers(timeout);
+    directory.discoverMembers(timeout.toNanos()).join();
   }
 
   /** Returns the admin interface for managing members, effects and the state machine version. */
@@ -346,13 +355,20 @@ public final class QuorateClient implements AutoCloseable {
   public CompletableFuture<ReplicaReport> report(NodeId node, Duration timeout) {
     ResponseFuture<ReplicaReport> response =
         new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
+    RemoteReplica replica = remote(node);
+    CompletableFuture<ReplicaReport> first = replica.report(timeout.toNanos());
     CompletableFuture<ReplicaReport> unused =
-        remote(node)
-            .report(timeout.toNanos())
-            .exceptionallyCompose(failure ->
-                directory.tryReportedAddress(node)
-                    ? remote(node).report(timeout.toNanos())
-                    : CompletableFuture.failedFuture(failure))
+        first
+            .handle((report, failure) -> failure == null && report.node().equals(node))
+            .thenCompose(found ->
+                found
+                    ? first
+                    : directory
+                        .relocate(node, timeout.toNanos())
+                        .thenCompose(searched ->
+                            remote(node).equals(replica)
+                                ? first
+                                : remote(node).report(timeout.toNanos())))
             .whenComplete((report, failure) -> {
               if (failure == null) {
                 response.setResult(report);
@@ -440,11 +456,11 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   private RemoteReplica remote(NodeId node) {
-    RemoteReplica remote = directory.remote(node);
-    if (remote == null) {
+    ReplicaConnector.Connection connection = directory.connection(node);
+    if (connection == null) {
       throw new IllegalArgumentException(node + " is not one of the members " + members().keySet());
     }
-    return remote;
+    return NetworkConnector.replicaOf(connection);
   }
 
   /** Closes the connections. See {@link ReplicatedLog#close}. */

@@ -11,6 +11,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.client.MemberLocator;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
@@ -30,7 +31,7 @@ import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.JvmClientPlatform;
-import io.quorate.node.client.MemberConnectionManager;
+import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.client.NonClosingLog;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
@@ -260,13 +261,13 @@ public final class QuorateNode implements AutoCloseable {
                 config.members().keySet(), replica.gateway()::history)
             : ExpectedHistory.ofMember(replica.gateway()::history);
     return LogClient.start(
-        new MemberConnectionManager(
+        MemberLocator.embedded(
             config.group(),
-            environment().addresses(),
-            plugins.network(),
+            NetworkConnector.toText(environment().addresses()),
+            new NetworkConnector(config.group(), plugins.network()),
+            expected,
             config.node(),
-            replica.gateway(),
-            expected),
+            replica.gateway()),
         clock,
         host,
         options,

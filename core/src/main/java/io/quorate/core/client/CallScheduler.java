@@ -16,10 +16,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends, retries and times out a client's {@link RetryingCall}s, and finds the leader for them and
- * for the sessions. Thread-safe.
- */
+/** Sends, retries and times out a client's {@link RetryingCall}s. Thread-safe. */
 final class CallScheduler {
   private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
 
@@ -38,8 +35,7 @@ final class CallScheduler {
   private final long timeoutNanos;
   private final RandomGenerator random;
   private final Runnable wake;
-  private final LeaderTracker leaderTracker;
-  private final LeaderProbe leaderProbe;
+  private final ClientRouter router;
   private final CallQueue commands;
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
@@ -58,7 +54,6 @@ final class CallScheduler {
 
   private int purgeThreshold = PURGE_THRESHOLD;
   private long retrySequence;
-  private long lastProbeNanos = Long.MIN_VALUE / 2;
   private volatile @Nullable String closedReason;
 
   CallScheduler(
@@ -75,8 +70,7 @@ final class CallScheduler {
     this.commands = new CallQueue(attemptTimeoutNanos());
     this.leaderReads = new CallQueue(attemptTimeoutNanos());
     this.replicaReads = new CallQueue(attemptTimeoutNanos());
-    this.leaderTracker = new LeaderTracker(directory, directory.chooseReadReplica(random));
-    this.leaderProbe = new LeaderProbe(leaderTracker, this::redirectCalls);
+    this.router = new ClientRouter(directory, random, probeDelayNanos(), this::redirectCalls);
   }
 
   /** Starts a call, and returns the given future. */
@@ -122,7 +116,7 @@ final class CallScheduler {
     var future = new ResponseFuture<T>(callbacks);
     var call = new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff());
     call.throttleWith(queue);
-    if (firstTarget != null && leaderTracker.nodes().contains(firstTarget)) {
+    if (firstTarget != null && router.nodes().contains(firstTarget)) {
       call.sendFirstTo(firstTarget);
     }
     start(call, now);
@@ -213,17 +207,6 @@ final class CallScheduler {
     return options.attemptTimeout().toNanos() / 8;
   }
 
-  /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
-  void probeForLeader(NodeId unresponsive, long session, long nowNanos) {
-    synchronized (lock) {
-      if (nowNanos - lastProbeNanos < probeDelayNanos()) {
-        return;
-      }
-      lastProbeNanos = nowNanos;
-    }
-    leaderProbe.start(unresponsive, session);
-  }
-
   /**
    * Redirects the calls that are waiting for an unresponsive replica to the newly discovered
    * leader.
@@ -239,8 +222,8 @@ final class CallScheduler {
     wake();
   }
 
-  LeaderTracker leaderTracker() {
-    return leaderTracker;
+  ClientRouter router() {
+    return router;
   }
 
   Backlog.Totals sessionTotals() {

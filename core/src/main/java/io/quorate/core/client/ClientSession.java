@@ -305,8 +305,8 @@ final class ClientSession implements Session {
   private Attempt currentAttempt() {
     Attempt current = attempt;
     if (current == null) {
-      NodeId node = scheduler.leaderTracker().current();
-      current = new Attempt(node, scheduler.leaderTracker().gateway(node));
+      NodeId node = scheduler.router().leader();
+      current = new Attempt(node, scheduler.router().gateway(node));
       attempt = current;
     }
     return current;
@@ -445,7 +445,7 @@ final class ClientSession implements Session {
    * forever. Later commands acknowledge its sequence number, which lets the group skip it.
    */
   private void onRejected(Attempt from, long sequence, Refusal refusal) {
-    int replicas = scheduler.leaderTracker().nodes().size();
+    int replicas = scheduler.router().nodes().size();
     PendingSessionCommand call;
     ConsensusException failure = null;
     Attempt sentTo = null;
@@ -474,7 +474,7 @@ final class ClientSession implements Session {
     synchronized (lock) {
       current = from == attempt;
     }
-    boolean known = current && scheduler.leaderTracker().failOver(from.node, refusal);
+    boolean known = current && scheduler.router().failOver(from.node, refusal);
     boolean immediately = known && action == RefusalAction.REDIRECT;
     resendAfter(from, immediately ? unused -> 0 : action::pauseNanos);
   }
@@ -530,14 +530,14 @@ final class ClientSession implements Session {
       boolean hadCalls = window.size() > 0;
       Attempt current = attempt;
       if (current != null && timer.shouldProbeForLeader(nanos)) {
-        if (scheduler.leaderTracker().current().equals(current.node)) {
+        if (scheduler.router().leader().equals(current.node)) {
           silentNode = current.node;
         } else {
           timer.schedule(nanos); // Resend now, because the client has found a new leader.
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
-        scheduler.leaderTracker().failOver(current.node, (NodeId) null);
+        scheduler.router().failOver(current.node, (NodeId) null);
       }
       if (timer.takeResend(nanos)) {
         attempt = null;
@@ -558,7 +558,7 @@ final class ClientSession implements Session {
     }
     flush();
     if (silentNode != null) {
-      scheduler.probeForLeader(silentNode, id, nanos);
+      scheduler.router().probeForLeader(silentNode, id, nanos);
     }
     if (release) {
       releaseIfIdle();

@@ -51,8 +51,8 @@ public interface GatewayDirectory extends AutoCloseable {
   }
 
   /**
-   * Reports that a replica was unreachable or not ready. The implementation may refresh the
-   * replica's address in the background.
+   * Reports that a replica failed a call without naming a usable leader, or that an unknown one
+   * leads. The implementation may refresh the replica's address in the background.
    */
   default void unreachable(NodeId node) {}
 
@@ -72,6 +72,22 @@ public interface GatewayDirectory extends AutoCloseable {
    */
   default long followMembers() {
     return Long.MAX_VALUE;
+  }
+
+  /** Called once before the first {@link #turn}, with an action that schedules another turn. */
+  default void start(Runnable wakeClient) {}
+
+  /**
+   * Does background work on the client's timer task, without blocking.
+   *
+   * @return the time of the next turn, or {@link Long#MAX_VALUE} if none is needed
+   */
+  default long turn(long nowNanos, boolean hasSessions) {
+    if (hasSessions) {
+      lookAround();
+    }
+    long delayNanos = followMembers();
+    return delayNanos == Long.MAX_VALUE ? delayNanos : nowNanos + delayNanos;
   }
 
   /** Closes all connections. */

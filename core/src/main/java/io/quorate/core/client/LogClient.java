@@ -95,10 +95,16 @@ public final class LogClient implements ReplicatedLog, Actor {
       RandomGenerator random,
       ClientPlatform platform) {
     LogClient client = new LogClient(directory, clock, options, random, platform);
+    directory.start(client::wake);
     // Without the timer task, calls would never be retried or time out.
     client.handle =
         host.host(
-            "quorate-client", client, failure -> client.abortAll("the client failed: " + failure));
+            "quorate-client",
+            client,
+            failure -> {
+              client.abortAll("the client failed: " + failure);
+              directory.close();
+            });
     client.wake();
     return client;
   }
@@ -342,12 +348,8 @@ public final class LogClient implements ReplicatedLog, Actor {
   @Override
   public long turn(Now now) {
     long nanos = now.monotonicNanos();
-    if (!sessions.isEmpty()) {
-      directory.lookAround();
-    }
+    long next = directory.turn(nanos, !sessions.isEmpty());
     calls.retryDueCalls(nanos);
-    long followNanos = directory.followMembers();
-    long next = followNanos == Long.MAX_VALUE ? followNanos : nanos + followNanos;
     next = Math.min(next, sessions.runTimers(now));
     next = Math.min(next, managed.runTimers(nanos));
     return Math.min(next, calls.expireCalls(nanos));
@@ -358,7 +360,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   NodeId readReplica() {
-    return calls.leaderTracker().readReplica();
+    return calls.router().readReplica();
   }
 
   private void wake() {

@@ -175,9 +175,7 @@ final class RetryingCall<T> implements ReplySink {
 
   void send(long nowNanos) {
     NodeId node =
-        kind == Kind.READ_ANYWHERE
-            ? scheduler.leaderTracker().readReplica()
-            : scheduler.leaderTracker().current();
+        kind == Kind.READ_ANYWHERE ? scheduler.router().readReplica() : scheduler.router().leader();
     long number;
     synchronized (this) {
       if (aborted || isDone()) {
@@ -193,7 +191,7 @@ final class RetryingCall<T> implements ReplySink {
     }
     scheduler.trackAttempt(this, number, nowNanos);
     try {
-      Gateway gateway = scheduler.leaderTracker().gateway(node);
+      Gateway gateway = scheduler.router().gateway(node);
       request.send(gateway, this, number);
       gateway.flush();
     } catch (RuntimeException | Error e) {
@@ -220,7 +218,7 @@ final class RetryingCall<T> implements ReplySink {
       pause = scheduler.attemptTimeoutNanos() * ((1L << timeouts) - 1);
       timeouts = Math.min(timeouts + 1, BACKOFF_DOUBLINGS_MAX);
       NodeId node = Objects.requireNonNull(target);
-      text = "timed out waiting for a response from " + scheduler.leaderTracker().address(node);
+      text = "timed out waiting for a response from " + scheduler.router().address(node);
       errors = errors.withTimeout(node, text);
     }
     retry(number, Refusal.of(RefusalCode.INDETERMINATE, text), pause);
@@ -282,9 +280,9 @@ final class RetryingCall<T> implements ReplySink {
       NodeId node = target;
       if (node != null && action.failsOver()) {
         if (kind == Kind.READ_ANYWHERE) {
-          scheduler.leaderTracker().rotateReadReplica(node);
+          scheduler.router().rotateReadReplica(node);
         } else {
-          elsewhere = scheduler.leaderTracker().failOver(node, refusal);
+          elsewhere = scheduler.router().failOver(node, refusal);
         }
       }
     }

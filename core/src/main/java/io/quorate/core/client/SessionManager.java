@@ -154,7 +154,7 @@ final class SessionManager {
   void closeInGroup(SessionRef session) {
     RetryingCall.Request request = session.closeRequest();
     if (!retriesClose) {
-      Gateway leader = directory.gateway(calls.leaderTracker().current());
+      Gateway leader = directory.gateway(calls.router().leader());
       request.send(leader, ReplyUtils.IGNORED, 0);
       leader.flush();
       return;

@@ -2,11 +2,13 @@
 
 package io.quorate.core.port;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
+import java.util.Map;
 
 /** The in-process gateway of a replica, which transports expose to remote clients. */
 public interface ReplicaDoor extends Gateway {
@@ -31,6 +33,14 @@ public interface ReplicaDoor extends Gateway {
 
   /** Returns a recent status report without blocking. */
   ReplicaReport report();
+
+  /**
+   * Returns the addresses that this replica and its connected peers advertise. They lead clients to
+   * a member that has moved before the log has its new address. Never blocks.
+   */
+  default Map<NodeId, String> announcedAddresses() {
+    return Map.of();
+  }
 
   /** Returns the history of the replica's group, whose id may be unknown. Never blocks. */
   default GroupHistory history() {

@@ -15,6 +15,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.node.config.Endpoint;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,9 @@ public interface Network {
   /** An introduction with the replica's history, whose id is unknown if none was reported. */
   record Identification(Introduction introduction, GroupHistory history) {}
 
+  /** An identification with the replica's {@link ReplicaDoor#announcedAddresses}. */
+  record Location(Identification identification, SortedMap<NodeId, Endpoint> announced) {}
+
   /** A client's connection to a remote replica. It reconnects automatically until closed. */
   interface RemoteReplica extends AutoCloseable {
     /**
@@ -142,6 +146,20 @@ public interface Network {
       return introduction(timeoutNanos)
           .thenApply(known -> new Identification(known, GroupHistory.UNKNOWN));
     }
+
+    /**
+     * Like {@link #identify}, but uses the connection of {@link #gateway(ExpectedHistory)} if it is
+     * open. The host name may refer to another machine by now.
+     */
+    default CompletableFuture<Location> locate(long timeoutNanos) {
+      return identify(timeoutNanos).thenApply(found -> new Location(found, new TreeMap<>()));
+    }
+
+    /**
+     * Breaks the connections of the gateways because the wrong replica has responded, so that the
+     * host name is resolved again. Never blocks.
+     */
+    default void reconnect() {}
 
     /**
      * Requests the replica's status. If the replica is unreachable, the future fails within {@code

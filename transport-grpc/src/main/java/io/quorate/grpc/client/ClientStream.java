@@ -5,6 +5,7 @@ package io.quorate.grpc.client;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -37,6 +38,7 @@ import io.quorate.grpc.proto.ServerHello;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -323,6 +325,20 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
+  @Nullable Channel channel() {
+    SharedConnector.Lease lease = wire.lease;
+    return lease == null ? null : lease.channel();
+  }
+
+  /** Ends the stream, and prevents the next one from using the same connection. */
+  void discardConnection() {
+    SharedConnector.Lease lease = wire.lease;
+    if (lease != null) {
+      lease.discard();
+      end("another replica responds at this address");
+    }
+  }
+
   /** Closes the stream at the client's request. */
   void close() {
     closing = true;
@@ -408,7 +424,13 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     connectedNanos = System.nanoTime();
     handshake.complete(
-        new ServerInfo(group, node, members, hello.getCommandBytesMax(), GroupHistory.UNKNOWN));
+        new ServerInfo(
+            group,
+            node,
+            members,
+            hello.getCommandBytesMax(),
+            GroupHistory.UNKNOWN,
+            new TreeMap<>()));
     sender.open(EventLoops.shared().current());
     wire.request();
   }
@@ -479,7 +501,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   /** Wraps the gRPC call, which exists only after the host is resolved. */
   private static final class ClientCallAdapter implements RecordSender.FrameSink {
-    private SharedConnector.@Nullable Lease lease;
+    private volatile SharedConnector.@Nullable Lease lease;
     private volatile @Nullable ClientCall<CallFrame, CallFrame> call;
     private @Nullable Status cancelled;
     private boolean ended;

@@ -96,6 +96,20 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
     return ChannelPool.clients().borrow(target);
   }
 
+  /** Returns the connection that carries this gateway's calls, or null if there is none. */
+  public @Nullable Channel connection() {
+    ClientStream currentStream = stream;
+    return currentStream == null || !connected() ? null : currentStream.channel();
+  }
+
+  /** Breaks the connection and takes it out of the pool, so that the host is resolved again. */
+  public void reconnect() {
+    ClientStream currentStream = stream;
+    if (currentStream != null) {
+      currentStream.discardConnection();
+    }
+  }
+
   /**
    * Releases the connection of a status call. That of a replica is kept for a moment, because a
    * process that creates many groups probes the same peers for each of them.

@@ -91,6 +91,7 @@ public final class GrpcStatusClient {
   public CompletableFuture<List<HostedGroup>> fetchGroups(Endpoint endpoint, Duration timeout) {
     return call(
         endpoint,
+        null,
         timeout,
         HostGrpc.getGroupsMethod(),
         GroupsRequest.getDefaultInstance(),
@@ -101,6 +102,7 @@ public final class GrpcStatusClient {
   public CompletableFuture<ReplicaReport> fetchReport(Endpoint endpoint, Duration timeout) {
     return call(
         endpoint,
+        null,
         timeout,
         ReplicaGrpc.getStatusMethod(),
         StatusRequest.getDefaultInstance(),
@@ -112,8 +114,15 @@ public final class GrpcStatusClient {
    * #fetchReport}, this also works while the replica is starting.
    */
   public CompletableFuture<ServerInfo> fetchMembers(Endpoint endpoint, Duration timeout) {
+    return fetchMembers(endpoint, null, timeout);
+  }
+
+  /** Like {@link #fetchMembers(Endpoint, Duration)}, on the given connection unless it is null. */
+  public CompletableFuture<ServerInfo> fetchMembers(
+      Endpoint endpoint, @Nullable Channel open, Duration timeout) {
     return call(
         endpoint,
+        open,
         timeout,
         ReplicaGrpc.getMembersMethod(),
         MembersRequest.getDefaultInstance(),
@@ -125,11 +134,13 @@ public final class GrpcStatusClient {
                 0,
                 new GroupHistory(
                     new GroupIdentity(future.getGroupId()),
-                    future.getAncestorIdsList().stream().map(GroupIdentity::new).toList())));
+                    future.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),
+                StatusReportCodec.decode(future.getAnnouncedList())));
   }
 
   private <Q, R, T> CompletableFuture<T> call(
       Endpoint endpoint,
+      @Nullable Channel open,
       Duration timeout,
       MethodDescriptor<Q, R> method,
       Q request,
@@ -141,7 +152,7 @@ public final class GrpcStatusClient {
             .schedule(
                 () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     CompletableFuture<T> unused = future.whenComplete((value, failure) -> end.cancel(false));
-    Channel shared = gateway == null ? null : gateway.sharedConnection();
+    Channel shared = open != null || gateway == null ? open : gateway.sharedConnection();
     if (shared != null) {
       call(endpoint, shared, () -> {}, timeout, method, request, decode, future);
       return future;

@@ -16,10 +16,12 @@ import java.util.SortedMap;
  * @param members the addresses of all members, used to look up the leader by name
  * @param commandBytesMax the maximum command size, or 0 if not reported
  * @param history the history of the group, which only a membership response contains
+ * @param announced other addresses that members advertise, also only in a membership response
  */
 public record ServerInfo(
     GroupId group,
     NodeId node,
     SortedMap<NodeId, Endpoint> members,
     long commandBytesMax,
-    GroupHistory history) {}
+    GroupHistory history,
+    SortedMap<NodeId, Endpoint> announced) {}

@@ -359,6 +359,11 @@ public final class SharedConnector {
       return leased;
     }
 
+    /** Makes later requests open a new connection. The current users keep this one. */
+    public void discard() {
+      loop.execute(() -> retire(leased));
+    }
+
     /** Lets the next group start its handshake. */
     public void onEstablished() {
       loop.execute(this::endHandshake);

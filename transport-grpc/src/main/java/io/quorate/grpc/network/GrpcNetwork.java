@@ -349,7 +349,28 @@ public final class GrpcNetwork implements Network {
     public CompletableFuture<Identification> identify(long timeoutNanos) {
       return statusClient
           .fetchMembers(endpoint, Duration.ofNanos(timeoutNanos))
-          .thenCompose(this::identification);
+          .thenCompose(this::location)
+          .thenApply(Location::identification);
+    }
+
+    @Override
+    public CompletableFuture<Location> locate(long timeoutNanos) {
+      GrpcGateway checked = checkedGateway;
+      return statusClient
+          .fetchMembers(
+              endpoint,
+              checked == null ? null : checked.connection(),
+              Duration.ofNanos(timeoutNanos))
+          .thenCompose(this::location);
+    }
+
+    @Override
+    public void reconnect() {
+      gateway.reconnect();
+      GrpcGateway checked = checkedGateway;
+      if (checked != null) {
+        checked.reconnect();
+      }
     }
 
     /** Rejects a response from another group, which answers on a shared port if ours is absent. */
@@ -365,18 +386,19 @@ public final class GrpcNetwork implements Network {
                   .formatted(node, endpoint, group, wanted)));
     }
 
-    private CompletableFuture<Identification> identification(ServerInfo serverInfo) {
-      SortedMap<NodeId, io.quorate.node.config.Endpoint> members = new TreeMap<>();
-      serverInfo
-          .members()
-          .forEach((node, at) ->
-              members.put(node, new io.quorate.node.config.Endpoint(at.host(), at.port())));
+    private CompletableFuture<Location> location(ServerInfo info) {
+      var introduction = new Introduction(info.group(), info.node(), addresses(info.members()));
+      var identification = new Identification(introduction, info.history());
       return ifSameGroup(
-          serverInfo.group(),
-          serverInfo.node(),
-          new Identification(
-              new Introduction(serverInfo.group(), serverInfo.node(), members),
-              serverInfo.history()));
+          info.group(), info.node(), new Location(identification, addresses(info.announced())));
+    }
+
+    private static SortedMap<NodeId, io.quorate.node.config.Endpoint> addresses(
+        SortedMap<NodeId, Endpoint> endpoints) {
+      SortedMap<NodeId, io.quorate.node.config.Endpoint> addresses = new TreeMap<>();
+      endpoints.forEach((node, at) ->
+          addresses.put(node, new io.quorate.node.config.Endpoint(at.host(), at.port())));
+      return addresses;
     }
 
     @Override

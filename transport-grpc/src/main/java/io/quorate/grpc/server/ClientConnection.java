@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ClientHistoryCheck;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
@@ -283,28 +284,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
    * Returns the error for all calls unless this replica has the history that the client expects.
    */
   private @Nullable Refusal checkHistory() {
-    GroupHistory own = history.get();
-    GroupHistory expected = expectedHistory;
-    if (expected == null || own.relationTo(expected) == GroupHistory.Relation.SAME) {
-      return null;
-    }
-    String text;
-    if (!own.id().isKnown()) {
-      text =
-          "node "
-              + config.self()
-              + " does not know its group id yet (health: "
-              + handler.report().health()
-              + ")";
-    } else if (!expected.id().isKnown()) {
-      text = "the local replica does not know its group id yet";
-    } else {
-      text =
-          ("node %s has group id %s, but this client expects %s. Correct the address, or"
-                  + " restart the client if the group was replaced")
-              .formatted(config.self(), own.id(), expected.id());
-    }
-    return Refusal.of(RefusalCode.NOT_READY, text);
+    return ClientHistoryCheck.check(config.self(), history.get(), expectedHistory, handler);
   }
 
   private void admit(RecordBatch record) {

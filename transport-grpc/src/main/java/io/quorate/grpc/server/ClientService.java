@@ -17,6 +17,7 @@ import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.RefusalCodec;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -48,6 +49,19 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   /** Returns the member addresses to advertise to clients. */
   SortedMap<NodeId, Endpoint> members() {
     return members.get();
+  }
+
+  /** Returns the addresses that peers advertise, where they differ from {@link #members}. */
+  SortedMap<NodeId, Endpoint> announcedAddresses() {
+    SortedMap<NodeId, Endpoint> announced = new TreeMap<>();
+    ReplicaDoor replica = handler;
+    if (replica != null) {
+      replica
+          .announcedAddresses()
+          .forEach((node, address) -> announced.put(node, Endpoint.parse(address)));
+    }
+    announced.entrySet().removeAll(members().entrySet());
+    return announced;
   }
 
   ClientMemory memory() {

@@ -59,6 +59,7 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
             .setGroup(config.group().value())
             .setNode(config.self().value())
             .addAllMembers(StatusReportCodec.encode(clients.members()))
+            .addAllAnnounced(StatusReportCodec.encode(clients.announcedAddresses()))
             .build());
     reply.onCompleted();
   }

@@ -22,6 +22,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ public final class Membership {
   private volatile @Nullable String waitReason;
   private volatile boolean levelZeroPeer;
   private boolean historyDigests;
-  private String address = "";
+  private volatile String address = "";
   private @Nullable Supplier<ReplicaStatus> status;
   private @Nullable Configuration latestConfiguration;
   private long lastSlot;
@@ -403,6 +404,19 @@ public final class Membership {
   /** Sets the address that this replica announces to its peers. */
   public synchronized void setAddress(String announced) {
     address = announced;
+  }
+
+  /** Returns the addresses that this replica and its connected peers announce. Never blocks. */
+  public Map<NodeId, String> announcedAddresses() {
+    Map<NodeId, String> addresses = new TreeMap<>();
+    addresses.put(self, address);
+    accepted.forEach((peer, state) -> {
+      if (connected.containsKey(peer)) {
+        addresses.put(peer, state.address());
+      }
+    });
+    addresses.values().removeIf(String::isEmpty);
+    return addresses;
   }
 
   /** Records that an accepted peer has sent a message or has disconnected. Never blocks. */

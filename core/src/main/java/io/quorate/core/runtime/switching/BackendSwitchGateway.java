@@ -29,6 +29,7 @@ import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.Nonce;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -240,6 +241,11 @@ record BackendSwitchGateway(
     if (replica != null) {
       replica.gateway().flushHere();
     }
+  }
+
+  @Override
+  public Map<NodeId, String> announcedAddresses() {
+    return owner.members().membership().announcedAddresses();
   }
 
   @Override

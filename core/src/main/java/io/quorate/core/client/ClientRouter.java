@@ -1,0 +1,182 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.session.KeepAliveCommand;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where each call of a client goes: to the presumed leader, or to the replica that the
+ * client reads from. It reports failures to its directory, normally a {@link MemberLocator}, which
+ * corrects the members, their addresses and the history. Thread-safe; only failures take a lock.
+ */
+final class ClientRouter {
+  private final GatewayDirectory directory;
+  private final long probeIntervalNanos;
+  private final Consumer<NodeId> onLeaderReplaced;
+  private volatile NodeId leader;
+  private final AtomicInteger readReplicaIndex = new AtomicInteger();
+  private @Nullable NodeId lastFailed;
+  private long lastProbeNanos = Long.MIN_VALUE / 2;
+
+  /**
+   * Creates a router that tries the directory's first replica first.
+   *
+   * @param onLeaderReplaced called with an unresponsive replica when a probe finds another leader
+   */
+  ClientRouter(
+      GatewayDirectory directory,
+      RandomGenerator random,
+      long probeIntervalNanos,
+      Consumer<NodeId> onLeaderReplaced) {
+    this.directory = directory;
+    this.probeIntervalNanos = probeIntervalNanos;
+    this.onLeaderReplaced = onLeaderReplaced;
+    this.readReplicaIndex.set(directory.chooseReadReplica(random));
+    this.leader = directory.nodes().get(0);
+  }
+
+  /** Returns the presumed leader. */
+  NodeId leader() {
+    return leader;
+  }
+
+  /** Returns the preferred replica for reads that do not have to go to the leader. */
+  NodeId readReplica() {
+    List<NodeId> nodes = directory.nodes();
+    return nodes.get(readReplicaIndex.get() % nodes.size());
+  }
+
+  List<NodeId> nodes() {
+    return directory.nodes();
+  }
+
+  String address(NodeId node) {
+    return directory.address(node);
+  }
+
+  Gateway gateway(NodeId node) {
+    return directory.gateway(node);
+  }
+
+  /** Reads from the next replica, unless another call has already switched. */
+  synchronized void rotateReadReplica(NodeId contacted) {
+    directory.unreachable(contacted);
+    if (contacted.equals(readReplica())) {
+      readReplicaIndex.incrementAndGet();
+    }
+  }
+
+  /** Like {@link #failOver(NodeId, NodeId)}, with the leader hint of an error response. */
+  boolean failOver(NodeId contacted, Refusal refusal) {
+    return failOver(contacted, refusal.leader());
+  }
+
+  /**
+   * Switches from the {@code contacted} replica to the leader that it suggested, or to the next
+   * replica if there is no usable hint. A hint that points to the most recently failed replica is
+   * ignored, because a partitioned follower may keep reporting a dead leader.
+   *
+   * @return true if the caller can retry without a backoff
+   */
+  synchronized boolean failOver(NodeId contacted, @Nullable NodeId hint) {
+    // If the hint names the contacted replica, the connection may lead to another one.
+    boolean usable = hint != null && !hint.equals(contacted) && !hint.equals(lastFailed);
+    if (!usable) {
+      directory.unreachable(contacted);
+    }
+    if (!contacted.equals(leader)) {
+      return true; // Another call has already switched to a different replica.
+    }
+    List<NodeId> nodes = directory.nodes();
+    if (hint == null) {
+      lastFailed = contacted;
+    } else if (!nodes.contains(hint)) {
+      directory.unreachable(hint);
+    } else if (usable) {
+      leader = hint;
+      return true;
+    }
+    leader = nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
+    return false;
+  }
+
+  /**
+   * Checks whether an unresponsive leader has been replaced, because its machine may have failed
+   * without closing the connection. Sends a session's keep-alive to the other replicas: a follower
+   * rejects it and names the leader, and a leader accepts it with no harmful effect. Rate-limited.
+   */
+  void probeForLeader(NodeId unresponsive, long session, long nowNanos) {
+    synchronized (this) {
+      if (nowNanos - lastProbeNanos < probeIntervalNanos) {
+        return;
+      }
+      lastProbeNanos = nowNanos;
+    }
+    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
+    for (NodeId node : nodes()) {
+      if (!node.equals(unresponsive)) {
+        new Probe(unresponsive, node).send(payload);
+      }
+    }
+  }
+
+  private void replaceLeader(NodeId unresponsive, NodeId found) {
+    synchronized (this) {
+      if (!leader.equals(unresponsive)) {
+        return;
+      }
+      if (!nodes().contains(found)) {
+        directory.unreachable(found);
+        return;
+      }
+      leader = found;
+    }
+    onLeaderReplaced.accept(unresponsive);
+  }
+
+  private final class Probe implements ReplySink {
+    private final NodeId unresponsive;
+    private final NodeId target;
+
+    Probe(NodeId unresponsive, NodeId target) {
+      this.unresponsive = unresponsive;
+      this.target = target;
+    }
+
+    void send(byte[] payload) {
+      try {
+        Gateway gateway = gateway(target);
+        gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, this, 0);
+        gateway.flush();
+      } catch (RuntimeException e) {
+        directory.unreachable(target); // The remaining replicas must still be probed.
+      }
+    }
+
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      replaceLeader(unresponsive, target);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      NodeId hint = refusal.leader();
+      if (hint != null && !hint.equals(unresponsive)) {
+        replaceLeader(unresponsive, hint);
+      }
+    }
+
+    @Override
+    public void flush() {}
+  }
+}

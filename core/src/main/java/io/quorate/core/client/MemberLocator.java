@@ -1,0 +1,319 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.client.ReplicaConnector.Connection;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplicaDoor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members of a group, their addresses and their history for a {@link ClientRouter}. It
+ * polls the members, and starts a {@link DiscoveryRound} when a call fails.
+ *
+ * <p>All decisions are made in {@link #turn}, which receives the time. Calls and responses only set
+ * a flag and wake the client, so they never take this object's lock. Thread-safe.
+ */
+public final class MemberLocator implements GatewayDirectory {
+  /** The time between polls, the minimum time between rounds, and the timeout of their requests. */
+  private static final long INTERVAL_NANOS = 2_000_000_000;
+
+  private static final long CONFIRM_INTERVAL_NANOS_MAX = 60_000_000_000L;
+  private static final long UNSET = Long.MIN_VALUE;
+
+  private record Local(NodeId node, ReplicaDoor gateway, MemberPoll poll) {}
+
+  private final GroupId group;
+  private final ExpectedHistory expected;
+  private final @Nullable Local local;
+  private final RoutingTable table;
+  private volatile Runnable wake = () -> {};
+  private volatile boolean signalled;
+  private volatile boolean used;
+  private volatile boolean unknownLeader;
+
+  // Guarded by this.
+  private final List<DiscoveryRound> rounds = new ArrayList<>();
+  private boolean closed;
+
+  // Confined to the client's timer task.
+  private long nextPollNanos = UNSET;
+  private long nextRoundNanos = UNSET;
+  private long nextConfirmNanos = UNSET;
+  private long confirmIntervalNanos = 1_000_000_000;
+  private long dueNanos = UNSET;
+
+  private MemberLocator(
+      GroupId group,
+      Map<NodeId, String> members,
+      ReplicaConnector connector,
+      ExpectedHistory expected,
+      @Nullable NodeId self,
+      @Nullable ReplicaDoor replica) {
+    this.group = group;
+    this.expected = expected;
+    local =
+        self == null || replica == null
+            ? null
+            : new Local(self, replica, new MemberPoll(this::signal));
+    table = new RoutingTable(members, self, connector, expected, this::signal);
+  }
+
+  /**
+   * Creates the locator of a remote client.
+   *
+   * @param named the members whose addresses the user gave. Only they decide which group is meant
+   */
+  public static MemberLocator remote(
+      GroupId group, Map<NodeId, String> members, Set<NodeId> named, ReplicaConnector connector) {
+    return new MemberLocator(
+        group, members, connector, ExpectedHistory.ofRemoteClient(named), null, null);
+  }
+
+  /**
+   * Creates the locator of a client in a replica's process. It tries that replica first, and needs
+   * no timer while it is idle.
+   */
+  public static MemberLocator embedded(
+      GroupId group,
+      Map<NodeId, String> members,
+      ReplicaConnector connector,
+      ExpectedHistory expected,
+      NodeId self,
+      ReplicaDoor replica) {
+    var locator = new MemberLocator(group, members, connector, expected, self, replica);
+    locator.discoverHistory();
+    return locator;
+  }
+
+  @Override
+  public void start(Runnable wakeClient) {
+    wake = wakeClient;
+  }
+
+  private void signal() {
+    signalled = true;
+    wake.run();
+  }
+
+  @Override
+  public GroupId group() {
+    return group;
+  }
+
+  @Override
+  public GroupHistory history() {
+    GroupHistory history = expected.current();
+    return history == null ? GroupHistory.UNKNOWN : history;
+  }
+
+  @Override
+  public List<NodeId> nodes() {
+    return table.members();
+  }
+
+  /** Chooses the local replica if there is one, and otherwise a random one to spread the load. */
+  @Override
+  public int chooseReadReplica(RandomGenerator random) {
+    return local == null ? random.nextInt(nodes().size()) : 0;
+  }
+
+  @Override
+  public Gateway gateway(NodeId node) {
+    if (local != null && local.node.equals(node)) {
+      return local.gateway;
+    }
+    discoverHistory();
+    Connection connection = connection(node);
+    // An idle caller may still name a member that was forgotten long ago.
+    return connection == null ? gateway(nodes().get(0)) : connection.gateway();
+  }
+
+  /** Returns the connection to a remote member, or null if the member is unknown. */
+  public @Nullable Connection connection(NodeId node) {
+    MemberRoute route = table.route(node);
+    return route == null ? null : route.connection();
+  }
+
+  @Override
+  public String address(NodeId node) {
+    MemberRoute route = table.route(node);
+    return route == null ? node.value() : route.address();
+  }
+
+  /** Returns the current addresses of the remote members. */
+  public Map<NodeId, String> addresses() {
+    List<NodeId> members = nodes();
+    Map<NodeId, String> addresses = new TreeMap<>();
+    for (MemberRoute route : table.routes()) {
+      if (members.contains(route.node)) {
+        addresses.put(route.node, route.address());
+      }
+    }
+    return addresses;
+  }
+
+  @Override
+  public void unreachable(NodeId node) {
+    MemberRoute route = table.route(node);
+    if (route != null) {
+      route.onFailure();
+    } else if (local == null || !local.node.equals(node)) {
+      unknownLeader = true;
+    } else {
+      return;
+    }
+    signal();
+  }
+
+  /** Starts asking the members for their history, which the first call would have to wait for. */
+  public void discoverHistory() {
+    if (!used) {
+      used = true;
+      signal();
+    }
+  }
+
+  /**
+   * Replaces the members with those of the first replica to respond. The future also completes if
+   * none responds.
+   */
+  public CompletableFuture<Void> discoverMembers(long timeoutNanos) {
+    DiscoveryRound round = newRound(timeoutNanos);
+    CompletableFuture<Void> result = round.replaceMembers();
+    submit(round);
+    return result;
+  }
+
+  /**
+   * Searches the other addresses of a member that did not respond. The future completes when the
+   * member has a new {@link #connection}, or was not found.
+   */
+  public synchronized CompletableFuture<Void> relocate(NodeId node, long timeoutNanos) {
+    MemberRoute route = table.route(node);
+    if (route == null || route.candidates().isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    DiscoveryRound round = newRound(timeoutNanos);
+    CompletableFuture<Void> result = round.searchFor(route);
+    submit(round);
+    return result;
+  }
+
+  private DiscoveryRound newRound(long timeoutNanos) {
+    return new DiscoveryRound(table, expected, timeoutNanos, this::signal);
+  }
+
+  private synchronized void submit(DiscoveryRound round) {
+    if (closed) {
+      round.close();
+    } else {
+      rounds.add(round);
+      signal();
+    }
+  }
+
+  @Override
+  public long turn(long nowNanos, boolean hasSessions) {
+    if (signalled || nowNanos >= Math.min(dueNanos, nextPollNanos)) {
+      signalled = false;
+      dueNanos = update(nowNanos, hasSessions);
+    }
+    return dueNanos;
+  }
+
+  private synchronized long update(long nowNanos, boolean hasSessions) {
+    if (closed) {
+      return Long.MAX_VALUE;
+    }
+    if (nextPollNanos == UNSET) {
+      nextPollNanos = nowNanos + INTERVAL_NANOS;
+    } else if (nowNanos >= nextPollNanos) {
+      nextPollNanos = nowNanos + INTERVAL_NANOS;
+      askLocalReplica();
+      if (local == null || hasSessions) {
+        pollMembers();
+      }
+    }
+    boolean failing = hasFailures(nowNanos);
+    if (failing) {
+      askLocalReplica();
+    }
+    if (failing && nowNanos >= nextRoundNanos) {
+      nextRoundNanos = nowNanos + INTERVAL_NANOS;
+      unknownLeader = false;
+      rounds.add(newRound(INTERVAL_NANOS));
+    } else if (used && expected.needsConfirmation() && nowNanos >= nextConfirmNanos) {
+      nextConfirmNanos = nowNanos + confirmIntervalNanos;
+      confirmIntervalNanos = Math.min(2 * confirmIntervalNanos, CONFIRM_INTERVAL_NANOS_MAX);
+      rounds.add(newRound(INTERVAL_NANOS));
+    }
+    readPolls();
+    long next = local == null ? nextPollNanos : Long.MAX_VALUE;
+    for (DiscoveryRound round : List.copyOf(rounds)) {
+      if (closed || round.advance(nowNanos)) {
+        rounds.remove(round);
+      } else {
+        next = Math.min(next, round.dueNanos());
+      }
+    }
+    return hasFailures(nowNanos) ? Math.min(next, Math.max(nowNanos, nextRoundNanos)) : next;
+  }
+
+  private boolean hasFailures(long nowNanos) {
+    boolean any = unknownLeader;
+    for (MemberRoute route : table.routes()) {
+      any |= route.isSuspected(nowNanos);
+    }
+    return any;
+  }
+
+  private void askLocalReplica() {
+    if (local != null) {
+      local.poll.send(local.gateway);
+      table.addCandidates(local.gateway.announcedAddresses());
+    }
+  }
+
+  /**
+   * Without polls, an idle client would lose its group once all members had moved or been replaced.
+   */
+  private void pollMembers() {
+    used = true;
+    for (MemberRoute route : table.routes()) {
+      if (nodes().contains(route.node)) {
+        if (route.poll.isUnanswered() && !route.candidates().isEmpty()) {
+          route.onFailure();
+        }
+        route.poll.send(route.connection().gateway());
+      }
+    }
+  }
+
+  private void readPolls() {
+    if (local != null) {
+      table.addMembers(local.poll.takeAddresses());
+    }
+    for (MemberRoute route : table.routes()) {
+      table.addMembers(route.poll.takeAddresses());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    rounds.forEach(DiscoveryRound::close);
+    rounds.clear();
+    table.routes().forEach(route -> route.connection().close());
+  }
+}

@@ -1,0 +1,83 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Asks one replica for its committed members. This is cheap enough to repeat while all is well,
+ * because it is an ordinary call on the open connection. Thread-safe.
+ */
+final class MemberPoll implements Gateway.ReplySink {
+  private static final byte[] EMPTY = {};
+
+  private final Runnable onChange;
+  private volatile byte[] view = EMPTY;
+  private volatile boolean unread;
+  private volatile boolean unanswered;
+
+  MemberPoll(Runnable onChange) {
+    this.onChange = onChange;
+  }
+
+  void send(Gateway replica) {
+    unanswered = true;
+    replica.ask(Gateway.Subject.MEMBERS, EMPTY, this, 0);
+    replica.flush();
+  }
+
+  /** Returns true if the last request has failed or is still pending. */
+  boolean isUnanswered() {
+    return unanswered;
+  }
+
+  /** Returns the addresses in a new response. The log has none for most initial members. */
+  Map<NodeId, String> takeAddresses() {
+    if (!unread) {
+      return Map.of();
+    }
+    unread = false;
+    List<Member> members;
+    try {
+      members = GroupView.decode(view).configuration().members();
+    } catch (RuntimeException e) {
+      return Map.of(); // One replica's malformed response must not stop the client.
+    }
+    Map<NodeId, String> addresses = new TreeMap<>();
+    for (Member member : members) {
+      if (!member.address().isEmpty()) {
+        addresses.put(member.node(), member.address());
+      }
+    }
+    return addresses;
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    boolean changed = !Arrays.equals(view, result);
+    view = result;
+    unread = true;
+    unanswered = false;
+    if (changed) {
+      onChange.run();
+    }
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    // The first release does not support the request, but it has answered.
+    unanswered = refusal.code().general() != RefusalCode.UNSUPPORTED;
+  }
+
+  @Override
+  public void flush() {}
+}

@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.client.ReplicaConnector.Connection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The members that a client knows, and its routes to them. The {@link MemberLocator} guards
+ * changes, which copy the collections so that calls can read them without a lock.
+ */
+final class RoutingTable {
+  private static final Logger LOG = LoggerFactory.getLogger(RoutingTable.class);
+
+  /** Former members keep their routes, because a stale replica may have omitted them wrongly. */
+  private static final int FORMER_MAX = 8;
+
+  private final ReplicaConnector connector;
+  private final ExpectedHistory expected;
+  private final Runnable wake;
+
+  /** The former members that are not configured, oldest first. */
+  private final List<MemberRoute> former = new ArrayList<>();
+
+  private volatile List<NodeId> members;
+  private volatile Map<NodeId, MemberRoute> routes = new TreeMap<>();
+
+  RoutingTable(
+      Map<NodeId, String> configured,
+      @Nullable NodeId self,
+      ReplicaConnector connector,
+      ExpectedHistory expected,
+      Runnable wake) {
+    this.connector = connector;
+    this.expected = expected;
+    this.wake = wake;
+    this.members = self == null ? List.of() : List.of(self);
+    new TreeMap<>(configured)
+        .forEach((node, address) -> {
+          if (!node.equals(self)) {
+            add(new MemberRoute(node, address, true, connector.connect(address, expected), wake));
+          }
+        });
+  }
+
+  /** Returns the replicas to which calls are sent, with the local one first. */
+  List<NodeId> members() {
+    return members;
+  }
+
+  /** Returns the routes to the current and former members. */
+  Collection<MemberRoute> routes() {
+    return routes.values();
+  }
+
+  @Nullable MemberRoute route(NodeId node) {
+    return routes.get(node);
+  }
+
+  /** Creates a connection to an address that a replica has reported, or returns null. */
+  @Nullable Connection tryConnect(String address) {
+    try {
+      return connector.connect(address, expected);
+    } catch (RuntimeException e) {
+      LOG.warn("cannot connect to {}: {}", address, e.getMessage());
+      return null;
+    }
+  }
+
+  /** Adds the unknown members, and keeps the addresses of the known ones as candidates. */
+  void addMembers(Map<NodeId, String> reported) {
+    reported.forEach((node, address) -> {
+      if (members.contains(node)) {
+        return;
+      }
+      MemberRoute known = routes.get(node);
+      if (known != null) {
+        add(known);
+        return;
+      }
+      Connection connection = tryConnect(address);
+      if (connection != null) {
+        add(new MemberRoute(node, address, false, connection, wake));
+      }
+    });
+    addCandidates(reported);
+  }
+
+  void addCandidates(Map<NodeId, String> reported) {
+    reported.forEach((node, address) -> {
+      MemberRoute route = routes.get(node);
+      if (route != null) {
+        route.addCandidate(address);
+      }
+    });
+  }
+
+  private void add(MemberRoute route) {
+    former.remove(route);
+    Map<NodeId, MemberRoute> newRoutes = new TreeMap<>(routes);
+    newRoutes.put(route.node, route);
+    routes = newRoutes;
+    List<NodeId> newMembers = new ArrayList<>(members);
+    newMembers.add(route.node);
+    members = List.copyOf(newMembers);
+  }
+
+  /** Stops sending calls to a member, unless it is the last one. */
+  void remove(MemberRoute route) {
+    if (members.size() == 1 || !members.contains(route.node)) {
+      return;
+    }
+    members = members.stream().filter(node -> !node.equals(route.node)).toList();
+    if (!route.isConfigured()) {
+      former.add(route);
+    }
+    if (former.size() > FORMER_MAX) {
+      MemberRoute oldest = former.remove(0);
+      Map<NodeId, MemberRoute> newRoutes = new TreeMap<>(routes);
+      newRoutes.remove(oldest.node);
+      routes = newRoutes;
+      oldest.connection().close();
+    }
+  }
+}

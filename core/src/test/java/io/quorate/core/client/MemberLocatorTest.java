@@ -1,0 +1,316 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ReplicaConnector.Identity;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.AdminCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MemberLocatorTest {
+  private static final long MILLI = 1_000_000;
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+  private static final GroupHistory OURS = GroupHistory.of(GroupIdentity.of(4));
+  private static final GroupHistory OTHER = GroupHistory.of(GroupIdentity.of(8));
+  private static final Map<NodeId, String> CONFIGURED = Map.of(N1, "a", N2, "b", N3, "c");
+
+  private final Map<NodeId, String> logged = new TreeMap<>(CONFIGURED);
+  private final Map<NodeId, String> announced = new TreeMap<>();
+  private final Map<String, Identity> listeners = new TreeMap<>();
+  private final Set<String> silent = new TreeSet<>();
+  private final List<String> open = new ArrayList<>();
+  private final List<String> asked = new ArrayList<>();
+  private final List<String> reconnected = new ArrayList<>();
+  private MemberLocator locator =
+      MemberLocator.remote(GROUP, CONFIGURED, CONFIGURED.keySet(), this::connect);
+  private long nowNanos = -5_000 * MILLI;
+
+  MemberLocatorTest() {
+    CONFIGURED.forEach((node, address) -> listen(address, node, OURS));
+  }
+
+  @Test
+  void healthyGroupIsIdentifiedOnce() {
+    run(60_000);
+
+    assertThat(locator.history()).isEqualTo(OURS);
+    assertThat(asked).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void firstCallDoesNotWaitForDeadMachines() {
+    silent.addAll(List.of("b", "c"));
+    locator.discoverHistory();
+    run(200);
+    assertThat(locator.history()).isEqualTo(GroupHistory.UNKNOWN);
+
+    run(200);
+    assertThat(locator.history()).isEqualTo(OURS);
+  }
+
+  @Test
+  void idleClientFollowsMembersThatMoveRepeatedly() {
+    for (String suffix : List.of("1", "2")) {
+      for (NodeId node : List.of(N1, N2, N3)) {
+        listeners.remove(logged.put(node, node + suffix));
+        listen(node + suffix, node, OURS);
+        run(6_000);
+      }
+    }
+
+    assertThat(locator.addresses()).isEqualTo(logged);
+    assertThat(open).containsExactlyInAnyOrderElementsOf(logged.values());
+  }
+
+  @Test
+  void embeddedClientAsksItsReplicaAndNeedsNoTimer() {
+    locator =
+        MemberLocator.embedded(
+            GROUP,
+            CONFIGURED,
+            this::connect,
+            ExpectedHistory.ofMember(() -> OURS),
+            N2,
+            new Fake("b"));
+    assertThat(locator.nodes().get(locator.chooseReadReplica(new SplittableRandom(1))))
+        .isEqualTo(N2);
+    assertThat(locator.turn(nowNanos, false)).isEqualTo(Long.MAX_VALUE);
+    assertThat(asked).isEmpty();
+    listeners.keySet().retainAll(Set.of("b"));
+    listen("x", N1, OURS);
+    announced.put(N1, "x");
+
+    fail(N1);
+
+    assertThat(locator.address(N1)).isEqualTo("x");
+    assertThat(locator.turn(nowNanos, false)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void remoteClientsReadFromDifferentReplicas() {
+    var random = new SplittableRandom(1);
+    assertThat(Stream.generate(() -> locator.chooseReadReplica(random)).limit(30))
+        .containsOnly(0, 1, 2);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "the member has moved,                none,    member,  x",
+    "it responds behind NAT,              member,  member,  c",
+    "it is down behind NAT,               none,    none,    c",
+    "another member has its old address,  peer,    member,  x",
+    "another group has its old address,   foreign, member,  x",
+    "its old machine has restarted empty, empty,   member,  x",
+    "another member has the reported one, none,    peer,    c",
+    "another group has the reported one,  none,    foreign, c"
+  })
+  void choosesTheAddressAtWhichTheMemberResponds(
+      String scenario, String configured, String reported, String chosen) {
+    run(3_000);
+    logged.put(N3, "x");
+    Map.of("c", configured, "x", reported)
+        .forEach((address, listener) -> {
+          switch (listener) {
+            case "member" -> listen(address, N3, OURS);
+            case "peer" -> listen(address, N2, OURS);
+            case "foreign" -> listen(address, N3, OTHER);
+            case "empty" -> listen(address, N3, GroupHistory.UNKNOWN);
+            default -> listeners.remove(address);
+          }
+        });
+
+    fail(N3);
+
+    assertThat(locator.address(N3)).as(scenario).isEqualTo(chosen);
+    assertThat(open).containsExactlyInAnyOrder("a", "b", chosen);
+  }
+
+  @Test
+  void findsAGroupThatIsRecreatedAtTheConfiguredAddresses() {
+    idleClientFollowsMembersThatMoveRepeatedly();
+    listeners.clear();
+    logged.putAll(CONFIGURED);
+    CONFIGURED.forEach((node, address) -> listen(address, node, OTHER));
+
+    fail(N1);
+
+    assertThat(locator.history()).isEqualTo(OTHER);
+    assertThat(locator.addresses()).isEqualTo(CONFIGURED);
+  }
+
+  @Test
+  void reconnectsOnlyToTheWrongReplicaAndOnlyOncePerFailure() {
+    run(3_000);
+    listen("b", N3, OURS);
+    listen("c", N3, OTHER);
+
+    fail(N1);
+    assertThat(reconnected).isEmpty();
+    fail(N2);
+    fail(N3);
+    run(20_000);
+
+    assertThat(reconnected).containsExactly("b", "c");
+  }
+
+  @Test
+  void keepsFewConnectionsToFormerMembers() {
+    NodeId last = N3;
+    for (int i = 0; i < 30; i++) {
+      listeners.remove(logged.remove(last));
+      last = NodeId.of("m" + i);
+      logged.put(last, "m" + i);
+      listen("m" + i, last, OURS);
+      fail(last);
+    }
+
+    assertThat(locator.nodes()).containsExactly(N1, N2, last);
+    assertThat(open).hasSize(12);
+    assertThat(locator.gateway(NodeId.of("m0"))).isNotNull();
+  }
+
+  @Test
+  void closingEndsTheSearch() {
+    listeners.remove("c");
+    logged.put(N3, "x");
+    silent.add("x");
+    run(3_000);
+    CompletableFuture<Void> search = locator.relocate(N3, MILLI);
+    run(100);
+
+    locator.close();
+
+    assertThat(search).isCompleted();
+    assertThat(locator.discoverMembers(MILLI)).isCompleted();
+    assertThat(open).isEmpty();
+  }
+
+  private void listen(String address, NodeId node, GroupHistory history) {
+    listeners.put(address, new Identity(node, history, logged, announced));
+  }
+
+  private void fail(NodeId node) {
+    locator.unreachable(node);
+    run(2_500);
+  }
+
+  private void run(long millis) {
+    for (long end = nowNanos + millis * MILLI; nowNanos < end; nowNanos += 10 * MILLI) {
+      locator.turn(nowNanos, false);
+    }
+  }
+
+  private Fake connect(String address, ExpectedHistory unused) {
+    open.add(address);
+    return new Fake(address);
+  }
+
+  /** The connection to an address, and the replica that listens there. */
+  private final class Fake implements ReplicaConnector.Connection, ReplicaDoor {
+    private final String address;
+
+    Fake(String address) {
+      this.address = address;
+    }
+
+    @Override
+    public Gateway gateway() {
+      return this;
+    }
+
+    @Override
+    public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
+      asked.add(address);
+      if (!silent.contains(address)) {
+        callback.accept(listeners.get(address));
+      }
+    }
+
+    @Override
+    public void reconnect() {
+      reconnected.add(address);
+      locator
+          .addresses()
+          .forEach((node, at) -> {
+            if (at.equals(address)) {
+              locator.unreachable(node); // The calls in flight fail.
+            }
+          });
+    }
+
+    @Override
+    public void close() {
+      open.remove(address);
+    }
+
+    @Override
+    public void ask(Subject subject, byte[] request, ReplySink sink, long tag) {
+      if (listeners.containsKey(address)) {
+        List<Member> members = new ArrayList<>();
+        logged.forEach((node, at) -> members.add(new Member(node, Part.VOTER, at)));
+        sink.done(tag, 0, 0, new GroupView(1, new Configuration(members, 0)).encode());
+      }
+    }
+
+    @Override
+    public Map<NodeId, String> announcedAddresses() {
+      return announced;
+    }
+
+    @Override
+    public ReplicaReport report() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void submit(
+        CommandKind kind,
+        long session,
+        long sequence,
+        long acknowledgedBelow,
+        byte[] payload,
+        int offset,
+        int payloadBytes,
+        ReplySink sink,
+        long tag) {}
+
+    @Override
+    public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {}
+
+    @Override
+    public void admin(AdminCommand command, ReplySink sink, long tag) {}
+
+    @Override
+    public void flush() {}
+  }
+}

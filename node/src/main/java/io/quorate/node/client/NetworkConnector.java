@@ -1,0 +1,75 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node.client;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.client.ReplicaConnector;
+import io.quorate.core.port.Gateway;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.Network.Introduction;
+import io.quorate.node.plugin.Network.Location;
+import io.quorate.node.plugin.Network.RemoteReplica;
+import java.sql.Connection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the client of a group through a {@link Network}. */
+public record NetworkConnector(GroupId group, Network network) implements ReplicaConnector {
+  /** Converts addresses to the form that the client uses. */
+  public static Map<NodeId, String> toText(Map<NodeId, Endpoint> endpoints) {
+    Map<NodeId, String> addresses = new TreeMap<>();
+    endpoints.forEach((node, endpoint) -> addresses.put(node, endpoint.toString()));
+    return addresses;
+  }
+
+  /**
+   * Returns the replica behind a connection of this class. Its gateway does not check the history,
+   * so that operators can reach every replica.
+   */
+  public static RemoteReplica replicaOf(Connection connection) {
+    return ((RemoteConnection) connection).replica;
+  }
+
+  @Override
+  public Connection connect(String address, ExpectedHistory expected) {
+    RemoteReplica replica = network.connect(group, Endpoint.parse(address));
+    return new RemoteConnection(replica, replica.gateway(expected));
+  }
+
+  private record RemoteConnection(RemoteReplica replica, Gateway gateway) implements Connection {
+    @Override
+    public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
+      // An exception in the network must fail only this request, not the client's timer task.
+      var unused =
+          CompletableFuture.completedFuture(timeoutNanos)
+              .thenCompose(replica::locate)
+              .thenApply(RemoteConnection::identityOf)
+              .whenComplete((identity, failure) -> callback.accept(identity));
+    }
+
+    private static Identity identityOf(Location found) {
+      Introduction introduction = found.identification().introduction();
+      return new Identity(
+          introduction.node(),
+          found.identification().history(),
+          toText(introduction.members()),
+          toText(found.announced()));
+    }
+
+    @Override
+    public void reconnect() {
+      replica.reconnect();
+    }
+
+    @Override
+    public void close() {
+      replica.close();
+    }
+  }
+}

@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Running clients find members whose addresses change, over gRPC. */
+@Tag("full")
+@Timeout(300)
+final class MovedMembersTest {
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void movedReplicaMayLeadBeforeItsAddressIsAnnounced(String backend) {
+    try (var group = new LocalCluster(directory, backend, 3).startAll();
+        QuorateClient remote = group.connect()) {
+      write(remote.log());
+      Await.until("n3 is ready", group.node("n3")::isReady);
+      group.stop("n3");
+      String address = group.join("n3");
+      lead(group, "n3");
+
+      write(remote.log());
+      write(group.node("n1").log());
+      CliResult moved =
+          CliResult.run(
+              "admin", "move", "n3", address, "--config", group.config(), "--timeout", "60s");
+
+      assertThat(moved.code()).as(moved.toString()).isZero();
+    }
+  }
+
+  @Test
+  void clientsFollowBothFollowers() {
+    try (var group = new LocalCluster(directory, "raft", 3).startAll();
+        QuorateClient remote = group.connect()) {
+      lead(group, "n1");
+      for (String name : List.of("n2", "n3")) {
+        write(remote.log());
+        Await.until("all are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
+        group.stop(name);
+        String address = group.join(name);
+        Await.until(name + " is ready", group.node(name)::isReady);
+        Await.value(
+            remote
+                .admin()
+                .move(NodeId.of(group.awaitLeader()), NodeId.of(name), Endpoint.parse(address)));
+        Await.until(
+            "the client follows " + name,
+            () -> remote.members().containsValue(Endpoint.parse(address)));
+      }
+      lead(group, "n2");
+
+      write(group.node("n1").log());
+      group.stop("n1");
+      write(remote.log());
+    }
+  }
+
+  @Test
+  void clientLeavesASharedConnectionToTheWrongMember() throws IOException {
+    Endpoint second = Endpoint.parse(FreePorts.address());
+    Endpoint third = Endpoint.parse(FreePorts.address());
+    try (var name = new TcpRelay(third);
+        var group =
+            new LocalCluster(directory, "raft", 3)
+                .set("members.n2", name.address())
+                .set("members.n3", third);
+        var neighbor =
+            new LocalCluster(directory.resolve("neighbor"), "raft", 1)
+                .set("group", "neighbor")
+                .set("members.n1", third)
+                .startAll();
+        QuorateClient other = neighbor.set("members.n1", name.address()).connect();
+        QuorateClient client = group.connect()) {
+      group.start("n3");
+      group.start("n1");
+      group.start(group.config("n2", Map.of("listen", second.toString())));
+      write(other.log()); // Keeps the pooled connection open.
+      lead(group, "n3");
+      group.stop("n1"); // The client then tries n2 next, and n3 serves it under that name.
+      write(client.log());
+
+      name.pointTo(second);
+      lead(group, "n2");
+
+      write(client.log());
+    }
+  }
+
+  private static void write(ReplicatedLog log) {
+    Await.value(log.submit(new byte[1], Await.TIMEOUT));
+  }
+
+  private static void lead(LocalCluster group, String name) {
+    Await.until(
+        name + " leads",
+        () -> {
+          String leader = group.awaitLeader();
+          if (!leader.equals(name)) {
+            // The transfer is refused until the target has caught up.
+            Await.value(
+                group
+                    .node(leader)
+                    .transferLeadership(Optional.of(NodeId.of(name)))
+                    .handle((done, failure) -> true));
+          }
+          return leader.equals(name);
+        });
+  }
+}
