@@ -21,7 +21,6 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.fault.ScriptDurations;
-import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.trace.SpaceTime;
 import io.quorate.sim.trace.TraceComparison;
@@ -74,6 +73,7 @@ import picocli.CommandLine.ParseResult;
           + " clients, errands, advanced, level, features)."
     })
 public final class SimCommand extends Subcommand {
+  private static final Duration OPERATOR_TIME = Duration.ofSeconds(10);
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
   private static final String ALL = "all";
   private static final DataSize SCENARIO_SIZE_MAX = DataSize.ofMebibytes(4);
@@ -140,8 +140,8 @@ public final class SimCommand extends Subcommand {
   @Option(
       names = "--operator",
       description =
-          "Instead of injecting faults, simulate an operator who makes mistakes, such as wiping"
-              + " disks, reusing names and starting old machines after a recovery.")
+          "Simulate an operator who makes mistakes, such as wiping disks, reusing names and"
+              + " starting old machines after a recovery. Add --faults to inject faults too.")
   private boolean operator;
 
   @Option(
@@ -241,7 +241,7 @@ public final class SimCommand extends Subcommand {
   }
 
   private Simulation configure(Simulation simulation) {
-    String names = features;
+    String names = operator ? withOperator(features) : features;
     Integer max = level;
     Simulation switched =
         switching ? ArgumentUtils.parse("--switch: ", simulation::switching) : simulation;
@@ -254,22 +254,19 @@ public final class SimCommand extends Subcommand {
     return audit ? leveled.audit() : leveled;
   }
 
+  private static String withOperator(@Nullable String names) {
+    return "none".equals(names)
+        ? "operator"
+        : Objects.requireNonNullElse(names, "random") + ",operator";
+  }
+
   private SimResult run(SimulationTask task) {
-    return operator ? OperatorRun.run(task.simulation()) : task.simulation().run(task.plan());
+    return task.simulation().run(task.plan());
   }
 
   private void checkOptions() {
     for (String other :
-        List.of(
-            "--faults",
-            "--features",
-            "--level",
-            "--switch",
-            "--scenario",
-            "--without",
-            "--audit",
-            "--minimise",
-            "--columns")) {
+        List.of("--level", "--switch", "--scenario", "--without", "--audit", "--columns")) {
       if (operator && spec().commandLine().getParseResult().hasMatchedOption(other)) {
         throw CommandException.usageError(other + " cannot be combined with --operator");
       }
@@ -369,10 +366,8 @@ public final class SimCommand extends Subcommand {
       Simulation one =
           simulation
               .seed(seed)
-              .time(
-                  Objects.requireNonNullElse(
-                      givenTime, operator ? OperatorRun.DEFAULT_TIME : DEFAULT_TIME))
-              .faults(Objects.requireNonNullElse(givenFaults, "swarm"));
+              .time(Objects.requireNonNullElse(givenTime, operator ? OPERATOR_TIME : DEFAULT_TIME))
+              .faults(Objects.requireNonNullElse(givenFaults, operator ? "none" : "swarm"));
       return ArgumentUtils.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
     }
     OptionalLong ownSeed = givenSeeds == null ? OptionalLong.empty() : OptionalLong.of(seed);
@@ -509,7 +504,7 @@ public final class SimCommand extends Subcommand {
     }
     MinimizedRun minimized = null;
     Path file = trace;
-    if (first && !operator && !minimise.isZero()) {
+    if (first && !minimise.isZero()) {
       minimized = minimize(task, result);
     } else if (first && file != null) {
       Files.writeString(

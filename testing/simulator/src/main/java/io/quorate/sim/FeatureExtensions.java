@@ -36,6 +36,7 @@ final class FeatureExtensions implements SimulationExtension {
         yield NONE;
       }
       case LEADER_TASKS -> new LeaderTaskExtension(run);
+      case OPERATOR -> throw new IllegalStateException("OperatorPlans runs this plan");
       case MINORITY -> new ProgressCheck(run);
       case PROXY -> ProxyExtension.attach(run);
       case ROLLBACK -> RollbackRun.attach(run);

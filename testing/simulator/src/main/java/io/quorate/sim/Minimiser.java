@@ -63,7 +63,7 @@ public final class Minimiser {
       }
     }
     best = removeUnneededFeatures(best, kind);
-    if (best.level() > 0) {
+    if (best.level() > 0 && !best.has(SimFeature.OPERATOR)) {
       best = keepIfFailing(best, best.withLevel(0), kind);
     }
     best = keepIfFailing(best, best.withCalmNetwork(), kind);

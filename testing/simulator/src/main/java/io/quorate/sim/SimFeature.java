@@ -31,6 +31,8 @@ enum SimFeature {
   LEADER_TASKS("leader-tasks", 0.3, Scope.SWARM),
   /** The group switches between all four backends. */
   SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
+  /** An operator changes, moves and recovers the group, and makes mistakes. */
+  OPERATOR("operator", 0, Scope.ALL_BACKENDS),
   /** Before everything heals, a quorum must serve the clients while the rest is broken. */
   MINORITY("minority", 0, Scope.SWARM),
   /** A caller of the plain services sends its calls through any replica. */

@@ -271,6 +271,9 @@ public final class SimScript {
   private void checkFault(Fault fault, int line, long endNanos) {
     try {
       FaultValidator.validate(fault);
+      if (fault.kind() == FaultKind.OPERATE && !features.contains(SimFeature.OPERATOR)) {
+        throw new IllegalArgumentException("\"operate\" requires the line \"features operator\"");
+      }
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("line " + line + ": " + e.getMessage(), e);
     }
@@ -355,7 +358,8 @@ public final class SimScript {
       return false;
     }
     int number = Integer.parseInt(target.substring(1));
-    return number <= (target.startsWith("n") ? plan.cluster().nodes() : plan.workload().clients());
+    int nodes = plan.has(SimFeature.OPERATOR) ? NODES_MAX : plan.cluster().nodes();
+    return number <= (target.startsWith("n") ? nodes : plan.workload().clients());
   }
 
   /** Formats a plan as a script that {@link #parse} accepts. */

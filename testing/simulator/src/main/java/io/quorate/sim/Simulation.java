@@ -285,8 +285,11 @@ public final class Simulation {
           BUILT_IN.contains(backend.name()) ? FeatureSelection.RANDOM : FeatureSelection.NONE;
     }
     List<SimFeature> features = selection.select(options.seed, this::isEligible);
+    boolean operated = features.contains(SimFeature.OPERATOR);
     StorageModel model =
-        features.contains(SimFeature.SWITCH) ? StorageModel.SWITCHING : options.storageModel;
+        operated || features.contains(SimFeature.SWITCH)
+            ? StorageModel.SWITCHING
+            : options.storageModel;
     SimPlan plan =
         RandomSimulationPlanGenerator.generate(
             options.seed,
@@ -301,8 +304,17 @@ public final class Simulation {
     }
     if (options.level >= 0) {
       plan = plan.withLevel(options.level);
+    } else if (operated) {
+      plan = plan.withLevel(ControlState.LEVEL_MAX);
     } else if (!selection.isNone()) {
       plan = plan.withLevel(RandomSimulationPlanGenerator.randomLevel(options.seed));
+    }
+    if (operated) {
+      plan =
+          withSwitches(
+              OperatorPlans.from(plan, options.faults, selection.required(), options.nodes));
+      check(plan);
+      return plan;
     }
     boolean flexible =
         options.faults.equals("swarm")
@@ -324,6 +336,10 @@ public final class Simulation {
     };
   }
 
+  private boolean canOperate() {
+    return !options.audit && options.workloadFactory == null;
+  }
+
   private SimPlan withSwitches(SimPlan plan) {
     return options.switching ? plan.with(SimFeature.SWITCH, true) : plan;
   }
@@ -333,7 +349,16 @@ public final class Simulation {
    * quorum size.
    */
   public void check(SimPlan plan) {
-    boolean switching = withSwitches(plan).has(SimFeature.SWITCH);
+    boolean operated = plan.has(SimFeature.OPERATOR);
+    if (operated) {
+      if (!canOperate()) {
+        throw new IllegalArgumentException(
+            "the operator cannot be combined with an audit or your own state machine. Remove one of"
+                + " them");
+      }
+      OperatorPlans.check(withSwitches(plan));
+    }
+    boolean switching = operated || withSwitches(plan).has(SimFeature.SWITCH);
     if (plan.quorum() != 0 && switching) {
       throw new IllegalArgumentException(
           "backend switches are simulated only with majority quorums. Remove \"quorum\""
@@ -362,6 +387,9 @@ public final class Simulation {
 
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
+    if (plan.has(SimFeature.OPERATOR)) {
+      return OperatorPlans.run(backend, plan, options.capture, reproduce());
+    }
     return run(withSwitches(plan), FeatureExtensions::new);
   }
 

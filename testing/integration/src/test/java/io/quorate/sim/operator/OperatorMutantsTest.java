@@ -3,7 +3,9 @@
 package io.quorate.sim.operator;
 
 import io.quorate.core.greeting.Handshake;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -74,7 +76,37 @@ final class OperatorMutantsTest implements MutantSuite {
                     "false"),
             ReusedNameTest.class,
             "rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor",
-            "leads alone"));
+            "leads alone"),
+        MutantCase.story(
+            SourceMutant.named("stay connected to a displaced machine")
+                .replace(ControlStateTracker.class, "!displaced.isEmpty()", "false"),
+            WrongHolderTest.class,
+            "laggingReplicaDropsTheOldMachineWhenItCatchesUp",
+            "locked out"),
+        MutantCase.story(
+            SourceMutant.named("admit a joining directory while recovering")
+                .replace(Membership.class, "!record.memberState().isConfirmed()", "!isMember()"),
+            WrongHolderTest.class,
+            "recoveringReplicaRejectsALeftoverJoiningDirectory",
+            "is admitted"),
+        MutantCase.story(
+            SourceMutant.named("compare slots of different histories")
+                .replace(
+                    "io.quorate.core.group.peers.PeerState",
+                    "!source.conflictsWith(other.history.id())",
+                    "true"),
+            WrongHolderTest.class,
+            "joiningReplicaForgetsWhoHeldItsNameInAnOlderHistory",
+            "no progress"),
+        MutantCase.story(
+            SourceMutant.named("announce the slot of an early admission")
+                .replace(
+                    "io.quorate.core.group.peers.MembershipRecord",
+                    "changed.slot() == changed.joinSlot()",
+                    "false"),
+            WrongHolderTest.class,
+            "newMemberHoldsItsNameFromTheSlotOfItsAddition",
+            "the announced slot"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

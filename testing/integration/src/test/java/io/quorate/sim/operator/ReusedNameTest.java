@@ -2,17 +2,21 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Replicas.address;
+import static io.quorate.sim.operator.Replicas.generation;
+import static io.quorate.sim.operator.Replicas.hasRole;
+import static io.quorate.sim.operator.Replicas.report;
+import static io.quorate.sim.operator.Replicas.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
-import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,38 +24,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts the failures that the random operator has found. A step throws if a check fails. */
-final class ReusedNameTest {
-  private final DataCenter site = new DataCenter(new World(1, 1_000_000, new TraceLog(false)));
-  private final SimRandom random = site.world().random("test");
-  private final Inventory inventory = new Inventory(site.newSpec("raft"));
-  private final AdminClient admin =
-      new AdminClient(site, inventory, new HistoryChecker(site, inventory), random);
+final class ReusedNameTest extends OperatorFixture {
 
   @Test
   void rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor() {
-    Machine first = create("paxos");
+    SimNode first = create("paxos");
     var unused = admin.backUp(first);
     add("n2", "b");
     admin.remove(first);
-    Machine rebuilt = joining("n1", "a");
-    inventory.members.put(rebuilt.name(), rebuilt);
-    rebuilt.start();
-    var add = new ChangeRequest(new MemberChange.Add(rebuilt.name(), "a", false), null, true);
-    inventory
-        .voters()
-        .getLast()
-        .gateway()
-        .admin(new AdminCommand.ChangeMembers(add), new ResultSink(result -> {}), 0);
-    World world = site.world();
+    SimNode rebuilt = joining("n1", "a");
+    inventory.members.put(rebuilt.id(), rebuilt);
+    fleet.start(rebuilt);
+    var add = new ChangeRequest(new MemberChange.Add(rebuilt.id(), "a", false), null, true);
+    AdminClient.send(inventory.voters().getLast(), new AdminCommand.ChangeMembers(add));
+    World world = fleet.world();
     assertThat(
             world.runUntil(
-                () -> !rebuilt.snapshots().list().isEmpty(), world.now() + 5 * DataCenter.SECOND))
+                () -> !snapshots(rebuilt).list().isEmpty(), world.now() + 5 * Fleet.SECOND))
         .isTrue();
 
-    rebuilt.setPartitioned(true);
+    fleet.setPartitioned(rebuilt, true);
 
-    assertThat(
-            world.runUntil(() -> rebuilt.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
+    assertThat(world.runUntil(() -> hasRole(rebuilt, Role.LEADER), world.now() + 5 * Fleet.SECOND))
         .as("leads alone")
         .isFalse();
     admin.awaitCaughtUp(inventory.intact());
@@ -61,29 +55,27 @@ final class ReusedNameTest {
   @CsvSource({"raft, paxos, false", "paxos, vsr, true", "s3, raft, false", "s3, raft, true"})
   void wipedOnlyVoterDoesNotLeadFromTheSnapshotOfALearner(
       String from, String to, boolean crashesAfterDownload) {
-    Machine original = create(from);
-    admin.switchBackend(site.newSpec(to), inventory.intact());
+    SimNode original = create(from);
+    admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
     admin.add(joining("n2", "b"), true);
     admin.awaitCaughtUp(inventory.intact());
-    original.crash();
-    Machine empty = site.provision(original.name(), "a", inventory.currentFile());
-    inventory.substitutes.put(empty.name(), empty);
-    empty.start();
+    fleet.stop(original);
+    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
+    inventory.substitutes.put(empty.id(), empty);
+    fleet.start(empty);
 
-    World world = site.world();
+    World world = fleet.world();
     if (crashesAfterDownload) {
-      world.runUntil(
-          () -> !empty.snapshots().list().isEmpty(), world.now() + 5 * DataCenter.SECOND);
-      empty.crash();
-      empty.start();
+      world.runUntil(() -> !snapshots(empty).list().isEmpty(), world.now() + 5 * Fleet.SECOND);
+      fleet.stop(empty);
+      fleet.start(empty);
     }
-    assertThat(
-            world.runUntil(() -> empty.hasRole(Role.LEADER), world.now() + 5 * DataCenter.SECOND))
+    assertThat(world.runUntil(() -> hasRole(empty, Role.LEADER), world.now() + 5 * Fleet.SECOND))
         .as("leads alone")
         .isFalse();
-    assertThat(empty.gateway().report().health()).contains("empty or outdated");
+    assertThat(report(empty).health()).contains("empty or outdated");
 
-    empty.crash();
+    fleet.stop(empty);
     inventory.substitutes.clear();
     admin.awaitCaughtUp(inventory.intact());
   }
@@ -92,69 +84,71 @@ final class ReusedNameTest {
   void twoWipedVotersFormNoQuorumFromEachOthersSnapshots() {
     create("s3");
     add("n2", "b");
-    admin.switchBackend(site.newSpec("raft"), inventory.intact());
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), inventory.intact());
     admin.awaitCaughtUp(inventory.intact());
-    for (Machine original : inventory.intact()) {
-      original.crash();
-      Machine empty = site.provision(original.name(), original.address(), inventory.currentFile());
-      inventory.substitutes.put(empty.name(), empty);
-      empty.start();
-      admin.sleep(3 * DataCenter.SECOND);
+    for (SimNode original : inventory.intact()) {
+      fleet.stop(original);
+      SimNode empty = fleet.provision(original.id(), address(original), inventory.currentFile());
+      inventory.substitutes.put(empty.id(), empty);
+      fleet.start(empty);
+      admin.sleep(3 * Fleet.SECOND);
     }
 
     assertThat(inventory.substitutes.values())
-        .allMatch(empty -> empty.generation() == 1 && !empty.hasRole(Role.LEADER));
+        .allMatch(empty -> generation(empty) == 1 && !hasRole(empty, Role.LEADER));
   }
 
   @Test
   void oldMachineStopsAlthoughItsNameIsConnected() {
-    Machine old = create("raft");
+    SimNode old = create("raft");
     add("n2", "b");
     add("n3", "c");
-    old.crash();
+    fleet.stop(old);
     admin.remove(old);
     add("n1", "e");
-    admin.sleep(DataCenter.SECOND);
-    old.start();
+    admin.sleep(Fleet.SECOND);
+    fleet.start(old);
 
-    admin.sleep(2 * DataCenter.SECOND);
+    admin.sleep(2 * Fleet.SECOND);
 
-    assertThat(old.stopReason()).as("the old machine keeps running").contains("outdated");
+    assertThat(old.haltReason()).as("the old machine keeps running").contains("outdated");
     admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
   void emptyDirectoryIgnoresTheSwitchOfASupersededHistory() throws Exception {
-    Machine old = create("raft");
+    SimNode old = create("raft");
     RecoveryTools.Backup backup = admin.backUp(old);
-    admin.switchBackend(site.newSpec("vsr"), inventory.intact());
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
     inventory.beginHistory();
-    Machine restored = joining("n2", "b");
-    inventory.members.put(restored.name(), restored);
-    restored.setFile(inventory.currentFile());
-    new RecoveryTools(site, random).restore(backup, List.of(restored));
-    restored.start();
+    SimNode restored = joining("n2", "b");
+    inventory.members.put(restored.id(), restored);
+    fleet.setFile(restored, inventory.currentFile());
+    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
+    fleet.start(restored);
     admin.awaitCaughtUp(List.of(restored));
 
-    Machine empty = joining("n3", "c");
-    ConfigFile listsBoth = empty.file().joining(old.name(), old.address());
+    SimNode empty = joining("n3", "c");
+    ConfigFile listsBoth = fleet.file(empty).joining(old.id(), address(old));
 
-    assertThat(new MachineProbe(site, empty, old.file()).latestSwitch()).isNotNull();
-    assertThat(new MachineProbe(site, empty, listsBoth).latestSwitch()).isNull();
+    fleet.setFile(empty, fleet.file(old));
+    assertThat(SimProvisioner.latestSwitchSeenBy(empty)).isNotNull();
+    fleet.setFile(empty, listsBoth);
+    assertThat(SimProvisioner.latestSwitchSeenBy(empty)).isNull();
   }
 
   @Test
   void replicaThatMissedAMoveToAnotherBucketRejoinsWithTheNewFile() {
-    Machine first = create("s3");
-    Machine absent = add("n2", "b");
-    absent.crash();
-    admin.switchBackend(site.newSpec("s3"), List.of(first));
+    SimNode first = create("s3");
+    SimNode absent = add("n2", "b");
+    fleet.stop(absent);
+    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(first));
 
-    absent.setFile(inventory.currentFile());
-    absent.start();
+    fleet.setFile(absent, inventory.currentFile());
+    fleet.start(absent);
 
     admin.awaitCaughtUp(inventory.intact());
-    assertThat(absent.generation()).isEqualTo(1);
+    assertThat(generation(absent)).isEqualTo(1);
   }
 
   @Test
@@ -166,61 +160,61 @@ final class ReusedNameTest {
 
   @Test
   void recoveryCountsRebuiltMember() throws Backend.CannotRecover {
-    assertThat(loseDisk(rebuildAfterLostDisk()).hasRole(Role.RECOVERING)).isFalse();
+    assertThat(hasRole(loseDisk(rebuildAfterLostDisk()), Role.RECOVERING)).isFalse();
   }
 
   @Test
   void twoS3ReplicasWithOneNameDoNotKeepDeposingEachOther() {
-    Machine first = create("s3");
-    joining("n1", "b").start();
+    SimNode first = create("s3");
+    fleet.start(joining("n1", "b"));
 
-    admin.sleep(10 * DataCenter.SECOND);
+    admin.sleep(10 * Fleet.SECOND);
 
-    assertThat(first.gateway().report().epoch()).isLessThan(15);
+    assertThat(report(first).epoch()).isLessThan(15);
     admin.awaitCaughtUp(List.of());
   }
 
   @Test
   void switchDoesNotWaitForAFormerMemberWhoseAddressWasReused() {
-    Machine first = create("raft");
+    SimNode first = create("raft");
     add("n2", "b");
     admin.remove(first);
     add("n3", "a");
 
-    admin.switchBackend(site.newSpec("s3"), inventory.intact());
+    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), inventory.intact());
 
     assertThat(inventory.backend.name()).isEqualTo("s3");
   }
 
   @Test
   void secondGroupStopsAndTheOriginalDiskRejoins() {
-    Machine original = create("raft");
+    SimNode original = create("raft");
     add("n2", "b");
     add("n3", "c");
-    Machine empty = site.provision(original.name(), "a", original.file());
-    inventory.substitutes.put(empty.name(), empty);
-    empty.setPartitioned(true);
-    empty.start();
-    admin.sleep(2 * DataCenter.SECOND);
-    empty.setPartitioned(false);
+    SimNode empty = fleet.provision(original.id(), "a", fleet.file(original));
+    inventory.substitutes.put(empty.id(), empty);
+    fleet.setPartitioned(empty, true);
+    fleet.start(empty);
+    admin.sleep(2 * Fleet.SECOND);
+    fleet.setPartitioned(empty, false);
     assertStops(empty, StopReason.DUPLICATE_GROUP);
 
     inventory.substitutes.clear();
-    original.start();
+    fleet.start(original);
     admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
   void supersededMemberJoinsWithAnEmptyDirectory() throws Backend.CannotRecover {
-    Machine survivor = create("raft");
-    Machine old = add("n2", "b");
-    inventory.intact().forEach(Machine::crash);
-    new RecoveryTools(site, random).forceMembers(survivor, inventory.backend);
+    SimNode survivor = create("raft");
+    SimNode old = add("n2", "b");
+    inventory.intact().forEach(fleet::stop);
+    new RecoveryTools(fleet, random).forceMembers(survivor, inventory.backend);
     inventory.beginHistory();
-    inventory.members.put(survivor.name(), survivor);
-    survivor.start();
+    inventory.members.put(survivor.id(), survivor);
+    fleet.start(survivor);
     admin.awaitCaughtUp(inventory.intact());
-    old.start();
+    fleet.start(old);
     assertStops(old, StopReason.SUPERSEDED);
 
     add("n2", "b");
@@ -228,64 +222,32 @@ final class ReusedNameTest {
 
   @Test
   void memberThatMissedASwitchRejoinsWhenItReachesAPeer() {
-    List<Machine> others = List.of(create("s3"), add("n2", "b"));
-    Machine late = add("n3", "c");
-    late.crash();
-    admin.switchBackend(site.newSpec("raft"), others);
-    admin.sleep(5 * DataCenter.SECOND);
-    late.setPartitioned(true);
-    late.start();
+    List<SimNode> others = List.of(create("s3"), add("n2", "b"));
+    SimNode late = add("n3", "c");
+    fleet.stop(late);
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), others);
+    admin.sleep(5 * Fleet.SECOND);
+    fleet.setPartitioned(late, true);
+    fleet.start(late);
     assertStops(late, StopReason.SWITCH_MISSED);
 
-    late.setPartitioned(false);
+    fleet.setPartitioned(late, false);
     admin.awaitCaughtUp(inventory.intact());
-    assertThat(late.gateway().report().protocol().details()).doesNotContainKey(StopReason.DETAIL);
+    assertThat(report(late).protocol().details()).doesNotContainKey(StopReason.DETAIL);
   }
 
-  private void assertStops(Machine machine, StopReason reason) {
-    admin.sleep(2 * DataCenter.SECOND);
-    assertThat(machine.gateway().report().protocol().details())
+  private void assertStops(SimNode machine, StopReason reason) {
+    admin.sleep(2 * Fleet.SECOND);
+    assertThat(report(machine).protocol().details())
         .containsEntry(StopReason.DETAIL, reason.label());
   }
 
   /** Recovers and then rebuilds n3 in a VSR group of three. Returns n2. */
-  private Machine rebuildAfterLostDisk() throws Backend.CannotRecover {
+  private SimNode rebuildAfterLostDisk() throws Backend.CannotRecover {
     create("vsr");
-    Machine second = add("n2", "b");
+    SimNode second = add("n2", "b");
     admin.remove(loseDisk(add("n3", "c")));
     add("n3", "c");
     return second;
-  }
-
-  private Machine create(String backend) {
-    inventory.backend = site.newSpec(backend);
-    inventory.beginHistory();
-    Machine first = joining("n1", "a");
-    inventory.members.put(first.name(), first);
-    first.setFile(inventory.currentFile());
-    first.start();
-    admin.awaitCaughtUp(List.of(first));
-    return first;
-  }
-
-  private Machine joining(String name, String address) {
-    return site.provision(
-        NodeId.of(name), address, inventory.currentFile().joining(NodeId.of(name), address));
-  }
-
-  private Machine add(String name, String address) {
-    Machine machine = joining(name, address);
-    admin.add(machine, false);
-    return machine;
-  }
-
-  private Machine loseDisk(Machine old) throws Backend.CannotRecover {
-    old.crash();
-    Machine machine = site.provision(old.name(), old.address(), inventory.currentFile());
-    inventory.members.put(machine.name(), machine);
-    new RecoveryTools(site, random).recoverLostDisk(machine, 0);
-    machine.start();
-    admin.awaitCaughtUp(List.of(machine));
-    return machine;
   }
 }

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the backends that a run can switch to. The settings of a {@link BackendSpec} consist of a
- * key prefix and the seed of a random configuration.
+ * key prefix and the seed of a random configuration. Without a seed, it has the default
+ * configuration.
  */
-final class BackendCatalog {
+public final class BackendCatalog {
   /**
    * The key prefixes for logs in the object store. With two prefixes, a run can move the log to
    * another prefix and later reuse the first one.
@@ -29,6 +30,7 @@ final class BackendCatalog {
   private final Map<String, SimBackend> backends = new TreeMap<>();
   private final RemoteLogPlugin remote;
   private final BucketInvariant bucketInvariant;
+  private int prefixesUsed;
 
   BackendCatalog(SimCluster cluster, List<SimPlugin> plugins, LongConsumer onRetire) {
     this.cluster = cluster;
@@ -49,14 +51,26 @@ final class BackendCatalog {
   }
 
   BackendSpec randomSpec(SimRandom random) {
-    return randomSpec(random.pick(List.copyOf(backends.keySet())), random);
+    return randomSpec(random.pick(names()), random);
   }
 
   BackendSpec randomSpec(String name, SimRandom random) {
     return new BackendSpec(name, random.pick(PREFIXES) + "/" + random.below(1 << 30));
   }
 
-  boolean usesObjectStore(BackendSpec spec) {
+  /** Returns the names of the backends. */
+  public List<String> names() {
+    return List.copyOf(backends.keySet());
+  }
+
+  /** Returns a backend's default settings. Those for an object store have an unused prefix. */
+  public BackendSpec newDefaultSpec(String name) {
+    var spec = new BackendSpec(name, "");
+    return usesObjectStore(spec) ? new BackendSpec(name, "p" + ++prefixesUsed + "/") : spec;
+  }
+
+  /** Returns true if the backend keeps its log in the object store. */
+  public boolean usesObjectStore(BackendSpec spec) {
     return template(spec).traits().sharedStore();
   }
 
@@ -75,11 +89,18 @@ final class BackendCatalog {
         : template;
   }
 
-  Backend backend(BackendSpec spec) {
+  /** Creates a backend. */
+  public Backend backend(BackendSpec spec) {
+    if (spec.settings().isEmpty() || spec.settings().endsWith("/")) {
+      return usesObjectStore(spec)
+          ? remote.defaultBackendAt(prefix(spec))
+          : template(spec).ordinarily().create().apply(random(spec));
+    }
     return configure(spec).create().apply(random(spec));
   }
 
-  @Nullable RemoteLogManager remoteLog(
+  /** Returns the backend's log in the object store, or null if it uses disks. */
+  public @Nullable RemoteLogManager remoteLog(
       BackendSpec spec, RemoteLogPlugin.BlockingContext context, SimRandom random) {
     return usesObjectStore(spec)
         ? remote.remoteLog(prefix(spec), cluster.group(), context, random)
@@ -95,6 +116,6 @@ final class BackendCatalog {
   }
 
   private static String prefix(BackendSpec spec) {
-    return spec.settings().substring(0, spec.settings().indexOf('/'));
+    return spec.settings().substring(0, Math.max(0, spec.settings().indexOf('/')));
   }
 }

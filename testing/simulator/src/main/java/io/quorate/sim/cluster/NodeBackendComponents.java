@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Backend;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -23,6 +24,7 @@ import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
+import io.quorate.sim.oracle.ForwardingBackend;
 import io.quorate.sim.oracle.InstrumentedBackend;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.outside.Receiver;
@@ -77,7 +79,14 @@ final class NodeBackendComponents {
     // violate them, and safety relies on its peers rejecting it.
     List<ProtocolInvariant> rules =
         node.isRolledBack() && !next.usesObjectStore() ? List.of() : next.invariants();
-    CoreObserver watching = new CoreObserver(world, next.oracle(), id, rules);
+    boolean observed = !cluster.isOperated(); // The oracle follows a single history.
+    Backend backend =
+        observed
+            ? new InstrumentedBackend(
+                next.backend(),
+                new CoreObserver(world, next.oracle(), id, rules),
+                made -> core = made)
+            : new UnobservedBackend(next.backend());
     members = initial.membership();
     SimTransport ownTransport =
         new SimTransport(
@@ -98,7 +107,7 @@ final class NodeBackendComponents {
                 .addresses()
                 .atStart(id, initial.contacts(), initial.directory().members().configuration()));
     PeerConnections.of(ownTransport).useRoutes(connector);
-    if (next.usesObjectStore()) {
+    if (observed && next.usesObjectStore()) {
       ownTransport.knowsOnly(initial.contacts());
     }
     if (node.isUp()) { // The process is switching its backend.
@@ -107,14 +116,18 @@ final class NodeBackendComponents {
     return new Replica.Components(
         new Seat(
             cluster.group(), id, initial.voters(), node.location().address(), own.child("core")),
-        new InstrumentedBackend(next.backend(), watching, made -> core = made),
+        backend,
         process.machine(),
         new ReplicaStorage(
             new SimLogStore(
                 disk,
                 crashSwitch,
                 own.child("disk"),
-                (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
+                (write, discarded) -> {
+                  if (observed) {
+                    next.oracle().onDurable(id, write, discarded);
+                  }
+                }),
             new SimSnapshotStore(disk, crashSwitch),
             objects,
             initial.membership(),
@@ -219,5 +232,17 @@ final class NodeBackendComponents {
   /** Returns the membership of the last backend that was started, even if it has stopped. */
   @Nullable Membership members() {
     return members;
+  }
+
+  private final class UnobservedBackend extends ForwardingBackend {
+    UnobservedBackend(Backend backend) {
+      super(backend);
+    }
+
+    @Override
+    public ReplicaCore core(Seat seat) {
+      core = backend.core(seat);
+      return core;
+    }
   }
 }

@@ -80,6 +80,11 @@ public final class NodeLocation {
     return other != null && other != node && node.canReach(other) ? other : null;
   }
 
+  /** Returns the running machine that answers at the address in the file for a peer, or null. */
+  @Nullable SimNode reachListed(NodeId peer) {
+    return reach(addressOf(peer, cluster.isOperated() ? listed : Map.of()));
+  }
+
   /**
    * Returns a peer's address. Unless an operator writes the files, a machine finds the peers for
    * which it has no address, as if its file were kept up to date.

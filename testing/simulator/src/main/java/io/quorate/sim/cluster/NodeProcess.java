@@ -37,6 +37,7 @@ final class NodeProcess {
   private final NodeBackendComponents backend;
   private int runNumber;
   private int codeVersion;
+  private boolean poweredOn = true;
   private boolean mayHalt;
   private boolean staysHalted;
   private CrashSwitch crashSwitch = new CrashSwitch();
@@ -68,6 +69,14 @@ final class NodeProcess {
     return startRefusal;
   }
 
+  boolean isPoweredOn() {
+    return poweredOn;
+  }
+
+  void setPoweredOn(boolean on) {
+    poweredOn = on;
+  }
+
   int runNumber() {
     return runNumber;
   }
@@ -83,7 +92,7 @@ final class NodeProcess {
   }
 
   void start() {
-    if (replica != null || node.isDead() || node.isGone()) {
+    if (replica != null || !poweredOn || node.isDead() || node.isGone()) {
       return;
     }
     if (!node.config().tryPrepareStart()) {
@@ -126,7 +135,9 @@ final class NodeProcess {
           TraceKind.LIFE, node.machine().value(), null, "cannot start: " + fault.getMessage(), 0);
       clearVolatileState();
       String reason = String.valueOf(fault.getMessage());
-      if (redeployIfTooOld(reason) || reason.equals(SimLogStore.SYNC_FAILED)) {
+      if (cluster.isOperated()
+          || redeployIfTooOld(reason)
+          || reason.equals(SimLogStore.SYNC_FAILED)) {
         world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
         return;
       }

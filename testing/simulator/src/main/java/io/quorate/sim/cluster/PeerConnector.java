@@ -5,8 +5,10 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
+import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.PeerRoutes;
 import io.quorate.sim.net.SimTransport;
+import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the member addresses of one transport, and dials them. */
 final class PeerConnector implements PeerRoutes {
   private static final long CONNECT_EVERY_NANOS = 200_000_000;
+  private static final int DIAL_NANOS_MAX = 20_000_000;
 
   private final SimCluster cluster;
   private final SimNode node;
   private final SimTransport own;
+  private final SimRandom random;
   private final MemberAddresses<String> initial;
   private SortedMap<NodeId, String> addresses;
 
@@ -27,6 +31,7 @@ final class PeerConnector implements PeerRoutes {
     this.cluster = cluster;
     this.node = node;
     this.own = own;
+    random = cluster.world().random("dialer/" + node.machine() + "/" + node.runNumber());
     this.addresses = addresses;
     initial = new MemberAddresses<>(addresses, address -> address);
   }
@@ -61,13 +66,21 @@ final class PeerConnector implements PeerRoutes {
    * retries continue indefinitely because the set of peers can change.
    */
   void connect() {
-    if (!own.equals(node.backend().transport()) || !node.isUp()) {
+    if (!isRunning()) {
       return;
     }
     // A replica that missed a switch looks for the new backend once it has lost its leader.
     boolean switchable = cluster.isSwitchable();
     if (switchable && !node.isPaused()) {
       own.expireConnections();
+    }
+    if (isExclusive()) {
+      // The order of the calls decides which machine gets a name.
+      addresses.keySet().forEach(this::dialSoon);
+      cluster
+          .world()
+          .after(random.between(CONNECT_EVERY_NANOS / 2, 2 * CONNECT_EVERY_NANOS), this::connect);
+      return;
     }
     boolean all = true;
     for (SimNode other : cluster.nodes()) {
@@ -80,8 +93,18 @@ final class PeerConnector implements PeerRoutes {
     }
   }
 
+  private boolean isRunning() {
+    return own.equals(node.backend().transport()) && node.isUp();
+  }
+
+  private void dialSoon(NodeId peer) {
+    if (!peer.equals(node.id()) && PeerConnections.of(own).destinationOf(peer) == null) {
+      cluster.world().after(random.below(DIAL_NANOS_MAX), () -> dial(peer));
+    }
+  }
+
   private boolean dial(NodeId peer) {
     SimNode found = node.location().reach(node.location().addressOf(peer, addresses));
-    return found != null && own.connect(peer, found.backend().transport());
+    return found != null && isRunning() && own.connect(peer, found.backend().transport());
   }
 }

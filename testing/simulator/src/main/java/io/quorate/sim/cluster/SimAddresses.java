@@ -43,6 +43,11 @@ public final class SimAddresses {
     records.put(hostOf(host), new DnsRecord(resolve(host), world.now() + delayNanos, ip));
   }
 
+  /** Returns the IP address that was last published for a host. An unknown host gets a new one. */
+  public String publishedIp(String host) {
+    return records.computeIfAbsent(hostOf(host), unused -> new DnsRecord(null, 0, newIp())).ip;
+  }
+
   /** Returns the IP address to which an address resolves now, or null if its host is unknown. */
   public @Nullable String resolve(String address) {
     String host = hostOf(address);

@@ -46,8 +46,7 @@ public final class SimBackendSwitchManager implements AutoCloseable {
 
   private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
     var process =
-        new SwitchingReplicaEnvironment(
-            cluster, node, context, history, step -> onStep(node, step));
+        new CheckedSwitchEnvironment(cluster, node, context, history, step -> onStep(node, step));
     SwitchingReplicaEnvironment previous = processes.put(node.id(), process);
     if (previous != null) {
       previous.close();

@@ -218,12 +218,17 @@ public final class SimCluster {
    */
   public void join(NodeId id) {
     if (!nodes.containsKey(id)) {
-      SimDisk disk = new SimDisk();
-      disks.put(id, disk);
-      SimNode node = new SimNode(this, id, id, disk, newClock(id.value()));
-      nodes.put(id, node);
-      node.start();
+      add(id, id).start();
     }
+  }
+
+  /** Adds a machine with an empty disk, without starting it. */
+  SimNode add(NodeId machine, NodeId replica) {
+    SimDisk disk = new SimDisk();
+    disks.put(machine, disk);
+    SimNode node = new SimNode(this, machine, replica, disk, newClock(machine.value()));
+    nodes.put(machine, node);
+    return node;
   }
 
   /** Returns true if the node is an initial member of the group. */
@@ -233,12 +238,28 @@ public final class SimCluster {
 
   /** Returns the given machine ID, or the ID of a substitute if that machine was decommissioned. */
   public String inPlaceOf(String name) {
+    if (isOperated() && name.startsWith("n")) {
+      return runningAs(NodeId.of(name)).machine().value();
+    }
     SimNode node = name.startsWith("n") ? nodes.get(NodeId.of(name)) : null;
     if (node == null || !node.isGone()) {
       return name;
     }
     List<SimNode> left = nodes.values().stream().filter(each -> !each.isGone()).toList();
     return left.get(Math.max(0, members.indexOf(node.id())) % left.size()).id().value();
+  }
+
+  /** Returns a machine that runs a replica of this name, or otherwise any machine that is on. */
+  private SimNode runningAs(NodeId name) {
+    List<SimNode> on = nodes().stream().filter(node -> node.process().isPoweredOn()).toList();
+    for (SimNode node : on) {
+      if (node.id().equals(name)) {
+        return node;
+      }
+    }
+    return on.isEmpty()
+        ? nodes().getFirst()
+        : on.get(Math.floorMod(name.value().hashCode(), on.size()));
   }
 
   /** Returns the remaining members whose disks the simulation may damage permanently. */

@@ -7,6 +7,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.sleep.ProcessFailureDetector;
 import io.quorate.sim.net.Link;
+import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimProcess;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.World;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Runs several groups on the same machines, with the process heartbeats that let idle groups sleep.
@@ -112,13 +113,15 @@ public final class SimMachines {
       if (!unmonitored.contains(peer)
           && groups.stream().anyMatch(group -> carriesHeartbeat(group, peer, machine))) {
         if (detector.onHeartbeat(world.now())) {
-          report(machine, peer, listener -> listener.resumed(peer));
+          report(machine, peer, Transport.Listener::resumed);
         }
         groups.forEach(group -> reconnect(group, machine, peer));
       }
       if (detector.check(world.now())) {
         report(
-            machine, peer, listener -> listener.overdue(peer, detector.silentNanos(world.now())));
+            machine,
+            peer,
+            (listener, name) -> listener.overdue(name, detector.silentNanos(world.now())));
       }
     }
   }
@@ -143,15 +146,21 @@ public final class SimMachines {
     if (own == null || !node.isLive()) {
       return;
     }
-    if (own.hasStopped(peer)) {
+    NodeId name = group.node(peer).id();
+    if (own.hasStopped(name)) {
       node.loseConnection(peer);
     } else if (other != null && node.canReach(group.node(peer))) {
-      own.monitor(peer, other);
+      own.monitor(name, other);
     }
   }
 
-  private void report(NodeId machine, NodeId peer, Consumer<Transport.Listener> report) {
-    transportsOn(machine).forEach(transport -> transport.report(peer, report));
+  private void report(NodeId machine, NodeId peer, BiConsumer<Transport.Listener, NodeId> report) {
+    for (SimTransport transport : transportsOn(machine)) {
+      NodeId name = PeerConnections.of(transport).peerOn(peer);
+      if (name != null) {
+        transport.report(name, listener -> report.accept(listener, name));
+      }
+    }
   }
 
   private List<SimTransport> transportsOn(NodeId machine) {

@@ -22,6 +22,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
@@ -372,7 +373,12 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
-    process.toTransport(transport -> transport.breakConnection(peer));
+    process.toTransport(transport -> {
+      NodeId name = PeerConnections.of(transport).peerOn(peer);
+      if (name != null) {
+        transport.breakConnection(name);
+      }
+    });
   }
 
   /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
@@ -489,5 +495,10 @@ public final class SimNode implements SimActorHost.HostMachine {
   void decommission() {
     decommissioned = true;
     world.after(0, this::crash);
+  }
+
+  @Override
+  public String toString() {
+    return machine.value();
   }
 }

@@ -45,7 +45,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
     this.cluster = cluster;
     this.node = node;
     this.process = process;
-    connections = new SimConnections(cluster, node.id().value(), List.of());
+    connections = new SimConnections(cluster, node.machine().value(), List.of());
   }
 
   /** Starts the process. The actors that switch the backend have no work, and are never run. */

@@ -5,15 +5,16 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Answers startup probes from the peers that a machine can reach. No virtual time passes. */
 record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvironment environment)
@@ -21,31 +22,41 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   @Override
   public PeerAnswers queryPeers() {
     SortedMap<NodeId, List<NodeId>> members = new TreeMap<>();
-    LogSeal latest = null;
-    for (SimNode peer : responding(config.peers())) {
-      members.put(
-          peer.id(), viewOf(peer).configuration().members().stream().map(Member::node).toList());
-      LogSeal seal = peer.lifecycle().status().seal();
-      if (LogSeal.generationOf(seal) > LogSeal.generationOf(latest)) {
-        latest = seal;
-      }
-    }
-    return new PeerAnswers(members, latest);
+    responding(environment.node, config.peers())
+        .forEach((name, peer) -> members.put(name, advertisedBy(peer)));
+    BackendSwitchStatus latest = latestSwitch(environment.node, config.peers());
+    return new PeerAnswers(members, latest == null ? null : latest.seal());
   }
 
   @Override
   public SortedMap<NodeId, GroupView> queryViews(List<NodeId> peers) {
     SortedMap<NodeId, GroupView> views = new TreeMap<>();
-    responding(peers).forEach(peer -> views.put(peer.id(), viewOf(peer)));
+    responding(environment.node, peers).forEach((name, peer) -> views.put(name, viewOf(peer)));
+    views.values().removeIf(view -> view.configuration().members().isEmpty());
     return views;
   }
 
-  private List<SimNode> responding(List<NodeId> peers) {
-    SimNode self = cluster.node(config.self());
-    return cluster.nodes().stream()
-        .filter(peer ->
-            peers.contains(peer.id()) && !self.config().losesProbes() && self.canReach(peer))
-        .toList();
+  static @Nullable BackendSwitchStatus latestSwitch(SimNode self, List<NodeId> peers) {
+    return BackendSwitchStatus.latestSwitch(
+        responding(self, peers).values().stream().map(peer -> peer.lifecycle().status()).toList());
+  }
+
+  private static SortedMap<NodeId, SimNode> responding(SimNode self, List<NodeId> peers) {
+    SortedMap<NodeId, SimNode> found = new TreeMap<>();
+    for (NodeId name : peers) {
+      SimNode peer = self.location().reachListed(name);
+      if (peer != null && !self.config().losesProbes()) {
+        found.put(name, peer);
+      }
+    }
+    return found;
+  }
+
+  private List<NodeId> advertisedBy(SimNode peer) {
+    // The default file of a joining machine lists no members, so its transport knows too few.
+    return cluster.isOperated()
+        ? List.copyOf(peer.location().known().keySet())
+        : viewOf(peer).configuration().members().stream().map(Member::node).toList();
   }
 
   private static GroupView viewOf(SimNode peer) {
@@ -72,6 +83,7 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
 
   @Override
   public BackendSpec settingsOf(String backend) {
-    return cluster.spec(cluster.node(config.self()).disk().configuredGeneration());
+    int generation = environment.node.disk().configuredGeneration();
+    return generation < 0 ? new BackendSpec(backend, "") : cluster.spec(generation);
   }
 }

@@ -73,6 +73,7 @@ public final class SimDisk {
   private byte @Nullable [] results;
   private byte @Nullable [] backend;
   private int configuredGeneration = -1;
+  private @Nullable String logBackend;
   private LogBase base = LogBase.EMPTY;
   private final HashSet<ChainHash> lost = new HashSet<>();
   private @Nullable PreTruncationState beforeTruncation;
@@ -196,6 +197,16 @@ public final class SimDisk {
   /** Sets the backend in the machine's configuration file to that of the given generation. */
   public void configure(int generation) {
     configuredGeneration = generation;
+  }
+
+  /** Returns the name of the backend that created the log, or null if it was not recorded. */
+  public @Nullable String logBackend() {
+    return logBackend;
+  }
+
+  /** Records the name of the backend that created the log. */
+  public void setLogBackend(String name) {
+    logBackend = name;
   }
 
   /**

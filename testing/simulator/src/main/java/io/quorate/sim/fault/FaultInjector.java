@@ -166,6 +166,8 @@ public final class FaultInjector {
           forEachTarget(fault.place(), node -> requireBucket(fault).faults().mend(node.id()));
       case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
+      case OPERATE ->
+          throw new IllegalArgumentException("\"operate\" requires \"features operator\"");
       case ELECTION_STORM -> startStorm(fault);
       case DRIFT -> forEachTarget(fault.place(), node -> node.clock().setRate(fault.amount()));
       case STORE_OUTAGE,
@@ -344,7 +346,7 @@ public final class FaultInjector {
   /** Ends a fault after a replica other than {@code node} becomes leader, or at the deadline. */
   private void endAfterLeaderChange(Fault fault, String node, long untilNanos, World.Action end) {
     SimNode leader = cluster.leader();
-    boolean leaderChanged = leader != null && !leader.id().value().equals(node);
+    boolean leaderChanged = leader != null && !leader.machine().value().equals(node);
     if (stopped) {
       return;
     }
@@ -588,16 +590,17 @@ public final class FaultInjector {
 
   private String resolveTarget(String target) {
     SimNode leader = cluster.leader();
+    List<NodeId> fallbacks = cluster.members().isEmpty() ? cluster.machines() : cluster.members();
     if (target.equals("leader")) {
-      return leader == null ? cluster.members().getFirst().value() : leader.id().value();
+      return leader == null ? fallbacks.getFirst().value() : leader.machine().value();
     }
     if (target.equals("follower")) {
       for (SimNode node : cluster.nodes()) {
         if (node != leader && node.isUp()) {
-          return node.id().value();
+          return node.machine().value();
         }
       }
-      return cluster.members().getLast().value();
+      return fallbacks.getLast().value();
     }
     return cluster.inPlaceOf(target);
   }

@@ -187,7 +187,9 @@ public enum FaultKind {
   /** Adds 1 through one replica, without a session or retries. This is not a fault. */
   INCREMENT_AT("increment-at", "call"),
   /** Asks a replica to take a snapshot. This is not a fault. */
-  SNAPSHOT("snapshot", "call");
+  SNAPSHOT("snapshot", "call"),
+  /** A step of the simulated operator, such as {@code wipe}. The amount seeds its choices. */
+  OPERATE("operate", "operator");
 
   private final String keyword;
   private final String family;
@@ -220,7 +222,7 @@ public enum FaultKind {
       case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT, OTHER_GROUP -> false;
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
       case WRITE_TO, READ_FROM, RESUME, RECONNECT, STORE_RECONNECT -> false;
-      case INCREMENT, INCREMENT_AT, SNAPSHOT -> false;
+      case INCREMENT, INCREMENT_AT, SNAPSHOT, OPERATE -> false;
     };
   }
 
@@ -241,6 +243,7 @@ public enum FaultKind {
         && this != STORE_SLOW
         && this != STORE_HOLD
         && this != STORE_DENY
+        && this != OPERATE
         && this != WRITE;
   }
 
@@ -263,7 +266,7 @@ public enum FaultKind {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT, STORE_HOLD -> true;
       case ROT_ENTRY, ROT_HEADER, MISDIRECT, CHANGE_MEMBERS, DROP, DELAY -> true;
-      case ELECTION_STORM, DRIFT, OTHER_GROUP, DEPLOY, WRITE_TO -> true;
+      case ELECTION_STORM, DRIFT, OTHER_GROUP, DEPLOY, WRITE_TO, OPERATE -> true;
       default -> false;
     };
   }

@@ -37,6 +37,12 @@ public final class FaultValidator {
         && !fault.place().matches("no\\.[0-9]{1,9}")) {
       throw invalid(fault, "takes a message type or a number such as no.3, was " + fault.place());
     }
+    if (kind == FaultKind.OPERATE) {
+      OperatorStep.named(fault.place());
+      if (fault.when() != null) {
+        throw invalid(fault, "cannot wait for an event. Use \"at\"");
+      }
+    }
     if (kind.isOfReplicas()) {
       validateTarget(fault, fault.place());
       validateTarget(fault, fault.other());

@@ -29,6 +29,7 @@ public final class PeerConnections {
   private @Nullable Listener listener;
   private String agreement = "";
   private long closedAtNanos = -1;
+  private final Map<NodeId, String> lastProblems = new TreeMap<>();
 
   /** The members that the replica has reported, or null if it has not reported any yet. */
   private @Nullable List<NodeId> members;
@@ -41,6 +42,9 @@ public final class PeerConnections {
 
   /** The connections that process heartbeats cover. */
   private final Map<NodeId, PeerConnections> monitored = new TreeMap<>();
+
+  /** The trace message for a new exclusive connection between two machines. */
+  public record Connected(NodeId dialer, NodeId acceptor) {}
 
   PeerConnections(World world, SimNetwork network, NodeId self) {
     this.world = world;
@@ -66,6 +70,16 @@ public final class PeerConnections {
     }
     PeerConnections holder = latest.get(peer);
     return holder == null ? null : holder.machine();
+  }
+
+  /** Returns the name under which a machine is connected, or null if it is not. */
+  public @Nullable NodeId peerOn(NodeId machine) {
+    for (PeerConnections peer : latest.values()) {
+      if (peer.machine().equals(machine)) {
+        return peer.self;
+      }
+    }
+    return routes.isExclusive() ? null : machine;
   }
 
   NodeId self() {
@@ -131,8 +145,7 @@ public final class PeerConnections {
     if (holderOf(peer) != null) {
       return true;
     }
-    if (!agreesWith(other)
-        && other.latest.values().removeIf(old -> old.machine().equals(machine()))) {
+    if (!agreesWith(other) && !routes.isExclusive() && other.latest.remove(self) != null) {
       other.breakConnection(self); // They were connected before a backend switch.
     }
     if (!isOpen() || !other.isOpen()) {
@@ -176,9 +189,14 @@ public final class PeerConnections {
     if (problem == null) {
       latest.put(expected, other);
       other.latest.put(self, this);
+      lastProblems.remove(expected);
+      if (routes.isExclusive()) {
+        world.tell(
+            TraceKind.LIFE, machine().value(), null, new Connected(machine(), other.machine()), 0);
+      }
       return true;
     }
-    if (agreesWith(other)) {
+    if (!problem.equals(lastProblems.put(expected, problem))) {
       world.coverage().hit("net.refused a replica");
       world.tell(TraceKind.DROP, machine().value(), other.machine().value(), problem, 0);
     }
@@ -195,9 +213,8 @@ public final class PeerConnections {
   void expire() {
     for (PeerConnections peer : List.copyOf(latest.values())) {
       if (hasEnded(peer)) {
-        latest.remove(peer.self);
-        admitted.removeIf(each -> routes.isExclusive() && each.equals(peer));
         breakConnection(peer.self);
+        latest.remove(peer.self);
       }
     }
   }

@@ -2,8 +2,17 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Replicas.address;
+import static io.quorate.sim.operator.Replicas.generation;
+import static io.quorate.sim.operator.Replicas.hasRole;
+import static io.quorate.sim.operator.Replicas.report;
+import static io.quorate.sim.operator.Replicas.snapshots;
+import static io.quorate.sim.operator.Replicas.status;
+import static io.quorate.sim.operator.Replicas.writes;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
@@ -16,6 +25,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,21 +33,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Sends the operator's commands to the running group, and waits for them in virtual time. */
-record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker, SimRandom random) {
-  private static final long POLL_NANOS = 50 * DataCenter.MILLI;
-  private static final long ESCALATE_NANOS = DataCenter.SECOND;
-  private static final long TIMEOUT_NANOS = 60 * DataCenter.SECOND;
+record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, SimRandom random) {
+  private static final long POLL_NANOS = 50 * Fleet.MILLI;
+  private static final long ESCALATE_NANOS = Fleet.SECOND;
+  private static final long TIMEOUT_NANOS = 60 * Fleet.SECOND;
 
   /** Lets time pass, and throws if a check has failed. */
   void sleep(long nanos) {
-    site.world().runUntil(site.world().now() + nanos);
-    if (site.world().failure() != null) {
-      throw new IllegalStateException(site.world().failure());
+    fleet.world().runUntil(fleet.world().now() + nanos);
+    if (fleet.world().failure() != null) {
+      throw new IllegalStateException(fleet.world().failure());
     }
   }
 
@@ -46,53 +55,72 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
    * later starts the learners too. The run fails if that does not help.
    */
   void await(String goal, BooleanSupplier condition) {
-    for (long waited = 0; !condition.getAsBoolean(); waited += POLL_NANOS) {
+    await(goal, 0, condition);
+  }
+
+  private void await(String goal, long extraNanos, BooleanSupplier condition) {
+    long deadlineNanos = Math.max(fleet.world().now(), checker.faults().endNanos()) + TIMEOUT_NANOS;
+    for (long waited = -extraNanos; !condition.getAsBoolean(); waited += POLL_NANOS) {
       if (waited == ESCALATE_NANOS) {
         reconnect(inventory.voters());
       } else if (waited == 4 * ESCALATE_NANOS || waited == 8 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
-      } else if (waited == 12 * ESCALATE_NANOS) {
-        inventory.intact().stream().filter(Machine::isUp).forEach(this::updateFileIfAdvised);
-      } else if (waited == TIMEOUT_NANOS) {
-        site.machines(Machine::isUp)
+      } else if (waited > 0 && waited % (12 * ESCALATE_NANOS) == 0) {
+        inventory.intact().stream().filter(SimNode::isUp).forEach(this::updateFileIfAdvised);
+      } else if (fleet.world().now() >= deadlineNanos) {
+        fleet
+            .machines(SimNode::isUp)
             .forEach(machine ->
-                machine.trace(
-                    machine.gateway().report().health()
-                        + "; members: "
-                        + machine.status().members()));
-        site.world().fail("no progress while waiting for " + goal);
+                fleet.trace(
+                    machine, report(machine).health() + "; members: " + status(machine).members()));
+        fleet.world().fail("no progress while waiting for " + goal);
       }
       sleep(POLL_NANOS);
     }
   }
 
+  /** Repeats an offline command for as long as injected faults can explain its failure. */
+  void retry(String goal, BooleanSupplier attempt) {
+    for (long startNanos = fleet.world().now();
+        !attempt.getAsBoolean();
+        startNanos = fleet.world().now()) {
+      if (startNanos > checker.faults().endNanos()) {
+        fleet.world().fail(goal + " has failed");
+      }
+      sleep(ESCALATE_NANOS);
+    }
+  }
+
   /** Follows the message of a replica that missed a switch and lists no running member. */
-  private void updateFileIfAdvised(Machine member) {
+  private void updateFileIfAdvised(SimNode member) {
     boolean listsAPeer =
         inventory.intact().stream()
             .anyMatch(peer ->
                 peer.isUp()
-                    && peer.generation() > member.generation()
-                    && peer.address().equals(member.file().members().get(peer.name())));
+                    && generation(peer) > generation(member)
+                    && address(peer).equals(fleet.file(member).members().get(peer.id())));
     if (!listsAPeer && HistoryChecker.hasMissedSwitch(member)) {
-      member.crash();
-      member.setFile(inventory.currentFile());
-      member.start();
+      fleet.stop(member);
+      fleet.setFile(member, inventory.currentFile());
+      fleet.start(member);
     }
   }
 
   /** Ends the partition, and starts those of the given members that are intact. */
-  void reconnect(List<Machine> members) {
-    for (Machine machine : site.machines(Machine::isPartitioned)) {
-      machine.trace("is reconnected");
-      machine.setPartitioned(false);
+  void reconnect(List<SimNode> members) {
+    for (SimNode machine : fleet.machines(fleet::isPartitioned)) {
+      fleet.trace(machine, "is reconnected");
+      fleet.setPartitioned(machine, false);
     }
-    members.stream().filter(inventory.intact()::contains).forEach(Machine::start);
+    members.stream()
+        .filter(member -> inventory.intact().contains(member) && member != inventory.inTransit)
+        .forEach(fleet::start);
   }
 
   /** Waits until a new write is acknowledged and the given members have applied it. */
-  void awaitCaughtUp(List<Machine> members) {
+  void awaitCaughtUp(List<SimNode> members) {
     String before = checker.acknowledged();
+    checker.stayQuietUntil(0);
     checker.write();
     await("a write", () -> checker.hasHistoryBegun() && !checker.acknowledged().equals(before));
     String written = checker.acknowledged();
@@ -102,113 +130,121 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
             members.stream()
                 .allMatch(member ->
                     member.isUp()
-                        && !member.hasRole(Role.RECOVERING)
-                        && member.process().writes().startsWith(written)));
+                        && !hasRole(member, Role.RECOVERING)
+                        && writes(member).startsWith(written)));
   }
 
-  private List<Machine> leaders() {
-    return site.machines(machine -> machine.hasRole(Role.LEADER) && checker.isCurrent(machine));
+  private List<SimNode> leaders() {
+    return fleet.machines(machine -> hasRole(machine, Role.LEADER) && checker.isCurrent(machine));
   }
 
-  void shutDown(Machine machine) {
-    var prepared = new CompletableFuture<Boolean>();
-    machine.process().lifecycle().prepareShutdown(() -> prepared.complete(true));
-    await(machine + " to shut down", () -> prepared.isDone() || !machine.isUp());
-    if (machine.isUp()) {
-      machine.process().lifecycle().close();
-    }
-    machine.crash();
+  void shutDown(SimNode machine) {
+    StateMachine running = machine.stateMachine();
+    machine.shutDown(() -> {});
+    await(
+        machine + " to shut down",
+        () -> running == null || !running.equals(machine.stateMachine()));
+    fleet.stop(machine);
   }
 
   /** Starts a joining machine and makes it a member. With an object store, it registers itself. */
-  void add(Machine machine, boolean learner) {
-    inventory.members.put(machine.name(), machine);
+  void add(SimNode machine, boolean learner) {
+    inventory.members.put(machine.id(), machine);
     if (learner) {
-      inventory.learners.add(machine.name());
+      inventory.learners.add(machine.id());
     }
-    machine.start();
-    if (!site.usesObjectStore(inventory.backend)) {
-      changeMembers(new MemberChange.Add(machine.name(), machine.address(), learner));
+    fleet.start(machine);
+    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+      changeMembers(new MemberChange.Add(machine.id(), address(machine), learner));
     }
     awaitCaughtUp(List.of(machine));
   }
 
-  void remove(Machine member) {
-    inventory.members.remove(member.name());
-    inventory.learners.remove(member.name());
-    if (!site.usesObjectStore(inventory.backend)) {
-      changeMembers(new MemberChange.Remove(member.name()));
-    } else if (member.isUp()) {
+  void remove(SimNode member) {
+    inventory.members.remove(member.id());
+    inventory.learners.remove(member.id());
+    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+      changeMembers(new MemberChange.Remove(member.id()));
+    } else {
       shutDown(member);
+    }
+  }
+
+  /** Runs {@code admin move}. With an object store, the replica registers its address itself. */
+  void announceAddress(SimNode member) {
+    if (!fleet.backends().usesObjectStore(inventory.backend)) {
+      changeMembers(new MemberChange.Move(member.id(), address(member)));
     }
   }
 
   /** Requests a change until the committed members are those of the inventory. */
   private void changeMembers(MemberChange change) {
     var command = new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true));
-    List<NodeId> voters = inventory.voters().stream().map(Machine::name).toList();
+    List<NodeId> voters = inventory.voters().stream().map(SimNode::id).toList();
     await(
         change.toString(),
         () -> {
-          Machine leader =
+          SimNode leader =
               leaders().stream()
-                  .max(Comparator.comparingLong(each -> each.gateway().report().epoch()))
+                  .max(Comparator.comparingLong(each -> report(each).epoch()))
                   .orElse(null);
           if (leader == null) {
             return false;
           }
-          Configuration members = leader.status().members();
+          Configuration members = status(leader).members();
           if (!members.isJoint()
+              && isAnnounced(change, members)
               && members.voters().equals(voters)
               && members.members().size() == inventory.members.size()) {
             return true;
           }
           if (members.members().stream()
               .allMatch(member -> member.part() == Part.VOTER || member.part() == Part.LEARNER)) {
-            leader.gateway().admin(command, new ResultSink(result -> {}), 0);
-            leader.gateway().flush();
+            send(leader, command);
           }
           return false;
         });
   }
 
   /** Takes a snapshot that includes the acknowledged writes, and downloads it. */
-  RecoveryTools.Backup backUp(Machine member) {
+  RecoveryTools.Backup backUp(SimNode member) {
     awaitCaughtUp(List.of(member));
-    long slot = member.gateway().report().appliedSlot();
+    long slot = report(member).appliedSlot();
     await(
         "a snapshot",
         () -> {
-          member.gateway().admin(new AdminCommand.TakeSnapshot(), new ResultSink(result -> {}), 0);
-          return member.snapshots().list().stream().anyMatch(snapshot -> snapshot.slot() >= slot);
+          send(member, new AdminCommand.TakeSnapshot());
+          return snapshots(member).list().stream().anyMatch(snapshot -> snapshot.slot() >= slot);
         });
     return RecoveryTools.Backup.of(member);
   }
 
   /** Switches the backend. Members that are not checked are skipped, as with {@code --force}. */
-  void switchBackend(BackendSpec target, List<Machine> checked) {
+  void switchBackend(BackendSpec target, List<SimNode> checked) {
     awaitCaughtUp(checked);
-    BackendSwitchStatus status = checked.getFirst().status();
+    BackendSwitchStatus status = status(checked.getFirst());
     Configuration members =
-        site.usesObjectStore(status.backend())
+        fleet.backends().usesObjectStore(status.backend())
             ? new Configuration(
                 inventory.voters().stream()
-                    .map(voter -> new Member(voter.name(), Part.VOTER, voter.address()))
+                    .map(voter -> new Member(voter.id(), Part.VOTER, address(voter)))
                     .toList(),
                 0)
             : status.members();
     Map<NodeId, Long> starts = new TreeMap<>();
     List<BackendSwitchCheckResponse> responses = new ArrayList<>();
-    for (Machine member : checked) {
+    for (SimNode member : checked) {
       ask(
           member,
           new BackendSwitchRequest.Check(target, members),
           bytes -> {
             responses.add(BackendSwitchCheckResponse.decode(bytes));
-            starts.put(member.name(), responses.getLast().startId());
+            starts.put(member.id(), responses.getLast().startId());
           });
     }
-    sleep(POLL_NANOS);
+    fleet
+        .world()
+        .runUntil(() -> responses.size() == checked.size(), fleet.world().now() + ESCALATE_NANOS);
     if (responses.stream().filter(response -> response.problem().isEmpty()).count()
         < checked.size()) {
       return;
@@ -222,29 +258,47 @@ record AdminClient(DataCenter site, Inventory inventory, HistoryChecker checker,
                 status.backend(),
                 responses.getFirst().currentLog())
             .withCheckedStarts(starts);
-    if (site.usesObjectStore(status.backend())) {
+    if (fleet.backends().usesObjectStore(status.backend())) {
       inventory.intact().stream()
           .filter(member -> !checked.contains(member))
-          .forEach(member -> member.onSkippedBySwitch(seal.generation()));
+          .forEach(member -> checker.onSkippedBySwitch(member, seal.generation()));
     }
     await(
         "the switch to " + target.name(),
+        3 * ESCALATE_NANOS,
         () -> {
           leaders()
               .forEach(leader -> ask(leader, new BackendSwitchRequest.Commit(seal), bytes -> {}));
-          return checked.stream()
-              .map(Machine::status)
-              .allMatch(now ->
-                  now.generation() == seal.generation()
-                      && now.phase() == BackendSwitchStatus.Phase.ACTIVE);
+          return checked.stream().allMatch(SimNode::isUp)
+              && checked.stream()
+                  .map(Replicas::status)
+                  .allMatch(now ->
+                      now.generation() == seal.generation()
+                          && now.phase() == BackendSwitchStatus.Phase.ACTIVE);
         });
     inventory.backend = target;
-    site.world().coverage().hit("operator.switched to " + target.name());
+    fleet.world().coverage().hit("operator.switched to " + target.name());
   }
 
   private static void ask(
-      Machine machine, BackendSwitchRequest request, Consumer<byte[]> onResult) {
-    machine.gateway().ask(Gateway.Subject.SWITCH, request.encode(), new ResultSink(onResult), 0);
-    machine.gateway().flush();
+      SimNode machine, BackendSwitchRequest request, Consumer<byte[]> onResult) {
+    machine.ask(gateway -> {
+      gateway.ask(Gateway.Subject.SWITCH, request.encode(), new ResultSink(onResult), 0);
+      gateway.flush();
+    });
+  }
+
+  static void send(SimNode machine, AdminCommand command) {
+    machine.ask(gateway -> {
+      gateway.admin(command, new ResultSink(result -> {}), 0);
+      gateway.flush();
+    });
+  }
+
+  private static boolean isAnnounced(MemberChange change, Configuration members) {
+    return !(change instanceof MemberChange.Move move)
+        || members.members().stream()
+            .anyMatch(
+                each -> each.node().equals(move.node()) && each.address().equals(move.address()));
   }
 }

@@ -2,12 +2,24 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Replicas.generation;
+import static io.quorate.sim.operator.Replicas.hasRole;
+import static io.quorate.sim.operator.Replicas.report;
+import static io.quorate.sim.operator.Replicas.status;
+import static io.quorate.sim.operator.Replicas.writes;
+
 import io.quorate.api.Role;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.world.World;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,26 +30,72 @@ import java.util.Optional;
  * A group that was created by mistake has no marker.
  */
 final class HistoryChecker {
-  private static final long WRITE_EVERY_NANOS = 400 * DataCenter.MILLI;
+  private static final long WRITE_EVERY_NANOS = 400 * Fleet.MILLI;
 
   /** How long another history may acknowledge writes while it can reach a member. */
-  static final long GRACE_NANOS = DataCenter.SECOND;
+  static final long GRACE_NANOS = Fleet.SECOND;
 
   private static final int ACCIDENTAL = 0;
 
-  private final DataCenter site;
+  private final Fleet fleet;
   private final World world;
+  private final FaultTimes faults;
   private final Inventory inventory;
-  private final Map<Machine, Long> rivalSinceNanos = new LinkedHashMap<>();
+  private final Map<SimNode, Long> rivalSinceNanos = new LinkedHashMap<>();
 
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
 
-  HistoryChecker(DataCenter site, Inventory inventory) {
-    this.site = site;
+  private final Map<SimNode, Integer> connectedGenerations = new HashMap<>();
+  private final Map<SimNode, Integer> skippedGenerations = new HashMap<>();
+  private long quietUntilNanos;
+
+  HistoryChecker(Fleet fleet, Inventory inventory, FaultTimes faults) {
+    this.faults = faults;
+    this.fleet = fleet;
     this.inventory = inventory;
-    world = site.world();
+    world = fleet.world();
+    world.subscribe((kind, at, what) -> {
+      if (what instanceof PeerConnections.Connected both) {
+        onConnected(fleet.cluster().node(both.dialer()), fleet.cluster().node(both.acceptor()));
+      }
+    });
     world.after(WRITE_EVERY_NANOS, this::tick);
+  }
+
+  FaultTimes faults() {
+    return faults;
+  }
+
+  /** Suspends the periodic writes until the given time, so that the group can fall asleep. */
+  void stayQuietUntil(long nanos) {
+    quietUntilNanos = nanos;
+  }
+
+  boolean isQuiet() {
+    return world.now() < quietUntilNanos;
+  }
+
+  private void onConnected(SimNode dialer, SimNode acceptor) {
+    Integer generation = generation(dialer);
+    // Two voters that a forced switch from S3 has skipped are known only to each other.
+    if (!generation.equals(skippedGenerations.get(dialer))
+        || !generation.equals(skippedGenerations.get(acceptor))) {
+      connectedGenerations.put(dialer, generation);
+      connectedGenerations.put(acceptor, generation);
+    }
+  }
+
+  void onSkippedBySwitch(SimNode member, int generation) {
+    skippedGenerations.put(member, generation);
+  }
+
+  /** Fails the run if an empty disk was admitted in the place of one that had data. */
+  void checkAdmitted(SimNode substitute, SimNode original) {
+    // A member that has reached no peer since a switch has no votes or entries to lose.
+    if (connectedGenerations.getOrDefault(original, -1) == generation(substitute)) {
+      world.fail(substitute + " was admitted although it has lost its data");
+    }
   }
 
   String acknowledged() {
@@ -50,28 +108,32 @@ final class HistoryChecker {
   }
 
   /** Returns true if the replica is running with data of the current history. */
-  boolean isCurrent(Machine machine) {
+  boolean isCurrent(SimNode machine) {
     return machine.isUp()
-        && machine.stopReason() == null
-        && historyOf(machine.process().writes()) == inventory.history;
+        && machine.haltReason() == null
+        && historyOf(writes(machine)) == inventory.history;
   }
 
   private void tick() {
-    for (Machine member : inventory.intact()) {
+    for (SimNode member : inventory.intact()) {
       // A refused start may succeed once a peer answers. If it never does, the run makes no
       // progress.
-      if (member.stopReason() != null && !hasMissedSwitch(member)) {
-        world.fail("the intact member " + member + " has stopped: " + member.stopReason());
+      if (member.haltReason() != null
+          && !hasMissedSwitch(member)
+          && !SimProvisioner.mayHalt(member)) {
+        world.fail("the intact member " + member + " has stopped: " + member.haltReason());
       }
     }
-    rivalSinceNanos.keySet().removeIf(rival -> !rival.hasRole(Role.LEADER));
-    write();
+    rivalSinceNanos.keySet().removeIf(rival -> isQuiet() || !hasRole(rival, Role.LEADER));
+    if (!isQuiet()) {
+      write();
+    }
     world.after(WRITE_EVERY_NANOS, this::tick);
   }
 
   /** Sends one write to each replica that considers itself a leader. */
   void write() {
-    for (Machine leader : site.machines(machine -> machine.hasRole(Role.LEADER))) {
+    for (SimNode leader : fleet.machines(machine -> hasRole(machine, Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
       boolean first =
           !hasHistoryBegun() && (inventory.intact().contains(leader) || usesCurrentBucket(leader));
@@ -81,24 +143,26 @@ final class HistoryChecker {
       var sink =
           new ResultSink(
               state -> onAcknowledged(leader, new String(state, StandardCharsets.UTF_8)));
-      leader.gateway().submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
-      leader.gateway().flush();
+      leader.ask(gateway -> {
+        gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
+        gateway.flush();
+      });
     }
   }
 
   /** Returns true if the replica has stopped only until it reaches a peer. */
-  static boolean hasMissedSwitch(Machine member) {
+  static boolean hasMissedSwitch(SimNode member) {
     return StopReason.SWITCH_MISSED
         .label()
-        .equals(member.gateway().report().protocol().details().get(StopReason.DETAIL));
+        .equals(report(member).protocol().details().get(StopReason.DETAIL));
   }
 
-  private boolean usesCurrentBucket(Machine machine) {
-    return site.usesObjectStore(inventory.backend)
-        && machine.status().backend().equals(inventory.backend);
+  private boolean usesCurrentBucket(SimNode machine) {
+    return fleet.backends().usesObjectStore(inventory.backend)
+        && status(machine).backend().equals(inventory.backend);
   }
 
-  private void onAcknowledged(Machine leader, String state) {
+  private void onAcknowledged(SimNode leader, String state) {
     world.coverage().hit(OperatorRun.ACKNOWLEDGED);
     int history = historyOf(state);
     if (history != inventory.history) {
@@ -116,7 +180,7 @@ final class HistoryChecker {
     }
   }
 
-  private void checkRival(Machine leader, int history) {
+  private void checkRival(SimNode leader, int history) {
     world
         .coverage()
         .hit(
@@ -124,20 +188,20 @@ final class HistoryChecker {
     // Only a bucket ties a file to a history. Otherwise an empty disk joins whichever group
     // answers.
     if (history != ACCIDENTAL
-        && site.usesObjectStore(leader.file().backend())
-        && history < leader.file().history()) {
+        && fleet.backends().usesObjectStore(fleet.file(leader).backend())
+        && history < fleet.file(leader).history()) {
       world.fail(
           leader
               + " serves history "
               + history
               + ", but is configured for history "
-              + leader.file().history());
+              + fleet.file(leader).history());
     }
-    Optional<Machine> witness =
+    Optional<SimNode> witness =
         inventory.intact().stream()
             .filter(member -> isCurrent(member) && mustYield(leader, history, member))
             .findFirst();
-    if (witness.isEmpty()) {
+    if (witness.isEmpty() || faults.blocksHandshakes(world.now() - GRACE_NANOS, world.now())) {
       rivalSinceNanos.remove(leader);
     } else if (world.now() - rivalSinceNanos.merge(leader, world.now(), Math::min) > GRACE_NANOS) {
       world.fail(
@@ -150,29 +214,29 @@ final class HistoryChecker {
   }
 
   /** Returns true if the leader of another history has enough contact with a member to stop. */
-  private boolean mustYield(Machine leader, int history, Machine member) {
+  private boolean mustYield(SimNode leader, int history, SimNode member) {
     if (history == ACCIDENTAL) {
 
-      DialingTransport rival = leader.process().transport();
-      if (rival != null && rival.hasMet(member.name())) {
+      Membership rival = leader.membership();
+      if (rival != null && rival.handshakeFor(member.id()).receiver() != null) {
         return false; // It has its own member of that name, so the two groups are equally credible.
       }
-      Member replaced = member.status().members().member(leader.name());
+      Member replaced = status(member).members().member(leader.id());
 
       boolean credibleCaller =
           replaced != null
-              && member.hasRole(Role.LEADER)
-              && (!site.usesObjectStore(member.status().backend())
-                  || (leader.file().members().size() == 1 && !replaced.address().isEmpty()));
+              && hasRole(member, Role.LEADER)
+              && (!fleet.backends().usesObjectStore(status(member).backend())
+                  || (fleet.file(leader).members().size() == 1 && !replaced.address().isEmpty()));
       return dials(leader, member) || (credibleCaller && dials(member, leader));
     }
     // A caller proves nothing, because it could be a test system that was restored from a backup.
     return acknowledged.contains(marker(history)) && dials(leader, member);
   }
 
-  private static boolean dials(Machine from, Machine to) {
-    DialingTransport transport = from.process().transport();
-    return transport != null && transport.dials(to);
+  private static boolean dials(SimNode from, SimNode to) {
+    NodeLocation location = NodeLocation.of(from);
+    return to.equals(location.reach(location.known().get(to.id())));
   }
 
   private static String marker(int history) {

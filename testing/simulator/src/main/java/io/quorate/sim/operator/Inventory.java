@@ -2,23 +2,30 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Replicas.address;
+
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.sim.cluster.SimNode;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The operator's records of the group. They do not depend on what any replica believes. */
 final class Inventory {
   /** The machine that holds each member's data. */
-  final SortedMap<NodeId, Machine> members = new TreeMap<>();
+  final SortedMap<NodeId, SimNode> members = new TreeMap<>();
 
   final Set<NodeId> learners = new TreeSet<>();
 
   /** The machines that were started without a member's data, in that member's place. */
-  final SortedMap<NodeId, Machine> substitutes = new TreeMap<>();
+  final SortedMap<NodeId, SimNode> substitutes = new TreeMap<>();
+
+  /** The member that is being moved, and cannot be started, or null. */
+  @Nullable SimNode inTransit;
 
   BackendSpec backend;
 
@@ -32,14 +39,14 @@ final class Inventory {
     this.backend = backend;
   }
 
-  List<Machine> intact() {
+  List<SimNode> intact() {
     return members.values().stream()
-        .filter(member -> !substitutes.containsKey(member.name()))
+        .filter(member -> !substitutes.containsKey(member.id()))
         .toList();
   }
 
-  List<Machine> voters() {
-    return members.values().stream().filter(member -> !learners.contains(member.name())).toList();
+  List<SimNode> voters() {
+    return members.values().stream().filter(member -> !learners.contains(member.id())).toList();
   }
 
   boolean hasIntactMajority() {
@@ -48,7 +55,7 @@ final class Inventory {
 
   ConfigFile currentFile() {
     SortedMap<NodeId, String> addresses = new TreeMap<>();
-    members.forEach((name, machine) -> addresses.put(name, machine.address()));
+    members.forEach((name, machine) -> addresses.put(name, address(machine)));
     return new ConfigFile(addresses, false, backend, history);
   }
 

@@ -2,66 +2,83 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.sim.SimPlan;
-import io.quorate.sim.SimResult;
-import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.ExceptionFormatter;
-import io.quorate.sim.fault.ScriptDurations;
-import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.world.Coverage;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.fault.Fault;
+import io.quorate.sim.fault.FaultInjector;
+import io.quorate.sim.fault.FaultKind;
+import io.quorate.sim.fault.ScriptedClient;
 import io.quorate.sim.world.World;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
-/** Runs one seed of {@code quorate sim --operator}. */
+/** Runs a plan with the {@code operator} feature. */
 public final class OperatorRun {
-  /** The virtual time for which the operator takes random steps, unless another is given. */
-  public static final Duration DEFAULT_TIME = Duration.ofSeconds(10);
+  /** The sizes of new groups, with their frequencies. */
+  public static final List<Integer> GROUP_SIZES = List.of(1, 1, 3, 3, 3, 5);
 
-  static final String MESSAGES = "messages sent";
-  static final String LOST = "messages lost";
-  static final String STEPS = "operator steps";
-  static final String WRITES = "writes sent";
-  static final String ACKNOWLEDGED = "writes acknowledged";
-  static final String ELECTIONS = "elections";
+  /** The coverage counter of the writes that were sent. */
+  public static final String WRITES = "writes sent";
 
-  private static final long EVENTS_MAX = 50_000_000;
+  /** The coverage counter of the writes that were acknowledged. */
+  public static final String ACKNOWLEDGED = "writes acknowledged";
 
-  private OperatorRun() {}
+  /** The coverage counter of the operator's actions. */
+  public static final String STEPS = "operator steps";
+
+  private final Fleet fleet;
+  private final FaultInjector injector;
+  private final int nodes;
+
+  /** Creates a cluster without machines. The first group gets {@code options.nodes()} members. */
+  public OperatorRun(World world, SimBackend first, ClusterOptions options) {
+    fleet = new Fleet(world, first, options);
+    injector = new FaultInjector(world, fleet.cluster(), new ScriptedClient() {});
+    nodes = options.nodes();
+  }
+
+  /** Returns the cluster. */
+  public SimCluster cluster() {
+    return fleet.cluster();
+  }
+
+  /** Returns the number of injected faults. */
+  public long injected() {
+    return injector.injected();
+  }
 
   /**
-   * Runs a group that starts on the simulation's backend, and may move to any other on the class
-   * path.
+   * Runs a group that starts on the first backend, and may move to any other on the class path.
    *
-   * @param simulation supplies the backend's name, the seed and the time
+   * @param schedule the operator's steps, and the faults that are injected meanwhile
+   * @param timeNanos the time at which the faults end
    */
-  public static SimResult run(Simulation simulation) {
-    SimPlan plan = simulation.faults("none").plan();
-    World world = new World(plan.seed(), EVENTS_MAX, new TraceLog(true));
-
-    try {
-      new RandomOperator(new DataCenter(world), simulation.backend()).run(plan.timeNanos());
-    } catch (RuntimeException e) {
-      world.fail(ExceptionFormatter.describe(e)); // Has no effect if a check has already failed.
+  public void run(List<Fault> schedule, long timeNanos) {
+    String backend = cluster().protocol();
+    List<Fault> steps = new ArrayList<>();
+    List<Fault> faults = new ArrayList<>();
+    for (Fault fault : schedule) {
+      if (fault.isFor(backend) && fault.atNanos() <= timeNanos) {
+        (fault.kind() == FaultKind.OPERATE ? steps : faults).add(fault);
+      }
     }
-    Coverage seen = world.coverage();
-    return new SimResult(
-        plan,
-        world.failure(),
-        world.now(),
-        "./quorate sim --backend %s --operator --seed %s --time %s"
-            .formatted(simulation.backend(), plan.seed(), ScriptDurations.format(plan.timeNanos())),
-        world.trace().hash(),
-        false,
-        new SimResult.Counts(
-            world.events(),
-            seen.count(MESSAGES),
-            seen.count(LOST),
-            seen.count(STEPS),
-            seen.count(WRITES),
-            seen.count(ACKNOWLEDGED),
-            seen.count(ACKNOWLEDGED),
-            seen.count(ELECTIONS)),
-        seen.counts(),
-        world.trace().lines());
+    steps.sort(Comparator.comparingLong(Fault::atNanos));
+    injector.plan(faults);
+    fleet
+        .world()
+        .at(
+            timeNanos,
+            () -> {
+              injector.stop();
+              fleet.applyPartition();
+            });
+    try (fleet) {
+      new RandomOperator(fleet, backend, new FaultTimes(faults, timeNanos)).run(nodes, steps);
+    } catch (RuntimeException e) {
+      fleet.world().fail(ExceptionFormatter.describe(e)); // Has no effect if a check has failed.
+    }
   }
 }

@@ -2,155 +2,218 @@
 
 package io.quorate.sim.operator;
 
-import static io.quorate.sim.operator.DataCenter.MILLI;
-import static io.quorate.sim.operator.DataCenter.SECOND;
+import static io.quorate.sim.operator.Fleet.MILLI;
+import static io.quorate.sim.operator.Fleet.SECOND;
+import static io.quorate.sim.operator.Replicas.address;
+import static io.quorate.sim.operator.Replicas.hasRole;
+import static io.quorate.sim.operator.Replicas.report;
+import static io.quorate.sim.operator.Replicas.status;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.cluster.SimAddresses;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.fault.Fault;
+import io.quorate.sim.fault.OperatorStep;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Takes random steps from the manual, and makes mistakes between them. Names and addresses come
- * from small pools, files are rarely updated, and no machine is ever destroyed.
+ * Takes steps from the manual, and makes mistakes between them. Each step picks random machines.
+ * Names and addresses come from small pools, files are rarely updated, and no machine is ever
+ * destroyed.
  */
 final class RandomOperator {
   private static final List<NodeId> NAMES =
       Stream.of("n1", "n2", "n3", "n4", "n5").map(NodeId::of).toList();
   private static final List<String> ADDRESSES = List.of("a", "b", "c", "d", "e", "f");
 
-  private final DataCenter site;
-  private final SimRandom random;
+  private final Fleet fleet;
+  private SimRandom random;
   private final Inventory inventory;
   private final HistoryChecker checker;
   private final AdminClient admin;
   private final RecoveryTools tools;
   private final List<RecoveryTools.Backup> backups = new ArrayList<>();
 
-  RandomOperator(DataCenter site, String backend) {
-    this.site = site;
-    random = site.world().random("operator");
-    inventory = new Inventory(site.newSpec(backend));
-    checker = new HistoryChecker(site, inventory);
-    admin = new AdminClient(site, inventory, checker, random);
-    tools = new RecoveryTools(site, random);
+  RandomOperator(Fleet fleet, String backend, FaultTimes faults) {
+    this.fleet = fleet;
+    random = fleet.world().random("operator");
+    inventory = new Inventory(fleet.backends().newDefaultSpec(backend));
+    checker = new HistoryChecker(fleet, inventory, faults);
+    admin = new AdminClient(fleet, inventory, checker, random);
+    tools = new RecoveryTools(fleet, random);
   }
 
-  /** Operates a group until the given time. Afterwards, all members must apply a new write. */
-  void run(long endNanos) {
-    provisionGroup().forEach(Machine::start);
+  /**
+   * Creates a group and takes the steps in turn. A step waits until the previous one is complete.
+   */
+  void run(int nodes, List<Fault> steps) {
+    provisionGroup(nodes).forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
     backUp();
-    List<Runnable> steps = new ArrayList<>();
-    for (Runnable step :
-        List.<Runnable>of(
-            this::powerOff,
-            this::restart,
-            this::partition,
-            this::reconnect,
-            this::updateFiles,
-            this::bootOldMachines,
-            this::wipe)) {
-      steps.addAll(Collections.nCopies(1 + random.below(3), step));
-    }
-    for (Runnable procedure :
-        List.<Runnable>of(
-            this::grow,
-            this::shrink,
-            this::rebuild,
-            this::backUp,
-            this::switchBackend,
-            this::force,
-            this::restore)) {
-      steps.addAll(
-          Collections.nCopies(
-              random.below(3),
-              () -> {
-                repair();
-                procedure.run();
-              }));
-    }
-    growSometimes();
-    if (random.chance(0.4)) {
-      switchBackend();
-    }
-    while (site.world().now() < endNanos) {
-      random.pick(steps).run();
+    for (Fault step : steps) {
+      admin.sleep(step.atNanos() - fleet.world().now());
+      random = new SimRandom(step.amount()).child("step");
+      take(OperatorStep.named(step.place()));
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
+    admin.sleep(checker.faults().endNanos() - fleet.world().now());
     repair();
     reconnect();
     admin.awaitCaughtUp(inventory.intact());
   }
 
+  private void take(OperatorStep step) {
+    if (step.isProcedure()) {
+      repair();
+    }
+    switch (step) {
+      case POWER_OFF -> powerOff();
+      case RESTART -> restart();
+      case PARTITION -> partition();
+      case RECONNECT -> reconnect();
+      case UPDATE_FILES -> updateFiles();
+      case BOOT_OLD -> bootOldMachines();
+      case WIPE -> wipe();
+      case REUSE_IPS -> reuseIps();
+      case IDLE -> idle();
+      case GROW -> grow();
+      case SHRINK -> shrink();
+      case REBUILD -> rebuild();
+      case MOVE -> move();
+      case BACK_UP -> backUp();
+      case SWITCH -> switchBackend();
+      case FORCE -> force();
+      case RESTORE -> restore();
+    }
+  }
+
+  /** Lets the group fall asleep. The next steps may find it sleeping. */
+  private void idle() {
+    trace("stops writing to", inventory.intact());
+    checker.stayQuietUntil(fleet.world().now() + random.between(3 * SECOND, 8 * SECOND));
+    admin.sleep(3 * SECOND);
+  }
+
+  /** Restarts machines in turn. Each gets the IP address of the previous one, as containers do. */
+  private void reuseIps() {
+    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    String free = addresses.newIp();
+    for (SimNode machine : fleet.machines(each -> each.isUp() && random.chance(0.8))) {
+      if (machine.isUp()) {
+        trace("changes the IP address of", machine + " to " + free);
+        admin.shutDown(machine);
+        String released = addresses.publishedIp(address(machine));
+        fleet.machines(each -> address(each).equals(address(machine))).forEach(fleet::stop);
+        addresses.publish(address(machine), free, random.logBetween(100 * MILLI, 3 * SECOND));
+        fleet.start(machine);
+        free = released;
+      }
+    }
+  }
+
+  /**
+   * Moves members as the manual describes. Sometimes one starts before its address is announced.
+   */
+  private void move() {
+    for (SimNode member : some(inventory.intact())) {
+      if (usesObjectStore()
+          || inventory.voters().size() >= 3
+          || !inventory.voters().contains(member)) {
+        admin.awaitCaughtUp(List.of());
+        String address = addressFor(member.id());
+        boolean early = random.chance(0.3);
+        trace(early ? "moves and starts" : "moves", member + " to " + address);
+        admin.shutDown(member);
+        fleet.relocate(member, address);
+        if (early) {
+          fleet.start(member);
+          admin.sleep(random.between(0, SECOND));
+        } else {
+          inventory.inTransit = member;
+        }
+        admin.announceAddress(member);
+        inventory.inTransit = null;
+        fleet.start(member);
+        admin.awaitCaughtUp(List.of(member));
+      }
+    }
+  }
+
   private void powerOff() {
-    List<Machine> members = some(inventory.intact());
+    List<SimNode> members = some(inventory.intact());
     trace("powers off", members);
-    members.forEach(Machine::crash);
+    members.forEach(fleet::stop);
   }
 
   private void restart() {
-    for (Machine machine : some(site.machines(Machine::isUp))) {
+    for (SimNode machine : some(fleet.machines(SimNode::isUp))) {
       if (machine.isUp()) {
         trace("restarts gracefully", machine);
         admin.shutDown(machine);
-        machine.start();
+        fleet.start(machine);
       }
     }
   }
 
   private void partition() {
-    List<Machine> machines = some(site.machines(Machine::isUp));
+    List<SimNode> machines = some(fleet.machines(SimNode::isUp));
     trace("cuts off", machines);
-    machines.forEach(machine -> machine.setPartitioned(true));
+    machines.forEach(machine -> fleet.setPartitioned(machine, true));
   }
 
   private void reconnect() {
     trace("reconnects", inventory.intact());
     admin.reconnect(inventory.intact());
     admin.sleep(SECOND / 2);
-    if (!site.machines(machine -> machine.hasRole(Role.LEADER) && !checker.isCurrent(machine))
+    if (!fleet
+        .machines(machine -> hasRole(machine, Role.LEADER) && !checker.isCurrent(machine))
         .isEmpty()) {
       admin.sleep(HistoryChecker.GRACE_NANOS + SECOND / 2);
     }
   }
 
   private void updateFiles() {
-    List<Machine> machines = some(inventory.intact());
+    List<SimNode> machines = some(inventory.intact());
     trace("updates the files of", machines);
-    machines.forEach(machine -> machine.setFile(inventory.currentFile()));
+    machines.forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
   }
 
   private void bootOldMachines() {
-    for (Machine old :
-        site.machines(machine -> !inventory.members.containsValue(machine)).reversed()) {
-      if (site.at(old.address()) == null && random.chance(0.8)) {
+    for (SimNode old :
+        fleet.machines(machine -> !inventory.members.containsValue(machine)).reversed()) {
+      if (fleet
+              .machines(
+                  each -> SimProvisioner.isPoweredOn(each) && address(each).equals(address(old)))
+              .isEmpty()
+          && random.chance(0.8)) {
         trace("boots the old machine", old);
-        old.start();
+        fleet.start(old);
       }
     }
   }
 
   /** Restarts any number of members with empty disks and the files that they had. */
   private void wipe() {
-    List<Machine> victims = some(inventory.intact());
+    List<SimNode> victims = some(inventory.intact());
     trace("wipes", victims);
     // The disks may be lost in an outage that stops the other members too.
-    (random.chance(0.3) ? inventory.intact() : victims).forEach(Machine::crash);
-    for (Machine victim : victims) {
-      Machine empty = site.provision(victim.name(), victim.address(), victim.file());
-      empty.setPartitioned(victim.isPartitioned());
-      inventory.substitutes.put(victim.name(), empty);
-      empty.start();
+    (random.chance(0.3) ? inventory.intact() : victims).forEach(fleet::stop);
+    for (SimNode victim : victims) {
+      SimNode empty = fleet.provision(victim.id(), address(victim), fleet.file(victim));
+      fleet.setPartitioned(empty, fleet.isPartitioned(victim));
+      inventory.substitutes.put(victim.id(), empty);
+      fleet.start(empty);
     }
     admin.sleep(random.between(0, SECOND));
   }
@@ -162,8 +225,8 @@ final class RandomOperator {
     }
     reconnect();
     List.copyOf(inventory.substitutes.values()).forEach(this::keepIfAdmitted);
-    List<Machine> substitutes = List.copyOf(inventory.substitutes.values());
-    substitutes.forEach(Machine::crash);
+    List<SimNode> substitutes = List.copyOf(inventory.substitutes.values());
+    substitutes.forEach(fleet::stop);
     if (usesObjectStore() || substitutes.isEmpty()) {
       inventory.substitutes.clear();
       substitutes.forEach(substitute -> replaceDisk(substitute).start());
@@ -178,31 +241,28 @@ final class RandomOperator {
     }
   }
 
-  private void keepIfAdmitted(Machine substitute) {
+  private void keepIfAdmitted(SimNode substitute) {
     if (usesObjectStore()
         || !checker.isCurrent(substitute)
-        || !substitute.gateway().report().isServed()
-        || substitute.hasRole(Role.RECOVERING)) {
+        || !report(substitute).isServed()
+        || hasRole(substitute, Role.RECOVERING)) {
       return;
     }
-    inventory.substitutes.remove(substitute.name());
-    Machine original = Objects.requireNonNull(inventory.members.put(substitute.name(), substitute));
-    // A member that has reached no peer since a switch has no votes or entries to lose.
-    if (original.hasConnectedIn(substitute.generation())) {
-      site.world().fail(substitute + " was admitted although it has lost its data");
-    }
+    inventory.substitutes.remove(substitute.id());
+    SimNode original = Objects.requireNonNull(inventory.members.put(substitute.id(), substitute));
+    checker.checkAdmitted(substitute, original);
   }
 
-  private Machine replaceDisk(Machine old) {
-    Machine machine = site.provision(old.name(), old.address(), inventory.currentFile());
-    inventory.members.put(machine.name(), machine);
+  private SimNode replaceDisk(SimNode old) {
+    SimNode machine = fleet.provision(old.id(), address(old), inventory.currentFile());
+    inventory.members.put(machine.id(), machine);
     return machine;
   }
 
-  private void recoverLostDisks(List<Machine> lost) {
+  private void recoverLostDisks(List<SimNode> lost) {
     admin.awaitCaughtUp(inventory.intact());
-    List<Machine> machines = lost.stream().map(this::replaceDisk).toList();
-    for (Machine machine : machines) {
+    List<SimNode> machines = lost.stream().map(this::replaceDisk).toList();
+    for (SimNode machine : machines) {
       long clockErrorSeconds = random.coin() ? 0 : random.between(-86_400, 86_400);
       trace(
           "recovers the lost disk of",
@@ -210,14 +270,14 @@ final class RandomOperator {
       try {
         tools.recoverLostDisk(machine, clockErrorSeconds);
       } catch (Backend.CannotRecover e) {
-        site.world().fail("cannot recover " + machine + ": " + e.getMessage());
+        fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
       }
     }
     inventory.substitutes.clear();
     if (random.coin()) {
       powerOff();
     }
-    machines.forEach(Machine::start);
+    machines.forEach(fleet::start);
     admin.awaitCaughtUp(machines);
   }
 
@@ -243,11 +303,11 @@ final class RandomOperator {
 
   /** Replaces members with new machines of the same names, as etcd users do. */
   private void rebuild() {
-    for (Machine member : some(inventory.voters())) {
+    for (SimNode member : some(inventory.voters())) {
       if (inventory.voters().size() > 1) {
         remove(member);
-        member.crash();
-        add(member.name(), false);
+        fleet.stop(member);
+        add(member.id(), false);
       }
     }
   }
@@ -255,12 +315,13 @@ final class RandomOperator {
   private void add(NodeId name, boolean learner) {
     admin.awaitCaughtUp(List.of());
     String address = addressFor(name);
-    Machine machine = site.provision(name, address, inventory.currentFile().joining(name, address));
+    SimNode machine =
+        fleet.provision(name, address, inventory.currentFile().joining(name, address));
     trace(learner ? "adds the learner" : "adds", machine);
     admin.add(machine, learner);
   }
 
-  private void remove(Machine member) {
+  private void remove(SimNode member) {
     // No quorum ensures that a remaining S3 replica knows of the latest switch.
     admin.awaitCaughtUp(usesObjectStore() ? inventory.intact() : List.of());
     trace("removes", member);
@@ -276,28 +337,29 @@ final class RandomOperator {
   }
 
   private void backUp() {
-    Machine member = random.pick(inventory.voters());
+    SimNode member = random.pick(inventory.voters());
     trace("backs up", member);
     backups.add(admin.backUp(member));
   }
 
   private void switchBackend() {
-    BackendSpec target = site.newSpec(random.pick(site.backendNames()));
+    BackendSpec target = fleet.backends().newDefaultSpec(random.pick(fleet.backends().names()));
     if (target.equals(inventory.backend)) {
       return;
     }
-    List<Machine> checked =
+    List<SimNode> checked =
         inventory.intact().stream()
-            .filter(member -> member.isUp() && !member.isPartitioned())
+            .filter(member -> member.isUp() && !fleet.isPartitioned(member))
             .toList();
     if (2 * inventory.voters().stream().filter(checked::contains).count()
         <= inventory.voters().size()) {
       checked = inventory.intact();
     }
     if (usesObjectStore()) { // Every replica that uses the bucket would count as a member.
-      site.machines(
+      fleet
+          .machines(
               machine -> !inventory.members.containsValue(machine) && checker.isCurrent(machine))
-          .forEach(Machine::crash);
+          .forEach(fleet::stop);
     }
     trace("switches to", target.name() + " after checking " + checked);
     admin.switchBackend(target, checked);
@@ -307,28 +369,28 @@ final class RandomOperator {
    * Forces a recovery, even if the majority is only unreachable. Returns false if it is refused.
    */
   private boolean force() {
-    List<Machine> survivors =
+    List<SimNode> survivors =
         inventory.intact().stream()
             .filter(member ->
                 checker.isCurrent(member)
-                    && member.status().backend().equals(inventory.backend)
-                    && member.status().phase() == BackendSwitchStatus.Phase.ACTIVE)
+                    && status(member).backend().equals(inventory.backend)
+                    && status(member).phase() == BackendSwitchStatus.Phase.ACTIVE)
             .toList();
     if (usesObjectStore() || survivors.isEmpty()) {
       return false;
     }
-    Machine survivor = random.pick(survivors);
+    SimNode survivor = random.pick(survivors);
     trace("forces a recovery on", survivor);
-    stopReachable(survivor.isPartitioned());
+    stopReachable(fleet.isPartitioned(survivor));
     try {
       tools.forceMembers(survivor, inventory.backend);
     } catch (Backend.CannotRecover e) {
-      survivor.trace("cannot be forced: " + e.getMessage());
+      fleet.trace(survivor, "cannot be forced: " + e.getMessage());
       return false;
     }
     inventory.beginHistory();
-    inventory.members.put(survivor.name(), survivor);
-    survivor.start();
+    inventory.members.put(survivor.id(), survivor);
+    fleet.start(survivor);
     admin.awaitCaughtUp(inventory.intact());
     growSometimes();
     return true;
@@ -336,67 +398,80 @@ final class RandomOperator {
 
   private void restore() {
     stopReachable(false);
-    List<Machine> caches = usesObjectStore() ? inventory.intact() : List.of();
+    List<SimNode> caches = usesObjectStore() ? inventory.intact() : List.of();
     inventory.backend =
-        site.newSpec(
-            random.chance(0.7) ? inventory.backend.name() : random.pick(site.backendNames()));
-    List<Machine> machines = provisionGroup();
+        fleet
+            .backends()
+            .newDefaultSpec(
+                random.chance(0.7)
+                    ? inventory.backend.name()
+                    : random.pick(fleet.backends().names()));
+    List<SimNode> machines = provisionGroup(random.pick(OperatorRun.GROUP_SIZES));
     int backup = random.coin() ? backups.size() - 1 : random.below(backups.size());
     trace("restores", "backup " + (backup + 1) + " to " + machines);
-    try {
-      tools.restore(backups.get(backup), machines);
-    } catch (IOException | Backend.CannotRecover e) {
-      site.world().fail("cannot restore the backup: " + e.getMessage());
-    }
+    admin.retry("the restore", () -> tryRestore(backups.get(backup), machines));
     // A bucket is restored from one machine. The others get the new file, but keep their
     // directories.
-    for (Machine old : caches) {
+    for (SimNode old : caches) {
       if (usesObjectStore()
-          && !old.name().equals(machines.getFirst().name())
-          && old.address().equals(inventory.currentFile().members().get(old.name()))) {
-        old.crash();
-        old.setFile(inventory.currentFile());
-        inventory.substitutes.put(old.name(), old);
+          && !old.id().equals(machines.getFirst().id())
+          && address(old).equals(inventory.currentFile().members().get(old.id()))) {
+        fleet.stop(old);
+        fleet.setFile(old, inventory.currentFile());
+        inventory.substitutes.put(old.id(), old);
       }
     }
-    for (Machine kept : inventory.substitutes.values()) {
-      kept.start();
+    for (SimNode kept : inventory.substitutes.values()) {
+      fleet.start(kept);
       admin.sleep(random.between(0, 2 * SECOND));
     }
-    inventory.intact().forEach(Machine::start);
+    inventory.intact().forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
+  }
+
+  /** Restores a backup. If the object store fails, the next attempt uses another prefix. */
+  private boolean tryRestore(RecoveryTools.Backup backup, List<SimNode> machines) {
+    try {
+      tools.restore(backup, machines);
+      return true;
+    } catch (IOException | Backend.CannotRecover e) {
+      trace("cannot restore", String.valueOf(e.getMessage()));
+      inventory.backend = fleet.backends().newDefaultSpec(inventory.backend.name());
+      machines.forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
+      return false;
+    }
   }
 
   /** Stops the machines on one side of the partition. Those on the other side keep running. */
   private void stopReachable(boolean partitioned) {
-    site.machines(machine -> machine.isPartitioned() == partitioned).forEach(Machine::crash);
+    fleet.machines(machine -> fleet.isPartitioned(machine) == partitioned).forEach(fleet::stop);
     admin.sleep(
-        SECOND - site.world().now() % SECOND); // The recovery commands wait for the next second.
+        SECOND - fleet.world().now() % SECOND); // The recovery commands wait for the next second.
   }
 
-  private List<Machine> provisionGroup() {
+  private List<SimNode> provisionGroup(int size) {
     inventory.beginHistory();
-    for (NodeId name : NAMES.subList(0, random.pick(List.of(1, 1, 3, 3, 3, 5)))) {
-      inventory.members.put(name, site.provision(name, addressFor(name), inventory.currentFile()));
+    for (NodeId name : NAMES.subList(0, size)) {
+      inventory.members.put(name, fleet.provision(name, addressFor(name), inventory.currentFile()));
     }
-    inventory.intact().forEach(machine -> machine.setFile(inventory.currentFile()));
+    inventory.intact().forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
     return inventory.intact();
   }
 
   private boolean usesObjectStore() {
-    return site.usesObjectStore(inventory.backend);
+    return fleet.backends().usesObjectStore(inventory.backend);
   }
 
   /** Returns either one of the machines or about half of them. */
-  private List<Machine> some(List<Machine> machines) {
+  private List<SimNode> some(List<SimNode> machines) {
     return !machines.isEmpty() && random.coin()
         ? List.of(random.pick(machines))
         : machines.stream().filter(machine -> random.chance(0.6)).toList();
   }
 
   private void trace(String step, Object target) {
-    site.world().coverage().hit(OperatorRun.STEPS);
-    site.world().coverage().hit("operator." + step);
-    site.world().tell(TraceKind.FAULT, "operator", null, step + " " + target, 0);
+    fleet.world().coverage().hit(OperatorRun.STEPS);
+    fleet.world().coverage().hit("operator." + step);
+    fleet.world().tell(TraceKind.FAULT, "operator", null, step + " " + target, 0);
   }
 }

@@ -2,11 +2,16 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Replicas.snapshots;
+
+import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.ForcedRecovery;
@@ -14,7 +19,11 @@ import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.sim.cluster.RemoteLogPlugin;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
@@ -22,15 +31,19 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /** Runs {@code io.quorate.core.recovery} on stopped machines, as the command line tool does. */
-record RecoveryTools(DataCenter site, SimRandom random) {
+record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.BlockingContext {
   record Backup(SnapshotRef snapshot, byte[] content, long takenSecond) {
-    static Backup of(Machine machine) {
-      SnapshotRef newest = machine.snapshots().list().getLast();
-      try (InputStream in = machine.snapshots().open(newest)) {
+    static Backup of(SimNode machine) {
+      machine.disk().heal();
+      SnapshotRef newest = snapshots(machine).list().getLast();
+      try (InputStream in = snapshots(machine).open(newest)) {
         return new Backup(newest, in.readAllBytes(), wallSecond(machine));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -38,52 +51,53 @@ record RecoveryTools(DataCenter site, SimRandom random) {
     }
   }
 
-  private static long wallSecond(Machine machine) {
-    return machine.clock().now().wallNanos() / DataCenter.SECOND;
+  private static long wallSecond(SimNode machine) {
+    return machine.clock().now().wallNanos() / Fleet.SECOND;
   }
 
   /** Runs {@code recover --lost-disk} with a clock that is off by the given time. */
-  void recoverLostDisk(Machine machine, long clockErrorSeconds) throws Backend.CannotRecover {
-    ConfigFile file = machine.file();
-    BackendSwitchStatus peer = new MachineProbe(site, machine, file).latestSwitch();
-    Backend backend = site.backend(peer == null ? file.backend() : peer.backend());
-    new LostDiskRecovery(machine.name(), file.names(), backend, peer)
+  void recoverLostDisk(SimNode machine, long clockErrorSeconds) throws Backend.CannotRecover {
+    ConfigFile file = fleet.file(machine);
+    BackendSwitchStatus peer = SimProvisioner.latestSwitchSeenBy(machine);
+    Backend backend = fleet.backends().backend(peer == null ? file.backend() : peer.backend());
+    new LostDiskRecovery(machine.id(), file.names(), backend, peer)
         .execute(
             machine.disk().members(),
             machine.disk().backend(),
-            writer -> writer.accept(machine.openLog()),
+            writer -> writer.accept(openLog(machine)),
             wallSecond(machine) + clockErrorSeconds);
-    machine.setStoredBackend(backend.name());
+    machine.disk().setLogBackend(backend.name());
   }
 
   /** Runs {@code recover --force-members}. */
-  void forceMembers(Machine survivor, BackendSpec backend) throws Backend.CannotRecover {
+  void forceMembers(SimNode survivor, BackendSpec backend) throws Backend.CannotRecover {
+    survivor.disk().heal();
     Membership members =
-        Membership.read(survivor.disk().members(), survivor.name(), survivor.file().names(), 0);
+        Membership.read(survivor.disk().members(), survivor.id(), fleet.file(survivor).names(), 0);
     ForcedRecovery.plan(
-            site.backend(backend),
-            survivor.name(),
+            fleet.backends().backend(backend),
+            survivor.id(),
             members,
-            survivor.openLog(),
-            survivor.snapshots(),
+            openLog(survivor),
+            snapshots(survivor),
             wallSecond(survivor),
-            seal -> !site.usesObjectStore(seal.successor()))
+            seal -> !fleet.backends().usesObjectStore(seal.successor()))
         .execute(random.nextLong() | 1);
   }
 
   /** Runs {@code admin restore} for empty machines that have the same configuration file. */
-  void restore(Backup backup, List<Machine> machines) throws IOException, Backend.CannotRecover {
-    ConfigFile file = machines.getFirst().file();
+  void restore(Backup backup, List<SimNode> machines) throws IOException, Backend.CannotRecover {
+    ConfigFile file = fleet.file(machines.getFirst());
     SnapshotRef old = backup.snapshot();
     long second = wallSecond(machines.getFirst());
     long floor =
         RecoveryStartPosition.floor(second, backup.takenSecond(), old.epoch(), old.lastIndex());
-    var restored = new RestoredGroupState(DataCenter.GROUP, second, floor);
+    var restored = new RestoredGroupState(fleet.cluster().group(), second, floor);
     SnapshotRef draft =
         restored.draft(new SnapshotInput(new ByteArrayInputStream(backup.content())).header());
     SnapshotStore.Content state =
         out -> restored.copy(new ByteArrayInputStream(backup.content()), out);
-    RemoteLogManager log = site.remoteLog(file.backend());
+    RemoteLogManager log = fleet.backends().remoteLog(file.backend(), this, random);
     if (log != null) {
       log.create(
           new UUID(random.nextLong(), random.nextLong()),
@@ -93,12 +107,35 @@ record RecoveryTools(DataCenter site, SimRandom random) {
           state);
       return;
     }
-    byte[] hardState = site.backend(file.backend()).afterRestore(draft.base(), floor);
-    for (Machine machine : machines) {
+    byte[] hardState = fleet.backends().backend(file.backend()).afterRestore(draft.base(), floor);
+    for (SimNode machine : machines) {
       RestoredGroupState.writeLog(
-          machine.openLog(), machine.snapshots().save(draft, state), hardState);
-      restored.writeMembers(machine.disk().members(), machine.name(), file.names(), old.sha256());
-      machine.setStoredBackend(file.backend().name());
+          openLog(machine), snapshots(machine).save(draft, state), hardState);
+      restored.writeMembers(machine.disk().members(), machine.id(), file.names(), old.sha256());
+      machine.disk().setLogBackend(file.backend().name());
     }
+  }
+
+  private LogStore openLog(SimNode machine) {
+    return new SimLogStore(machine.disk(), new CrashSwitch(), random, (write, discarded) -> {});
+  }
+
+  @Override
+  public ObjectStore openStore() {
+    return Objects.requireNonNull(fleet.cluster().objectStore())
+        .open(NodeId.of("operator"), 1, new CrashSwitch(), random);
+  }
+
+  @Override
+  public void await(CompletableFuture<?> future, Duration timeout) {
+    fleet.world().runUntil(future::isDone, nanoTime() + timeout.toNanos());
+    if (fleet.world().failure() != null) {
+      throw new IllegalStateException(fleet.world().failure());
+    }
+  }
+
+  @Override
+  public long nanoTime() {
+    return fleet.world().now();
   }
 }

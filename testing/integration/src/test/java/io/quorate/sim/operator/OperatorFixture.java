@@ -1,0 +1,67 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static io.quorate.sim.operator.Replicas.address;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.port.Backend;
+import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+
+/** A cluster on which a test takes the operator's steps. A step throws if a check fails. */
+abstract class OperatorFixture {
+  final Fleet fleet =
+      new Fleet(
+          new World(1, 1_000_000, new TraceLog(false)),
+          Backends.simulated("raft"),
+          ClusterOptions.calm(0));
+  final SimRandom random = fleet.world().random("test");
+  final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
+  final AdminClient admin =
+      new AdminClient(
+          fleet, inventory, new HistoryChecker(fleet, inventory, FaultTimes.NONE), random);
+
+  @AfterEach
+  void stopThreads() {
+    fleet.close();
+  }
+
+  SimNode create(String backend) {
+    inventory.backend = fleet.backends().newDefaultSpec(backend);
+    inventory.beginHistory();
+    SimNode first = joining("n1", "a");
+    inventory.members.put(first.id(), first);
+    fleet.setFile(first, inventory.currentFile());
+    fleet.start(first);
+    admin.awaitCaughtUp(List.of(first));
+    return first;
+  }
+
+  SimNode joining(String name, String address) {
+    return fleet.provision(
+        NodeId.of(name), address, inventory.currentFile().joining(NodeId.of(name), address));
+  }
+
+  SimNode add(String name, String address) {
+    SimNode machine = joining(name, address);
+    admin.add(machine, false);
+    return machine;
+  }
+
+  SimNode loseDisk(SimNode old) throws Backend.CannotRecover {
+    fleet.stop(old);
+    SimNode machine = fleet.provision(old.id(), address(old), inventory.currentFile());
+    inventory.members.put(machine.id(), machine);
+    new RecoveryTools(fleet, random).recoverLostDisk(machine, 0);
+    fleet.start(machine);
+    admin.awaitCaughtUp(List.of(machine));
+    return machine;
+  }
+}

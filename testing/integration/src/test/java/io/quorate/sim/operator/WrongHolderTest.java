@@ -1,0 +1,136 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.port.Backend;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.net.PeerConnections;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The wrong machine reaches a replica that does not know the right holder of its name yet. */
+final class WrongHolderTest extends OperatorFixture {
+  private final List<PeerConnections.Connected> connections = new ArrayList<>();
+
+  WrongHolderTest() {
+    fleet
+        .world()
+        .subscribe((kind, at, what) -> {
+          if (what instanceof PeerConnections.Connected made) {
+            connections.add(made);
+          }
+        });
+  }
+
+  @Test
+  void laggingReplicaDropsTheOldMachineWhenItCatchesUp() {
+    create("vsr");
+    add("n2", "b");
+    SimNode old = add("n3", "c");
+    SimNode lagging = joining("n4", "d");
+    admin.add(lagging, true);
+    fleet.stop(old);
+    fleet.stop(lagging);
+    admin.remove(old);
+    SimNode successor = add("n3", "e");
+
+    connections.clear();
+    startApart(old, lagging);
+    assertThat(haveConnected(old, lagging)).isTrue();
+    fleet.setPartitioned(lagging, false);
+    fleet.cluster().network().link(old.toString(), lagging.toString()).mend();
+    fleet.cluster().network().link(lagging.toString(), old.toString()).mend();
+    admin.sleep(2 * Fleet.SECOND);
+
+    assertThat(haveConnected(successor, lagging)).as("the successor is locked out").isTrue();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveringReplicaRejectsALeftoverJoiningDirectory() throws Backend.CannotRecover {
+    create("raft");
+    add("n2", "b");
+    SimNode lost = add("n3", "c");
+    SimNode leftover = joining("n2", "e");
+    SimNode recovering = fleet.provision(lost.id(), "c", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+
+    startApart(leftover, recovering);
+
+    assertThat(Replicas.hasRole(recovering, Role.RECOVERING)).isTrue();
+    assertThat(NodeLocation.of(leftover).reach("c")).isSameAs(recovering);
+    assertThat(haveConnected(leftover, recovering)).as("the leftover is admitted").isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void joiningReplicaForgetsWhoHeldItsNameInAnOlderHistory() throws Exception {
+    RecoveryTools.Backup backup = admin.backUp(create("raft"));
+    admin.sleep(10 * Fleet.SECOND); // The old history gets to higher slots than the new one.
+    add("n2", "b");
+    add("n3", "c");
+    SimNode joiner = joining("n3", "e");
+    fleet.start(joiner);
+    admin.sleep(Fleet.SECOND);
+    assertThat(joiner.membership().waitReason()).contains("the name is in use");
+
+    inventory.intact().forEach(fleet::stop);
+    inventory.beginHistory();
+    SimNode restored = joining("n1", "a");
+    inventory.members.put(restored.id(), restored);
+    fleet.setFile(restored, inventory.currentFile());
+    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
+    fleet.start(restored);
+    admin.awaitCaughtUp(List.of(restored));
+    admin.add(joiner, false);
+
+    assertThat(joiner.membership().isMember()).isTrue();
+  }
+
+  /** A peer that replays the log drops a record whose slot precedes the addition. */
+  @Test
+  void newMemberHoldsItsNameFromTheSlotOfItsAddition() {
+    fleet.cluster().settings().allowFeatureLevel(0); // Otherwise the leader soon records the slot.
+    SimNode leader = create("paxos");
+    SimNode voter = add("n2", "b");
+    SimNode added = joining("n3", "c");
+
+    fleet.start(added);
+    AdminClient.send(
+        leader,
+        new AdminCommand.ChangeMembers(
+            new ChangeRequest(new MemberChange.Add(added.id(), "c", true), null, true)));
+    voter.disk().stallUntil(fleet.world().now() + Fleet.SECOND);
+    admin.sleep(Fleet.SECOND / 2);
+    assertThat(haveConnected(leader, added)).isTrue();
+    assertThat(leader.membership().configuration().has(added.id())).isFalse();
+
+    admin.sleep(2 * Fleet.SECOND);
+
+    assertThat(added.membership().admittedDirectory(added.id()).slot())
+        .as("the announced slot")
+        .isEqualTo(leader.membership().configurationSlot());
+  }
+
+  private void startApart(SimNode... machines) {
+    for (SimNode machine : machines) {
+      fleet.setPartitioned(machine, true);
+      fleet.start(machine);
+    }
+    admin.sleep(Fleet.SECOND);
+  }
+
+  private boolean haveConnected(SimNode one, SimNode other) {
+    return connections.contains(new PeerConnections.Connected(one.machine(), other.machine()))
+        || connections.contains(new PeerConnections.Connected(other.machine(), one.machine()));
+  }
+}

@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.ReplicaObserver;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.InitialMembership;
+import io.quorate.sim.trace.TraceKind;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The environment of a machine that knows nothing but its disk and its configuration file. */
+final class OperatedEnvironment extends SwitchingReplicaEnvironment implements ReplicaObserver {
+  OperatedEnvironment(
+      SimCluster cluster, SimNode node, SimNode.ProcessContext process, BackendCatalog catalog) {
+    super(cluster, node, process, catalog);
+  }
+
+  @Override
+  ReplicaObserver checker() {
+    return this;
+  }
+
+  @Override
+  public @Nullable String storedBackend() {
+    return node.disk().logBackend();
+  }
+
+  @Override
+  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+    node.disk().setLogBackend(spec.name());
+    int generation = members.directory().generation();
+    var opened = new SimBackendGeneration(generation, backend(spec), List.of(), cluster.oracle());
+    return node.backend()
+        .open(process, opened, members, objects, announce(generation, spec), observer());
+  }
+
+  @Override
+  public List<NodeId> peers() {
+    return List.copyOf(peerAddresses().keySet());
+  }
+
+  @Override
+  public Gateway gateway(NodeId peer) {
+    SimNode found = node.location().reach(peerAddresses().get(peer));
+    if (found == null) {
+      throw new IllegalStateException(peer + " is unreachable");
+    }
+    return super.gateway(found.machine());
+  }
+
+  private SortedMap<NodeId, String> peerAddresses() {
+    List<SnapshotRef> saved = snapshots().found();
+    return node.process()
+        .addresses()
+        .ofPossiblePeers(
+            node.id(),
+            saved.isEmpty() ? new byte[0] : saved.getLast().configuration(),
+            node.lifecycle().members().membership().configuration());
+  }
+
+  @Override
+  public void onRole(RoleChange change) {
+    if (change.role() == Role.LEADER) {
+      cluster.world().coverage().hit("leader.elected");
+    }
+    trace(TraceKind.ROLE, change);
+  }
+
+  @Override
+  public void onTrace(Trace note) {
+    trace(TraceKind.NOTE, note);
+  }
+
+  @Override
+  public void onSwitch(String backend) {
+    node.backend().onStopped();
+  }
+
+  @Override
+  public void onExcluded(String reason) {
+    trace(TraceKind.LIFE, "is excluded from the quorum: " + reason);
+  }
+
+  @Override
+  public void onHalt(String reason) {
+    trace(TraceKind.LIFE, "halted: " + reason);
+    if (node.process().mayHalt(reason)) {
+      node.process().scheduleRestart();
+    }
+  }
+
+  private void trace(TraceKind kind, Object what) {
+    cluster.world().tell(kind, node.machine().value(), null, what, 0);
+  }
+}

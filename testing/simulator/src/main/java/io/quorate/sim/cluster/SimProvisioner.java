@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
+import io.quorate.sim.objectstore.SimBucket;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the machines of a cluster that starts with none. Several machines may have the same
+ * replica name or address, and may run different histories, so the oracle does not observe them.
+ */
+public final class SimProvisioner implements AutoCloseable {
+  private final SimCluster cluster;
+  private final BackendCatalog catalog;
+  private final Map<NodeId, OperatedEnvironment> processes = new TreeMap<>();
+
+  /** Attaches to a cluster without machines. One plugin must be a {@link RemoteLogPlugin}. */
+  public SimProvisioner(SimCluster cluster, List<SimPlugin> plugins) {
+    this.cluster = cluster;
+    catalog = new BackendCatalog(cluster, plugins, epoch -> {});
+    cluster.enableSwitching(
+        this::newEnvironment,
+        generation -> new BackendSpec(cluster.protocol(), ""),
+        new SimBucket(cluster.world(), cluster.options().store()));
+  }
+
+  private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
+    var process = new OperatedEnvironment(cluster, node, context, catalog);
+    OperatedEnvironment previous = processes.put(node.machine(), process);
+    if (previous != null) {
+      previous.close();
+    }
+    return process;
+  }
+
+  /** Returns the backends that the machines can run. */
+  public BackendCatalog catalog() {
+    return catalog;
+  }
+
+  /** Returns a new machine with an empty disk, which is powered off. */
+  public SimNode provision(NodeId name, String address) {
+    SimNode node = cluster.add(NodeId.of(name + "-" + (cluster.nodes().size() + 1)), name);
+    relocate(node, address);
+    return node;
+  }
+
+  /** Powers a machine off, and sets the address that it takes when it is powered on. */
+  public void relocate(SimNode node, String address) {
+    powerOff(node);
+    node.location().moveTo(address, cluster.addresses().newIp());
+  }
+
+  /** Starts a machine, after powering off any other machine at its address. */
+  public void powerOn(SimNode node) {
+    if (!isPoweredOn(node)) {
+      String address = node.location().address();
+      String ip = cluster.addresses().publishedIp(address);
+      SimNode occupant = cluster.addresses().nodeAt(ip);
+      if (occupant != null) {
+        powerOff(occupant);
+      }
+      node.location().moveTo(address, ip);
+      node.process().setPoweredOn(true);
+    }
+    node.start();
+  }
+
+  /** Crashes a machine. Nothing but {@link #powerOn} starts it again. */
+  public static void powerOff(SimNode node) {
+    node.process().setPoweredOn(false);
+    node.crash();
+  }
+
+  /** Returns true if a machine is running, or will restart by itself. */
+  public static boolean isPoweredOn(SimNode node) {
+    return node.process().isPoweredOn();
+  }
+
+  /** Returns true if an injected disk fault may have halted the replica, which then restarts. */
+  public static boolean mayHalt(SimNode node) {
+    return node.process().mayHalt(String.valueOf(node.haltReason())) && !node.isAside();
+  }
+
+  /** Returns the life cycle of a machine that is up. */
+  public static ReplicaLifecycle lifecycleOf(SimNode node) {
+    return node.lifecycle();
+  }
+
+  /**
+   * Returns the status of the listed peer with the latest backend, or null if none has switched.
+   */
+  public static @Nullable BackendSwitchStatus latestSwitchSeenBy(SimNode node) {
+    return SimStartupProbe.latestSwitch(node, node.configFile().peers());
+  }
+
+  @Override
+  public void close() {
+    processes.values().forEach(OperatedEnvironment::close);
+  }
+}

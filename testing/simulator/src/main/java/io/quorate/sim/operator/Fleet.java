@@ -1,0 +1,145 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.apply.ControlState;
+import io.quorate.core.lifecycle.StartupConfig;
+import io.quorate.sim.cluster.BackendCatalog;
+import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.net.Link;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Provisions the machines of a {@link SimCluster} for the operator, writes their files and
+ * partitions them. A replaced disk is a new machine, so the old one can always be started again.
+ */
+final class Fleet implements AutoCloseable {
+  static final long MILLI = 1_000_000;
+  static final long SECOND = 1_000 * MILLI;
+
+  private final SimCluster cluster;
+  private final SimProvisioner provisioner;
+  private final Map<SimNode, ConfigFile> files = new LinkedHashMap<>();
+  private final Set<SimNode> partitioned = new HashSet<>();
+  private final List<Link> cut = new ArrayList<>();
+
+  Fleet(World world, SimBackend first, ClusterOptions options) {
+    List<SimPlugin> plugins = new ArrayList<>();
+    ServiceLoader.load(SimPlugin.class, Fleet.class.getClassLoader()).forEach(plugins::add);
+    cluster = new SimCluster(world, options.withNodes(0), first, name -> new WriteList());
+    cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
+    provisioner = new SimProvisioner(cluster, plugins);
+  }
+
+  SimCluster cluster() {
+    return cluster;
+  }
+
+  World world() {
+    return cluster.world();
+  }
+
+  BackendCatalog backends() {
+    return provisioner.catalog();
+  }
+
+  /** Returns a new machine with an empty disk, which is powered off. */
+  SimNode provision(NodeId name, String address, ConfigFile file) {
+    SimNode machine = provisioner.provision(name, address);
+    setFile(machine, file);
+    applyPartition();
+    return machine;
+  }
+
+  /** Returns all machines that match the filter, oldest first. */
+  List<SimNode> machines(Predicate<SimNode> filter) {
+    return files.keySet().stream().filter(filter).toList();
+  }
+
+  /** Starts a machine unless it is running. Powers off any other machine at its address. */
+  void start(SimNode machine) {
+    if (!SimProvisioner.isPoweredOn(machine)) {
+      trace(machine, "is powered on at " + Replicas.address(machine) + " with " + file(machine));
+    }
+    provisioner.powerOn(machine);
+  }
+
+  void stop(SimNode machine) {
+    SimProvisioner.powerOff(machine);
+  }
+
+  /** Stops a machine, which will start with its new address in {@code --join}. */
+  void relocate(SimNode machine, String address) {
+    provisioner.relocate(machine, address);
+    setFile(machine, file(machine).joining(machine.id(), address));
+  }
+
+  ConfigFile file(SimNode machine) {
+    return Objects.requireNonNull(files.get(machine));
+  }
+
+  /** Replaces the configuration file, which the replica reads at its next start. */
+  void setFile(SimNode machine, ConfigFile file) {
+    files.put(machine, file);
+    NodeLocation.of(machine).list(file.members());
+    machine.writeConfigFile(
+        new StartupConfig(
+            cluster.group(),
+            machine.id(),
+            "the disk of " + machine,
+            file.names(),
+            file.joins(),
+            file.backend()));
+  }
+
+  /** Returns true if the machine is on the far side of the operator's network partition. */
+  boolean isPartitioned(SimNode machine) {
+    return partitioned.contains(machine);
+  }
+
+  void setPartitioned(SimNode machine, boolean value) {
+    if (value ? partitioned.add(machine) : partitioned.remove(machine)) {
+      applyPartition();
+    }
+  }
+
+  /** Cuts the links across the partition, which is necessary again after the network was healed. */
+  void applyPartition() {
+    cut.forEach(Link::mend);
+    cut.clear();
+    for (SimNode from : files.keySet()) {
+      for (SimNode to : files.keySet()) {
+        if (isPartitioned(from) != isPartitioned(to)) {
+          cut.add(cluster.network().link(from.machine().value(), to.machine().value()));
+        }
+      }
+    }
+    cut.forEach(Link::cut);
+  }
+
+  void trace(SimNode machine, String what) {
+    world().tell(TraceKind.LIFE, machine.machine().value(), null, what, 0);
+  }
+
+  @Override
+  public void close() {
+    provisioner.close();
+  }
+}

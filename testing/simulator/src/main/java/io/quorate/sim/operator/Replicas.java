@@ -1,0 +1,55 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.Role;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.disk.SimSnapshotStore;
+import io.quorate.sim.world.CrashSwitch;
+import java.util.Objects;
+
+/** Inspects the replica on a machine. */
+final class Replicas {
+  private Replicas() {}
+
+  static boolean hasRole(SimNode node, Role role) {
+    Replica replica = node.isUp() ? SimProvisioner.lifecycleOf(node).replica() : null;
+    return replica != null && replica.role().role() == role;
+  }
+
+  /** Returns the backend and the members of a machine that is up. */
+  static BackendSwitchStatus status(SimNode node) {
+    return SimProvisioner.lifecycleOf(node).status();
+  }
+
+  /** Returns the report of a machine that is up. */
+  static ReplicaReport report(SimNode node) {
+    return Objects.requireNonNull(node.report());
+  }
+
+  /** Returns the state of the {@link WriteList}, which is empty while the machine is down. */
+  static String writes(SimNode node) {
+    return Objects.toString(node.stateMachine(), "");
+  }
+
+  static String address(SimNode node) {
+    return NodeLocation.of(node).address();
+  }
+
+  /** Returns the number of backend switches that the directory has recorded. */
+  static int generation(SimNode node) {
+    byte[] stored = node.disk().backend().read();
+    return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
+  }
+
+  static SnapshotStore snapshots(SimNode node) {
+    return new SimSnapshotStore(node.disk(), new CrashSwitch());
+  }
+}
