@@ -50,6 +50,15 @@ record AdmissionPolicy(
   record Accepted(MembershipRecord record) implements Verdict {}
 
   Verdict decide() {
+    if (isMisdirected()) {
+      return new Rejected(
+          peer
+              + " expected "
+              + theirs.addressee()
+              + " at the address of "
+              + self
+              + ". If this persists, correct the DNS records or quorate.members");
+    }
     Verdict verdict = histories().decide();
     if (verdict != null) {
       return verdict;
@@ -68,10 +77,26 @@ record AdmissionPolicy(
    * if that is all that is known to differ.
    */
   @Nullable Verdict decideIncompatible() {
+    if (isMisdirected()) {
+      return null;
+    }
     // A replica without an id can still follow a backend switch.
     return ours.history().id().isKnown() && theirs.history().id().isKnown()
         ? histories().decide()
         : null;
+  }
+
+  /** Returns true if the peer's claims are about another replica, which had this IP address. */
+  private boolean isMisdirected() {
+    return !theirs.addressee().isEmpty() && !theirs.addressee().equals(self.value());
+  }
+
+  /**
+   * Returns true if a caller of an earlier release may be {@linkplain #isMisdirected misdirected}.
+   * This replica dials that member too, and the reply is certainly about this replica.
+   */
+  private boolean mayBeMisdirected() {
+    return !dialed && theirs.addressee().isEmpty() && latest.has(peer) && !theirs.hasMet(ours);
   }
 
   private HistoryCheck histories() {
@@ -228,6 +253,13 @@ record AdmissionPolicy(
         (theirs.receiver().equals(PeerRecord.NONE) ? "a peer" : peer)
             + " has recorded "
             + loss.description();
+    if (mayBeMisdirected()) {
+      return new Rejected(
+          peer
+              + " has recorded another data directory, or expected another replica than "
+              + self
+              + " at this address");
+    }
     if (loss.certain()) {
       return new Excluded(stored.with(Exclusion.dataLost(evidence)));
     }

@@ -586,7 +586,8 @@ public final class Membership {
         exclusion() != null,
         !record.memberState().isConfirmed()
             || (record.directory().status() == LocalDirectory.Status.ADMITTED
-                && configurationSlot() < record.directory().slot()));
+                && configurationSlot() < record.directory().slot()),
+        to.value());
   }
 
   /** Returns the part of the handshake that every release understands. */

@@ -22,6 +22,7 @@ import java.util.List;
  * @param receiver the sender's record of the receiver
  * @param leads whether the sender is a leader, which shows that its group has a quorum
  * @param behind whether the sender has not yet applied the configuration that adds it
+ * @param addressee the name of the replica that the sender expects, or empty for earlier releases
  */
 record PeerState(
     Greeting greeting,
@@ -32,7 +33,8 @@ record PeerState(
     FeatureLevels levels,
     boolean leads,
     boolean excluded,
-    boolean behind) {
+    boolean behind,
+    String addressee) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -89,7 +91,16 @@ record PeerState(
     }
     var unreported = new LocalDirectory(directory.id(), directory.status(), -1);
     return new PeerState(
-        greeting, history, unreported, address, receiver, levels, leads, excluded, behind);
+        greeting,
+        history,
+        unreported,
+        address,
+        receiver,
+        levels,
+        leads,
+        excluded,
+        behind,
+        addressee);
   }
 
   boolean usesObjectStore() {
@@ -105,7 +116,9 @@ record PeerState(
     out.putText(address).putLong(known.id()).putLong(known.creationStamp()).putLong(known.slot());
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
-    return new Handshake(greeting, out.putFlag(leads).putFlag(excluded).putFlag(behind).toBytes());
+    return new Handshake(
+        greeting,
+        out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee).toBytes());
   }
 
   /**
@@ -125,7 +138,8 @@ record PeerState(
           new FeatureLevels(0, 0, 0),
           false,
           false,
-          false);
+          false,
+          "");
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
     List<GroupIdentity> ancestors = new ArrayList<>();
@@ -145,7 +159,8 @@ record PeerState(
         new FeatureLevels(in.getInt(), in.getInt(), in.getInt()),
         in.getFlag(),
         in.getFlag(),
-        in.getFlag());
+        in.getFlag(),
+        in.remaining() > 0 ? in.getText() : "");
   }
 
   private static LocalDirectory.Status statusOf(int number) {

@@ -358,9 +358,11 @@ final class AdmissionPolicyTest {
   void extensionMayBeLongerButNotShorter() {
     Handshake sent = n2.replica.handshake(N1);
     int length = sent.extension().length;
+    int released = length - Integer.BYTES - N1.value().length(); // 93c39806 names no addressee.
     for (int cut = 1; cut < length + 8; cut++) {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));
-      assertThat(n1.replica.admit(N2, received, true, true) == null).isEqualTo(cut >= length);
+      assertThat(n1.replica.admit(N2, received, true, true) == null)
+          .isEqualTo(cut >= length || cut == released);
     }
   }
 

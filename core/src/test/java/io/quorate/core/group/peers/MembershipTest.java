@@ -106,6 +106,19 @@ final class MembershipTest {
   }
 
   @Test
+  void ignoresTheClaimsOfACallerThatExpectedAnotherReplica() {
+    TestNode c = new TestNode(C);
+    assertThat(a.handshakeWith(b) && a.handshakeWith(c)).isTrue();
+
+    assertThat(c.replica.admit(A, a.replica.handshake(B), false, true)).contains("a expected b");
+    assertThat(c.replica.onInboundHandshake(A, a.replica.handshakeFor(B)))
+        .as("an earlier release")
+        .contains("expected another replica");
+
+    assertThat(a.handshakeWith(c)).isTrue();
+  }
+
+  @Test
   void acceptsPeersAfterAnyNumberOfRestarts() {
     for (int i = 0; i < 3 * Starts.KEPT_MAX; i++) {
       assertThat(a.handshakeWith(b)).isTrue();

@@ -31,6 +31,11 @@ final class OperatorMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         detected(
+            SourceMutant.named("believe a caller that expected another replica")
+                .replace(ADMISSION, "!theirs.addressee().equals(self.value())", "false"),
+            21,
+            "the intact member"),
+        detected(
             SourceMutant.named("let a switched directory override a file that names another log")
                 .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
             328,

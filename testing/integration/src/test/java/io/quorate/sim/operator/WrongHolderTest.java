@@ -10,6 +10,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.PeerConnections;
 import java.util.ArrayList;
@@ -94,6 +95,24 @@ final class WrongHolderTest extends OperatorFixture {
     admin.add(joiner, false);
 
     assertThat(joiner.membership().isMember()).isTrue();
+  }
+
+  @Test
+  void memberThatGetsThePreviousIpAddressOfAnotherKeepsRunning() {
+    SimNode caller = create("raft");
+    SimNode previous = add("n2", "b");
+    SimNode next = add("n3", "c");
+    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    fleet.stop(previous);
+    fleet.stop(next);
+    addresses.publish("c", addresses.publishedIp("b"), 2 * Fleet.SECOND);
+    addresses.publish("b", addresses.newIp(), 2 * Fleet.SECOND);
+    fleet.start(next);
+    admin.sleep(Fleet.SECOND);
+
+    assertThat(NodeLocation.of(caller).reach("b")).isSameAs(next);
+    assertThat(next.haltReason()).isNull();
+    admin.awaitCaughtUp(inventory.intact());
   }
 
   /** A peer that replays the log drops a record whose slot precedes the addition. */
