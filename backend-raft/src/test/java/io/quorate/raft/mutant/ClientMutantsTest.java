@@ -2,12 +2,17 @@
 
 package io.quorate.raft.mutant;
 
+import io.quorate.raft.scenario.RaftScenariosTest;
+import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.ClientMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that simulations detect bugs injected into the client. Testing on Raft is sufficient,
@@ -27,9 +32,36 @@ final class ClientMutantsTest implements MutantSuite {
             SkippedCommandTest.class,
             "aSkippedCommandIsNotReportedAsApplied",
             "ResultDropped"),
+        new MutantCase(
+            ClientMutants.nonceIgnored(),
+            new Worlds(Rollbacks.class, 1, 100),
+            "was acknowledged with the result of"),
+        new MutantCase(
+            ClientMutants.unknownSessionTrusted(),
+            new Worlds(Rollbacks.class, 1, 300),
+            "rolled back"),
+        MutantCase.story(
+            ClientMutants.fullDiskRetried(),
+            RaftScenariosTest.class,
+            "deletesPassRefusedCommandsOnFullDisks",
+            "deletes behind refused commands"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 51, "events behind (retention limit"));
+  }
+
+  static final class Rollbacks implements LongFunction<@Nullable String> {
+    private final Simulation simulation =
+        Simulation.of(RaftSimBackendFactory.backend())
+            .features("rollback")
+            .faults("none")
+            .level(1)
+            .time(Duration.ofMillis(100));
+
+    @Override
+    public @Nullable String apply(long seed) {
+      return simulation.seed(seed).run().failure();
+    }
   }
 
   private static MutantCase swarm(SourceMutant mutant, long firstSeed, String found) {

@@ -97,6 +97,7 @@ public final class ClientErrorMapper {
       case NOT_LEADER, NOT_COMMITTED, NOT_READY, SWITCHING, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);
+      case DISK_FULL -> new Overloaded(text, Duration.ofSeconds(1));
       case SESSION_LIMIT -> new TooManySessions(text);
       case TOO_LARGE -> new CommandTooLarge(text);
       case SESSION_EXPIRED -> new SessionExpired(text);

@@ -415,6 +415,7 @@ final class ClientSession implements Session {
     switch (action) {
       case COMPLETE -> onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
       case REJECT -> onRejected(from, sequence, refusal);
+      case SKIP -> skip(from, sequence, refusal);
       case END_SESSION -> onSessionExpired(sequence, refusal);
       case REDIRECT, FAIL_OVER, AWAIT_SWITCH -> failOver(from, refusal, action);
       case THROTTLE, RESEND -> onDeferred(from, sequence, refusal, action);
@@ -466,6 +467,26 @@ final class ClientSession implements Session {
       resendAfter(from, unused -> 0);
       complete(call, sentTo, null, failure);
     }
+  }
+
+  /**
+   * Abandons a command so that it does not block later ones, even if its outcome is unknown. They
+   * acknowledge its sequence number, so it cannot be applied after them.
+   */
+  private void skip(Attempt from, long sequence, Refusal refusal) {
+    PendingSessionCommand call;
+    ConsensusException failure;
+    synchronized (lock) {
+      call = window.unanswered(sequence);
+      if (call == null || from != attempt) {
+        return; // The current attempt gets its own response.
+      }
+      failure = call.errorOf(refusal);
+      keepAlives.onCommandRefused();
+      window.onSkipped(call, scheduler.nowNanos());
+      retire(call, false);
+    }
+    call.future.setFailure(failure);
   }
 
   /** Resends the pending commands to another replica. */

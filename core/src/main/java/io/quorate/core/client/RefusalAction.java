@@ -11,6 +11,8 @@ enum RefusalAction {
   COMPLETE,
   /** Fails the call. Its outcome is unknown if another attempt may have been logged. */
   REJECT,
+  /** Like {@link #REJECT}, but no other replica would accept it, and later calls may succeed. */
+  SKIP,
   /** Like {@link #REJECT}, for all commands of the session. */
   END_SESSION,
   /** Retries on the leader that the refusal names, without a pause. */
@@ -29,6 +31,7 @@ enum RefusalAction {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> COMPLETE;
       case TOO_LARGE, SESSION_LIMIT, EPOCH_OVER -> REJECT;
       case UNSUPPORTED, NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE -> REJECT;
+      case DISK_FULL -> SKIP;
       case SESSION_EXPIRED -> END_SESSION;
       case NOT_LEADER -> REDIRECT;
       case NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> FAIL_OVER;

@@ -143,6 +143,16 @@ final class RetryingCall<T> implements ReplySink {
     }
   }
 
+  /** Leaves the queue after a final answer, which lets it send more calls at once. */
+  private void leaveQueueAnswered(long sent) {
+    if (queue != null) {
+      leftQueue = true;
+      if (queue.onResult(place, sent, scheduler.nowNanos())) {
+        scheduler.wake();
+      }
+    }
+  }
+
   void throttleWith(CallQueue callQueue) {
     queue = callQueue;
   }
@@ -234,12 +244,7 @@ final class RetryingCall<T> implements ReplySink {
       ended = true;
       sent = sentNanos;
     }
-    if (queue != null) {
-      leftQueue = true;
-      if (queue.onResult(place, sent, scheduler.nowNanos())) {
-        scheduler.wake();
-      }
-    }
+    leaveQueueAnswered(sent);
     T value;
     try {
       value = this.result.apply(new Receipt(index, epoch, result));
@@ -266,6 +271,7 @@ final class RetryingCall<T> implements ReplySink {
     RefusalAction action = RefusalAction.of(refusal);
     boolean elsewhere = true;
     boolean otherAttemptOpen;
+    long sent;
     long pause;
     synchronized (this) {
       if (tag != attempt || isDone()) {
@@ -274,6 +280,7 @@ final class RetryingCall<T> implements ReplySink {
       // Advance the attempt number, so that a late error from this attempt causes no further retry.
       attempt++;
       inFlight = false;
+      sent = sentNanos;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
       pause = minDelayNanos + action.pauseNanos(backoff);
@@ -288,6 +295,9 @@ final class RetryingCall<T> implements ReplySink {
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
     if (once || !action.retries()) {
+      if (action == RefusalAction.SKIP) {
+        leaveQueueAnswered(sent);
+      }
       leaveQueue();
       boolean unknown =
           otherAttemptOpen

@@ -58,8 +58,9 @@ final class SendWindow {
   private @Nullable Overloaded fullError;
 
   /**
-   * Whether the replica has refused a command of this attempt for overload. Nothing is sent until
-   * it has answered the others, which keeps the order and avoids resending what it still holds.
+   * Whether the replica has refused a command of this attempt for lack of resources. Nothing is
+   * sent until it has answered the others, which keeps the order and avoids resending what it still
+   * holds.
    */
   private boolean draining;
 
@@ -131,6 +132,13 @@ final class SendWindow {
       draining = true;
       congestion.shrinkTo(sentCalls - sentCalls / 4, nowNanos);
     }
+  }
+
+  /** Records that a command is abandoned. The later ones that were sent are now out of order. */
+  void onSkipped(PendingSessionCommand call, long nowNanos) {
+    call.abandoned = true;
+    draining = true;
+    onResult(call, nowNanos); // A final answer is progress, so the congestion window grows again.
   }
 
   /** Returns true if a resend must wait for responses from an overloaded replica. */

@@ -60,7 +60,9 @@ public enum RefusalCode {
   /** A special case of {@link #UNSUPPORTED}: the leader cannot decode the command. */
   MALFORMED_COMMAND(20, Outcome.NOT_APPLIED),
   /** A special case of {@link #UNSUPPORTED}: the command needs a later state machine version. */
-  VERSION_NOT_ACTIVE(21, Outcome.NOT_APPLIED);
+  VERSION_NOT_ACTIVE(21, Outcome.NOT_APPLIED),
+  /** A special case of {@link #OVERLOADED}: no quorum has disk space, so a retry will not help. */
+  DISK_FULL(22, Outcome.NOT_APPLIED);
 
   private final int number;
   private final Outcome outcome;
@@ -98,6 +100,7 @@ public enum RefusalCode {
   /** Returns the code of which this is a special case, or else this code. */
   public RefusalCode general() {
     return switch (this) {
+      case DISK_FULL -> OVERLOADED;
       case SWITCHING -> NOT_READY;
       case NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE -> UNSUPPORTED;
       default -> this;

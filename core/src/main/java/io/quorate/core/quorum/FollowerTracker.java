@@ -185,8 +185,8 @@ public final class FollowerTracker<F extends FollowerProgress>
         && configurations().current().isVoter(node);
   }
 
-  String diskFullReason() {
-    return fullDisks.diskFullReason();
+  String diskFullReason(boolean ownDiskFull) {
+    return fullDisks.diskFullReason(ownDiskFull);
   }
 
   /**

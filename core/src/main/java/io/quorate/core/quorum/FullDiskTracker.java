@@ -85,7 +85,9 @@ final class FullDiskTracker {
   }
 
   /** Returns a message that lists the full disks that block commits, or an empty string. */
-  String diskFullReason() {
-    return diskFullReason;
+  String diskFullReason(boolean ownDiskFull) {
+    return diskFullReason.isEmpty() && ownDiskFull && !quorumHasSpace
+        ? "the leader's disk is full, and no replica can take over"
+        : diskFullReason;
   }
 }

@@ -196,7 +196,7 @@ public final class RequestRouter {
    * are full, or an empty string otherwise.
    */
   public String diskFullReason() {
-    return leader == null ? "" : leader.followers().diskFullReason();
+    return leader == null ? "" : leader.followers().diskFullReason(state.diskFull());
   }
 
   /**

@@ -88,6 +88,25 @@ class CommandOutcomeTest {
   }
 
   @Test
+  void commandWithALostAttemptDoesNotBlockItsSessionOnFullDisks() {
+    Session session = open();
+    CompletableFuture<Receipt> put = session.submit(COMMAND);
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
+    CompletableFuture<Receipt> delete = session.submit(COMMAND);
+    host.advance(100);
+    var sent = replicas.takeAll();
+    sent.get(0).reject(RefusalCode.DISK_FULL, null);
+    assertThat(put.exceptionNow()).isInstanceOf(Indeterminate.class);
+
+    sent.get(1).reject(RefusalCode.OUT_OF_ORDER, null);
+    host.advance(100);
+    var resent = replicas.takeAll().getFirst();
+    assertThat(resent.acknowledgedBelow()).isEqualTo(2);
+    resent.reply("deleted");
+    assertThat(delete).isCompleted();
+  }
+
+  @Test
   void commandThatFollowsARefusalIsSentOnce() {
     Session session = open();
     var next = session.submit(COMMAND).handle((receipt, failure) -> session.submit(COMMAND));

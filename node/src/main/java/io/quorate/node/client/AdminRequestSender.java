@@ -70,7 +70,7 @@ public final class AdminRequestSender {
     String text = refusal.text();
     return switch (refusal.code()) {
       case NOT_LEADER, NOT_COMMITTED, EPOCH_OVER -> new NotLeader(text, refusal.leader());
-      case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT ->
+      case OVERLOADED, DISK_FULL, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT ->
           new Overloaded(text, Duration.ofMillis(100));
       case HALTED -> new Halted(text);
       case CLOSED -> new Closed(text);

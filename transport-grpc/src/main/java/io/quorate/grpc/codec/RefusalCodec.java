@@ -39,7 +39,7 @@ public final class RefusalCodec {
       case RESULT_DROPPED -> Status.Code.DATA_LOSS;
       case STALE_SEQUENCE -> Status.Code.ALREADY_EXISTS;
       case NOT_LEADER, EPOCH_OVER -> Status.Code.FAILED_PRECONDITION;
-      case OVERLOADED, SESSION_LIMIT -> Status.Code.RESOURCE_EXHAUSTED;
+      case OVERLOADED, DISK_FULL, SESSION_LIMIT -> Status.Code.RESOURCE_EXHAUSTED;
       case TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
       case OUT_OF_ORDER, WINDOW_FULL -> Status.Code.OUT_OF_RANGE;
       case SESSION_EXPIRED -> Status.Code.NOT_FOUND;

@@ -84,7 +84,9 @@ final class SharedState {
             batcher,
             queue::wake,
             excludeIfRequired);
-    disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore);
+    disk =
+        new DiskMonitor(
+            storage.log(), components.stateMachine(), !onObjectStore, components.clock());
     progress = new ApplyProgress(applier);
     stall = new ReplicationStallDetector(progress::appliedSlot, tasks::isApplying);
     corruption = new CorruptionReporter(queue, components.backend().repairs());

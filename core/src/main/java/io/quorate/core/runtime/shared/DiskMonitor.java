@@ -4,6 +4,7 @@ package io.quorate.core.runtime.shared;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Clock;
 import io.quorate.core.port.DiskRoom;
 import io.quorate.core.port.DiskRoom.Level;
 import io.quorate.core.port.LogStore;
@@ -30,6 +31,10 @@ public final class DiskMonitor {
 
   private static final long CHECK_INTERVAL_BYTES = 1 << 20;
 
+  /** How long clients retry while no quorum has space. A snapshot often frees some in this time. */
+  private static final long GRACE_NANOS = 1_000_000_000;
+
+  private final Clock clock;
   private final LogStore log;
   private final StateMachine stateMachine;
   private final UserFailureLog failureLog =
@@ -43,10 +48,12 @@ public final class DiskMonitor {
 
   private volatile DiskRoom space = DiskRoom.ENOUGH;
   private volatile String remoteFullReason = "";
+  private volatile long graceEndNanos = Long.MAX_VALUE;
   private volatile boolean lacksSnapshot;
   private volatile String snapshotError = "";
 
-  public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logIsLocal) {
+  public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logIsLocal, Clock clock) {
+    this.clock = clock;
     this.log = log;
     this.stateMachine = stateMachine;
     this.logIsLocal = logIsLocal;
@@ -101,11 +108,15 @@ public final class DiskMonitor {
   }
 
   /**
-   * Sets the error message to report while the followers' disks or the object store are full, or
+   * Sets the error message to report while no quorum has space or the object store is full, or
    * clears it if the string is empty. Called by the replica loop.
    */
   public void setRemoteFullReason(String reason) {
     if (!reason.equals(remoteFullReason)) {
+      graceEndNanos =
+          reason.isEmpty()
+              ? Long.MAX_VALUE
+              : Math.min(graceEndNanos, clock.now().monotonicNanos() + GRACE_NANOS);
       remoteFullReason = reason;
     }
   }
@@ -138,9 +149,14 @@ public final class DiskMonitor {
     }
     boolean small =
         !kind.isUserCommand() || freesSpace(Arrays.copyOfRange(payload, offset, offset + bytes));
-    return small && logIsLocal && !isExhausted()
-        ? null
-        : Refusal.of(RefusalCode.OVERLOADED, reason);
+    if (small && logIsLocal && !isExhausted()) {
+      return null;
+    }
+    // Clients retry OVERLOADED, which blocks their later commands. That is right while a leader
+    // hands over, and for a full object store, which accepts no deletes either.
+    boolean lasting = logIsLocal && clock.now().monotonicNanos() >= graceEndNanos;
+    boolean fails = lasting && (kind.isUserCommand() || kind == CommandKind.OPEN_SESSION);
+    return Refusal.of(fails ? RefusalCode.DISK_FULL : RefusalCode.OVERLOADED, reason);
   }
 
   /**

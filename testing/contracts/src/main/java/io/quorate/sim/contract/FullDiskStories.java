@@ -16,6 +16,9 @@ public final class FullDiskStories {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LONG = Duration.ofSeconds(30);
 
+  /** The time in which a leader notices that space was freed. */
+  private static final Duration RESUME = Duration.ofSeconds(1);
+
   private FullDiskStories() {}
 
   /** Checks that a leader with a full disk transfers leadership, and that writes continue. */
@@ -91,7 +94,8 @@ public final class FullDiskStories {
     assertReadsSucceed(s);
     assertThat(s.cluster().nodes()).allMatch(SimNode::isLive);
     s.heal();
-    s.until(() -> writes.stream().allMatch(Pending::isDone), LONG, "writes resume");
+    s.until(() -> writes.stream().allMatch(Pending::isDone), LONG, "the writes complete");
+    s.run(RESUME);
     s.await(s.client(4).put(1, 13));
     s.check();
   }
@@ -110,9 +114,10 @@ public final class FullDiskStories {
         "the leader reports the full disks");
     Pending write = s.client(2).put(1, 11);
     assertReadsSucceed(s);
-    assertThat(write.succeeded()).isFalse();
+    assertThat(write.isRefused()).isTrue();
     s.heal();
-    s.await(write);
+    s.run(RESUME);
+    s.await(s.client(2).put(1, 11));
     s.check();
   }
 

@@ -97,6 +97,12 @@ public interface QuorumContract
   }
 
   @Test
+  default void deletesPassRefusedCommandsOnFullDisks() {
+    FullDiskDeletesScenario.run(withDefaults(), 3);
+    FullDiskDeletesScenario.run(withDefaults(), 1);
+  }
+
+  @Test
   default void aSecondRestartProvesNothing() {
     restartTwiceAfter("lose-tail");
   }

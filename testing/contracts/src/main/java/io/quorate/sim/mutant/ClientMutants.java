@@ -6,6 +6,7 @@ package io.quorate.sim.mutant;
 public final class ClientMutants {
   private static final String SESSION = "io.quorate.core.client.ClientSession";
   private static final String CALL = "io.quorate.core.client.PendingSessionCommand";
+  private static final String NONCES = "io.quorate.core.runtime.replica.SessionNonceChecker";
   private static final String ONE_SHOT = "io.quorate.core.client.RetryingCall";
 
   private ClientMutants() {}
@@ -80,6 +81,25 @@ public final class ClientMutants {
   public static SourceMutant eventsSilentlyLost() {
     return SourceMutant.named("do not report missing events after loading a snapshot")
         .replace("io.quorate.core.events.EventRingBuffer", "droppedThrough = lastDropped;", "");
+  }
+
+  /** Returns a mutant that accepts a session id that a rollback has given to another client. */
+  public static SourceMutant nonceIgnored() {
+    return SourceMutant.named("ignore the nonce of a session")
+        .replace(NONCES, "return Verdict.REUSED;", "return Verdict.SAFE;");
+  }
+
+  /** Returns a mutant that logs a command before the replica knows who owns its session id. */
+  public static SourceMutant unknownSessionTrusted() {
+    return SourceMutant.named("log commands of a session that is not applied yet")
+        .replace(NONCES, "applied ? Verdict.SAFE : Verdict.UNKNOWN", "Verdict.SAFE");
+  }
+
+  /** Returns a mutant in which a command that is refused on full disks blocks its session. */
+  public static SourceMutant fullDiskRetried() {
+    return SourceMutant.named("retry commands on full disks")
+        .replace(
+            "io.quorate.core.client.RefusalAction", "DISK_FULL -> SKIP", "DISK_FULL -> THROTTLE");
   }
 
   /** Returns a mutant whose snapshots omit the retained events. */
