@@ -471,7 +471,7 @@ final class ClientSession implements Session {
 
   /**
    * Abandons a command so that it does not block later ones, even if its outcome is unknown. They
-   * acknowledge its sequence number, so it cannot be applied after them.
+   * acknowledge its sequence number, which lets the group skip it.
    */
   private void skip(Attempt from, long sequence, Refusal refusal) {
     PendingSessionCommand call;

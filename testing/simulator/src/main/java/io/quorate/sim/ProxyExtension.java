@@ -13,7 +13,7 @@ record ProxyExtension(ProxyCaller caller) implements SimulationExtension {
       throw new IllegalArgumentException(
           "the feature \"proxy\" cannot run with your own state machine. Remove it");
     }
-    return new ProxyExtension(new ProxyCaller(run.cluster(), workload.ledger()));
+    return new ProxyExtension(new ProxyCaller(run.cluster(), workload));
   }
 
   @Override

@@ -48,7 +48,8 @@ final class RolledBackSessionsTest {
         Files.move(copy, cluster.data("n1"));
         cluster.start("n1");
         // The group has not reached the index of this session again.
-        PlainClient.assertStatus(Code.FAILED_PRECONDITION, "Open a new session", () -> plain.count(token, 1));
+        PlainClient.assertStatus(
+            Code.FAILED_PRECONDITION, "Open a new session", () -> plain.count(token, 1));
       }
       List<Session> fresh = new ArrayList<>();
       for (int i = 0; i < 8; i++) {

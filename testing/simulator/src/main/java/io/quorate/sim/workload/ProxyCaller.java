@@ -36,6 +36,7 @@ public final class ProxyCaller {
 
   private final SimCluster cluster;
   private final World world;
+  private final KvWorkload workload;
   private final Ledger ledger;
   private final SimRandom random;
   private final LogClient client;
@@ -48,11 +49,12 @@ public final class ProxyCaller {
   /** The session command that is still to be retried. */
   private @Nullable ClientOperation pending;
 
-  /** Starts a caller whose results the ledger checks. */
-  public ProxyCaller(SimCluster cluster, Ledger ledger) {
+  /** Starts a caller whose results the workload's ledger checks. */
+  public ProxyCaller(SimCluster cluster, KvWorkload workload) {
+    this.workload = workload;
     this.cluster = cluster;
     this.world = cluster.world();
-    this.ledger = ledger;
+    this.ledger = workload.ledger();
     this.random = world.random(NAME);
     this.client = cluster.client(NAME, ClientOptions.DEFAULT);
     world.after(THINK_MEAN_NANOS, this::tick);
@@ -82,7 +84,7 @@ public final class ProxyCaller {
   }
 
   private void call(ProxyClient proxy) {
-    if (busy || stopped) {
+    if (busy || stopped || workload.profile().isQuiet()) {
       return;
     }
     SessionRef own = session;
