@@ -51,12 +51,6 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     }
 
     /**
-     * Fails quickly if a key cannot be read from the store. The default implementation does
-     * nothing.
-     */
-    default void checkConnectivity(ObjectStore store, String key) throws IOException {}
-
-    /**
      * Verifies the store's consistency guarantees. The default implementation does nothing.
      *
      * @param scratch the key prefix for temporary objects
@@ -102,11 +96,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public @Nullable UUID id() throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      storeProvider.checkConnectivity(store, keys.root());
-      StoredRoot root =
-          read(
-              BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy()),
-              keys.root());
+      StoredRoot root = readRootOrFailQuickly(store);
       return root == null || root.manifest.isRetired() ? null : root.manifest.group();
     }
   }
@@ -114,10 +104,9 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public void checkVacant() throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      storeProvider.checkConnectivity(store, keys.root());
       BlockingObjectStoreClient blockingStore =
           BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy());
-      StoredRoot root = read(blockingStore, keys.root());
+      StoredRoot root = readRootOrFailQuickly(store);
       if (root != null && !root.manifest.isRetired()) {
         throw new IOException(
             "group "
@@ -303,6 +292,16 @@ public final class S3RemoteLogManager implements RemoteLogManager {
             ? new ObjectRequest.Create(keys.root(), next.encode())
             : new ObjectRequest.Replace(keys.root(), next.encode(), expected.etag);
     return blockingStore.awaitResult(blockingStore.submit(write)) instanceof ObjectResult.Stored;
+  }
+
+  private @Nullable StoredRoot readRootOrFailQuickly(ObjectStore store) throws IOException {
+    var client =
+        BlockingObjectStoreClient.forConnectivityCheck(store, storeProvider.waitStrategy());
+    try {
+      return read(client, keys.root());
+    } catch (IOException e) {
+      throw new IOException("cannot read from " + storeProvider.name() + ": " + e.getMessage(), e);
+    }
   }
 
   private @Nullable StoredRoot read(BlockingObjectStoreClient blockingStore, String key)

@@ -8,7 +8,6 @@ import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.StoreProbe;
-import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -36,15 +35,6 @@ record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLogMan
       case StoreLocation.Directory directory -> directory.path().toString();
       case StoreLocation.Bucket bucket -> bucket.access().location();
     };
-  }
-
-  @Override
-  public void checkConnectivity(ObjectStore store, String key) throws IOException {
-    try {
-      var unused = BlockingObjectStoreClient.forConnectivityCheck(store, waitStrategy()).get(key);
-    } catch (IOException e) {
-      throw new IOException("cannot read from " + name() + ": " + e.getMessage(), e);
-    }
   }
 
   @Override
