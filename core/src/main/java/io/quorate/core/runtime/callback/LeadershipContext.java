@@ -5,6 +5,7 @@ package io.quorate.core.runtime.callback;
 import io.quorate.api.Lead;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.error.NotLeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,11 @@ final class LeadershipContext implements Lead {
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] command) {
+    // The epoch alone is not enough, because an S3 leader may resume it after a store outage.
+    if (isOver()) {
+      return CompletableFuture.failedFuture(
+          new NotLeader("the leadership in epoch " + epoch + " has ended", null));
+    }
     return log.submitAs(epoch, command);
   }
 
