@@ -349,6 +349,9 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
             reported.plan().faults().isEmpty()
                 ? "no faults"
                 : "faults " + reported.plan().faults());
+    if (!reported.plan().features().isEmpty()) {
+      text.append(", features ").append(reported.plan().features());
+    }
     if (seedRun.last != null) {
       seedRun.last.recentCommands().forEach(line -> text.append("\n    ").append(line));
     }

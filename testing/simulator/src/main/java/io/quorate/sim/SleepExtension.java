@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.group.Configuration;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
@@ -18,6 +19,9 @@ final class SleepExtension implements SimulationExtension {
   private static final long SAMPLE_NANOS = 250 * MILLI;
   private static final long TIMEOUT_NANOS = 120_000 * MILLI;
 
+  /** Shorter than the 35 s after which a sleeping follower wakes by itself. */
+  private static final long FAILOVER_NANOS = 25_000 * MILLI;
+
   private final boolean mustSleep;
   private final SimCluster cluster;
   private final World world;
@@ -31,6 +35,7 @@ final class SleepExtension implements SimulationExtension {
     mustSleep =
         plan.has(SimFeature.DEFAULTS)
             && !plan.has(SimFeature.SWITCH)
+            && plan.quorum() == 0
             && run.workload() instanceof KvWorkload;
     cluster = run.cluster();
     world = cluster.world();
@@ -78,6 +83,26 @@ final class SleepExtension implements SimulationExtension {
     if (mustSleep) {
       SimulationExtension.await(
           world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
+      checkFailover();
+    }
+  }
+
+  /** Checks that followers replace a leader that loses power, although no client wakes them. */
+  private void checkFailover() {
+    SimNode leader = cluster.leader();
+    if (leader == null || world.failure() != null) {
+      return;
+    }
+    Configuration members = cluster.oracle().configurationOf(leader.id());
+    if (members != null
+        && members.quorumHolds(id -> !id.equals(leader.id()) && cluster.node(id).isLive())) {
+      world.coverage().hit("sleep.failover");
+      leader.crash();
+      SimulationExtension.await(
+          world,
+          FAILOVER_NANOS,
+          () -> cluster.leader() != null ? null : "the sleeping group elects no new leader");
+      leader.start();
     }
   }
 }

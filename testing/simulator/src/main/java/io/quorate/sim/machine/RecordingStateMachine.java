@@ -149,9 +149,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
             mixed ? outcome.ignoringText() : outcome,
             context.cancelled());
     log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
-    if (outcome.thrown() == null) {
-      log.events().onPublished(index, context.published());
-    }
+    log.events().onPublished(index, context.published());
     checkInvariants(applied);
     return applied;
   }

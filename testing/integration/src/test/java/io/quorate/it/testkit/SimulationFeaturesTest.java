@@ -1,0 +1,176 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ControlState;
+import io.quorate.sim.Minimiser;
+import io.quorate.sim.SimPlan;
+import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
+import io.quorate.sim.Simulation;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests how seeds select features and the feature level, and what the features reach. */
+class SimulationFeaturesTest {
+  private static final String COMBINED =
+      "defaults,sleep,groups,bursts,reworded,preferred,submit,watch,leader-tasks";
+  private static final Simulation RAFT = Simulation.of("raft").time(Duration.ofSeconds(2));
+
+  private static List<SimPlan> plans(Simulation simulation) {
+    return LongStream.rangeClosed(1, 100).mapToObj(seed -> simulation.seed(seed).plan()).toList();
+  }
+
+  @Test
+  void mostSeedsUseTheShippedLevelAndManyTheDefaults() {
+    List<SimPlan> plans = plans(RAFT);
+
+    assertThat(plans)
+        .filteredOn(plan -> plan.level() == ControlState.LEVEL_MAX)
+        .hasSizeBetween(75, 95);
+    assertThat(plans)
+        .filteredOn(plan -> plan.features().contains("defaults"))
+        .hasSizeBetween(20, 45);
+    assertThat(plans).flatMap(SimPlan::features).contains(COMBINED.split(","));
+  }
+
+  @Test
+  void onlyRunsOfAllBackendsSwitchAtRandom() {
+    assertThat(plans(RAFT)).flatMap(SimPlan::features).doesNotContain("switch");
+    assertThat(plans(RAFT.alike())).flatMap(SimPlan::features).contains("switch");
+    assertThat(plans(RAFT.alike()))
+        .isEqualTo(plans(Simulation.of("s3").time(Duration.ofSeconds(2)).alike()));
+  }
+
+  @Test
+  void aFeatureCanBeRequiredOrExcluded() {
+    assertThat(plans(RAFT.features("random,bursts,-sleep")))
+        .allSatisfy(plan -> assertThat(plan.features()).contains("bursts").doesNotContain("sleep"));
+  }
+
+  @Test
+  void aScenarioFileKeepsTheLevelAndTheFeatures() {
+    for (SimPlan plan : plans(RAFT.alike())) {
+      assertThat(SimScript.parse(SimScript.text(plan))).isEqualTo(plan);
+    }
+  }
+
+  @Test
+  void withoutFeaturesTheSeedImpliesTheLevel() {
+    assertThat(SimScript.parse("seed 999999\nbase swarm").level()).isZero();
+    assertThat(SimScript.parse("seed 1000000\nbase swarm").level()).isOne();
+    assertThat(SimScript.parse("seed 1000000\nlevel 0").level()).isZero();
+    assertThat(SimScript.parse("base swarm").features()).isEmpty();
+    assertThat(plans(RAFT.features("none")))
+        .allMatch(plan -> plan.level() == 0 && plan.base().equals("repaired:swarm"));
+  }
+
+  @Test
+  void invalidOptionsAreRejected() {
+    assertThatThrownBy(() -> RAFT.features("nap"))
+        .hasMessageContainingAll("\"nap\" is unknown", "sleep");
+    assertThatThrownBy(() -> RAFT.features("-sleep")).hasMessageContaining("random,-sleep");
+    assertThatThrownBy(() -> RAFT.level(99)).hasMessageContaining("was 99");
+    assertThatThrownBy(() -> SimScript.parse("features nap"))
+        .hasMessageStartingWith("line 1: feature");
+    assertThatThrownBy(() -> SimScript.parse("level 99")).hasMessageStartingWith("line 1: level");
+  }
+
+  @Test
+  @Tag("full")
+  void anEndedLeaderTaskCannotSubmitWhenS3ResumesItsEpoch() {
+    String script =
+        "time 40s\nnodes 1\nclients 0\nfeatures leader-tasks\nat 2s store-outage for 30s";
+
+    SimResult result = Simulation.of("s3").run(SimScript.parse(script));
+
+    assertThat(result.failure()).as(result::report).isNull();
+    assertThat(result.coverage()).containsKey("leader task.resumed");
+  }
+
+  @Test
+  @Tag("full")
+  void theMinimizerDropsUnneededFeatures() {
+    // Raft has no object store, so this fault fails the run.
+    SimResult failed =
+        RAFT.run(SimScript.parse("level 1\nfeatures " + COMBINED + "\nat 10ms store-outage"));
+
+    SimPlan smallest = new Minimiser(RAFT, 50).minimise(failed).plan();
+
+    assertThat(smallest.features()).isEmpty();
+    assertThat(smallest.level()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void combinedFeaturesReachTheirCodeAndAreRepeatable() {
+    Simulation simulation =
+        RAFT.features(COMBINED).faults("none").nodes(3).time(Duration.ofSeconds(15));
+    Set<String> missing =
+        new TreeSet<>(
+            List.of(
+                "sleep.leader",
+                "sleep.failover",
+                "groups.congested",
+                "burst.refused by a replica",
+                "submit.shed",
+                "reworded.states equal",
+                "watch.event",
+                "leader task.command"));
+    for (long seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
+      SimResult result = simulation.seed(seed).run();
+      assertThat(result.failure()).as(result::report).isNull();
+      missing.removeAll(result.coverage().keySet());
+    }
+
+    assertThat(missing).isEmpty();
+    assertThat(simulation.capture().run().hash()).isEqualTo(simulation.run().hash());
+  }
+
+  @Test
+  @Tag("full")
+  void theTestKitCombinesFeatures() {
+    RAFT.machine(PublishingStateMachine::new)
+        .clients(2, (random, client) -> new byte[] {(byte) random.nextInt(4)})
+        .features("switch,defaults,sleep,bursts,preferred,submit,watch,leader-tasks")
+        .faults("crash")
+        .time(Duration.ofSeconds(6))
+        .onSkipped(check -> {})
+        .seeds(1, 2)
+        .assertPasses();
+  }
+
+  /** Publishes as many events as the command specifies, and fails after the third. */
+  private static final class PublishingStateMachine implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      for (byte i = 0; i < command[0]; i++) {
+        context.publish(new byte[] {i});
+      }
+      if (command[0] == 3) {
+        throw new IllegalArgumentException("too many events");
+      }
+      return new byte[0];
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in, int version) {}
+  }
+}
