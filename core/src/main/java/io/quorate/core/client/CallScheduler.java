@@ -52,6 +52,12 @@ final class CallScheduler {
   private final PriorityQueue<RetryingCall<?>> pendingCalls =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
 
+  /**
+   * An attempt whose call ended first. It still times out, because calls with a timeout below the
+   * attempt timeout would otherwise never leave a hung replica. One at a time is enough.
+   */
+  private @Nullable PendingAttempt abandoned;
+
   private int purgeThreshold = PURGE_THRESHOLD;
   private long retrySequence;
   private volatile @Nullable String closedReason;
@@ -129,7 +135,12 @@ final class CallScheduler {
 
   void start(RetryingCall<?> call, long nowNanos) {
     String reason;
+    PendingAttempt due = null;
     synchronized (lock) {
+      if (abandoned != null && abandoned.dueNanos <= nowNanos) {
+        due = abandoned;
+        abandoned = null;
+      }
       reason = closedReason;
       if (reason == null) {
         if (pendingCalls.size() >= purgeThreshold) {
@@ -142,6 +153,9 @@ final class CallScheduler {
     if (reason != null) {
       call.rejectAsClosed(reason);
       return;
+    }
+    if (due != null) {
+      due.call.failOverIfUnanswered(nowNanos);
     }
     call.start(nowNanos);
     if (call.deadlineNanos() - nowNanos < TIMEOUT_CHECK_NANOS) {
@@ -165,6 +179,8 @@ final class CallScheduler {
         trackAttempt(each.call, each.attempt, nowNanos);
       } else if (!each.call.releaseIfDone()) {
         each.call.onAttemptTimeout(each.attempt);
+      } else {
+        each.call.failOverIfUnanswered(nowNanos);
       }
     }
     commands.release(due);
@@ -243,7 +259,10 @@ final class CallScheduler {
     synchronized (lock) {
       // Drop completed calls from the front, so that the queues hold mostly calls in flight.
       while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.releaseIfDone()) {
-        pendingAttempts.remove();
+        PendingAttempt ended = pendingAttempts.remove();
+        if (abandoned == null && ended.call.isAbandoned()) {
+          abandoned = ended;
+        }
       }
       while (!pendingCalls.isEmpty() && pendingCalls.peek().releaseIfDone()) {
         pendingCalls.remove();

@@ -215,6 +215,26 @@ final class RetryingCall<T> implements ReplySink {
     return inFlight && node.equals(target);
   }
 
+  /**
+   * Returns true if the call has expired or was cancelled while its first attempt is unanswered.
+   */
+  synchronized boolean isAbandoned() {
+    return attempt == 1 && inFlight && !ended && isDone();
+  }
+
+  /** Sends later calls elsewhere if the replica still has not served this abandoned one. */
+  synchronized void failOverIfUnanswered(long nowNanos) {
+    if (!isAbandoned() || (queue != null && queue.isAnsweringEarlierCalls(sentNanos, nowNanos))) {
+      return;
+    }
+    NodeId node = Objects.requireNonNull(target);
+    if (kind == Kind.READ_ANYWHERE) {
+      scheduler.router().rotateReadReplica(node);
+    } else {
+      scheduler.router().failOver(node, (NodeId) null);
+    }
+  }
+
   /** Handles the timeout of an attempt. */
   void onAttemptTimeout(long number) {
     long pause;
@@ -258,6 +278,9 @@ final class RetryingCall<T> implements ReplySink {
   @Override
   public void refused(long tag, Refusal refusal) {
     if (releaseIfDone()) {
+      synchronized (this) {
+        inFlight &= RefusalAction.of(refusal).failsOver(); // See failOverIfUnanswered.
+      }
       return;
     }
     synchronized (this) {

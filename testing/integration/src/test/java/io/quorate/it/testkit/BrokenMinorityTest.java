@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
@@ -15,11 +16,13 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.SimKvStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +100,21 @@ public class BrokenMinorityTest {
     assertThat(status.lastSlot() - status.durableSlot()).as("megabytes in memory").isLessThan(75);
     assertThat(isReady(broken)).isFalse();
     s.untilEqual();
+  }
+
+  @Test
+  public void readsWithAShortTimeoutLeaveAHungReplica() {
+    Scenario s = Scenario.of(Backends.simulated("raft")).nodes(3).start();
+    LogClient client = clientOn(s, s.follower(1));
+    s.pause(s.follower(1));
+    for (ReadConsistency mode : List.of(ReadConsistency.LINEARIZABLE, ReadConsistency.local(0))) {
+      List<CompletableFuture<byte[]>> reads = new ArrayList<>();
+      for (int i = 0; i < 6; i++) {
+        reads.add(client.read(SimKvStateMachine.queryOf(1), mode, Duration.ofMillis(500)));
+        s.run(Duration.ofSeconds(1));
+      }
+      assertThat(reads.getLast()).as("the last read").isCompleted();
+    }
   }
 
   private static LogClient clientOn(Scenario s, SimNode first) {
