@@ -3,9 +3,9 @@
 package io.quorate.api.error;
 
 /**
- * The events requested by a watch are no longer retained, or a restore or forced recovery may have
- * discarded them. To recover, read the current state, which reflects the missed events, and watch
- * from the index after that read.
+ * The events requested by a watch are no longer retained, the group was recreated, or a restore or
+ * forced recovery may have discarded them. To recover, read the current state, which reflects the
+ * missed events, and watch from the index after that read.
  */
 public final class EventsGone extends ConsensusException {
   private static final long serialVersionUID = 1L;

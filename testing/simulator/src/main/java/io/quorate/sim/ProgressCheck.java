@@ -69,6 +69,9 @@ final class ProgressCheck implements SimulationExtension {
     for (ReadProbe reader : readers) {
       served = served && await(outage, reader::describePendingWork);
     }
+    if (workload instanceof KvWorkload kv) {
+      served = served && await(outage, kv::describePendingEvent);
+    }
     if (world.failure() == null) {
       world.coverage().hit(served ? "minority.tolerated" : "minority.became necessary");
       outage.end();

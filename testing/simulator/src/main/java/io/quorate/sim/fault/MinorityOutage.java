@@ -113,10 +113,10 @@ public final class MinorityOutage {
   private void cutLinks(SimNode node, double outgoingRate, double incomingRate) {
     for (SimNode peer : cluster.nodes()) {
       if (peer != node && random.chance(outgoingRate)) {
-        cluster.network().link(node.id().value(), peer.id().value()).cut();
+        cluster.network().link(node.machine().value(), peer.machine().value()).cut();
       }
       if (peer != node && random.chance(incomingRate)) {
-        cluster.network().link(peer.id().value(), node.id().value()).cut();
+        cluster.network().link(peer.machine().value(), node.machine().value()).cut();
       }
     }
   }

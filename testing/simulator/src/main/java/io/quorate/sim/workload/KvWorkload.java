@@ -286,9 +286,12 @@ public final class KvWorkload implements SimWorkload {
   @Override
   public @Nullable String describePendingWork() {
     String pendingEffect = effectChecker == null ? null : effectChecker.describePendingEffect();
-    return pendingEffect != null || watcher == null
-        ? pendingEffect
-        : watcher.describePendingEvent();
+    return pendingEffect != null ? pendingEffect : describePendingEvent();
+  }
+
+  /** Describes the event that the long-lived watch has not received yet, or returns null. */
+  public @Nullable String describePendingEvent() {
+    return watcher == null ? null : watcher.describePendingEvent();
   }
 
   @Override
