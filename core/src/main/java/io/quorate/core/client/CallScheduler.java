@@ -180,7 +180,7 @@ final class CallScheduler {
       } else if (!each.call.releaseIfDone()) {
         each.call.onAttemptTimeout(each.attempt);
       } else {
-        each.call.failOverIfUnanswered(nowNanos);
+        rememberIfAbandoned(each);
       }
     }
     commands.release(due);
@@ -259,10 +259,7 @@ final class CallScheduler {
     synchronized (lock) {
       // Drop completed calls from the front, so that the queues hold mostly calls in flight.
       while (!pendingAttempts.isEmpty() && pendingAttempts.peek().call.releaseIfDone()) {
-        PendingAttempt ended = pendingAttempts.remove();
-        if (abandoned == null && ended.call.isAbandoned()) {
-          abandoned = ended;
-        }
+        rememberIfAbandoned(pendingAttempts.remove());
       }
       while (!pendingCalls.isEmpty() && pendingCalls.peek().releaseIfDone()) {
         pendingCalls.remove();
@@ -273,6 +270,14 @@ final class CallScheduler {
     }
     if (first) {
       wake();
+    }
+  }
+
+  private void rememberIfAbandoned(PendingAttempt ended) {
+    if (ended.call.isAbandoned()) {
+      synchronized (lock) {
+        abandoned = abandoned == null ? ended : abandoned;
+      }
     }
   }
 
