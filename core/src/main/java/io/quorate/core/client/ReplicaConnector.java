@@ -49,4 +49,9 @@ public interface ReplicaConnector {
 
   /** Creates a connection. Throws if the address or the credentials are invalid. */
   Connection connect(String address, ExpectedHistory expected);
+
+  /** Like {@link #connect}, for a running client. Returns null instead of throwing. */
+  default @Nullable Connection tryConnect(String address, ExpectedHistory expected) {
+    return connect(address, expected);
+  }
 }

@@ -10,16 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The members that a client knows, and its routes to them. The {@link MemberLocator} guards
  * changes, which copy the collections so that calls can read them without a lock.
  */
 final class RoutingTable {
-  private static final Logger LOG = LoggerFactory.getLogger(RoutingTable.class);
-
   /** Former members keep their routes, because a stale replica may have omitted them wrongly. */
   private static final int FORMER_MAX = 8;
 
@@ -65,14 +61,8 @@ final class RoutingTable {
     return routes.get(node);
   }
 
-  /** Creates a connection to an address that a replica has reported, or returns null. */
   @Nullable Connection tryConnect(String address) {
-    try {
-      return connector.connect(address, expected);
-    } catch (RuntimeException e) {
-      LOG.warn("cannot connect to {}: {}", address, e.getMessage());
-      return null;
-    }
+    return connector.tryConnect(address, expected);
   }
 
   /** Adds the unknown members, and keeps the addresses of the known ones as candidates. */

@@ -18,9 +18,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the client of a group through a {@link Network}. */
 public record NetworkConnector(GroupId group, Network network) implements ReplicaConnector {
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkConnector.class);
+
   /** Converts addresses to the form that the client uses. */
   public static Map<NodeId, String> toText(Map<NodeId, Endpoint> endpoints) {
     Map<NodeId, String> addresses = new TreeMap<>();
@@ -40,6 +44,16 @@ public record NetworkConnector(GroupId group, Network network) implements Replic
   public Connection connect(String address, ExpectedHistory expected) {
     RemoteReplica replica = network.connect(group, Endpoint.parse(address));
     return new RemoteConnection(replica, replica.gateway(expected));
+  }
+
+  @Override
+  public @Nullable Connection tryConnect(String address, ExpectedHistory expected) {
+    try {
+      return connect(address, expected);
+    } catch (RuntimeException e) {
+      LOG.warn("cannot connect to {}: {}", address, e.getMessage());
+      return null;
+    }
   }
 
   private record RemoteConnection(RemoteReplica replica, Gateway gateway) implements Connection {

@@ -2,6 +2,8 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.cluster.SimClients;
+import io.quorate.sim.cluster.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,21 @@ import org.jspecify.annotations.Nullable;
  * they may use threads.
  */
 final class FeatureExtensions implements SimulationExtension {
+  static final Factory FACTORY =
+      new Factory() {
+        @Override
+        public void prepare(SimPlan plan, SimCluster cluster) {
+          if (plan.has(SimFeature.DISCOVERY)) {
+            SimClients.useDiscovery(cluster);
+          }
+        }
+
+        @Override
+        public SimulationExtension attach(Context run) {
+          return new FeatureExtensions(run);
+        }
+      };
+
   private final List<SimulationExtension> extensions = new ArrayList<>();
 
   FeatureExtensions(Context run) {
@@ -25,6 +42,7 @@ final class FeatureExtensions implements SimulationExtension {
   private static SimulationExtension create(SimFeature feature, Context run) {
     return switch (feature) {
       case DEFAULTS -> new DefaultSettingsExtension(run);
+      case DISCOVERY -> DiscoveryExtension.attach(run);
       case SLEEP -> new SleepExtension(run);
       case GROUPS -> new SharedMachinesExtension(run);
       case BURSTS -> new BurstExtension(run);

@@ -3,9 +3,10 @@
 package io.quorate.sim;
 
 import io.quorate.api.Lead;
-import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
+import io.quorate.core.client.ClientOptions;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimLeaderTasks;
 import io.quorate.sim.cluster.SimNode;
@@ -41,8 +42,9 @@ final class LeaderTaskExtension implements SimulationExtension {
     cluster = run.cluster();
     workload = run.workload();
     world = cluster.world();
-    ReplicatedLog log = cluster.client("c" + CLIENT, run.plan().workload().client());
-    SimLeaderTasks.install(cluster, node -> log, this::begin);
+    ClientOptions options = run.plan().workload().client();
+    SimLeaderTasks.install(
+        cluster, node -> SimClients.embedded(cluster, node, options), this::begin);
   }
 
   private void begin(SimNode node, Lead lead) {

@@ -8,6 +8,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
+import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.objectstore.StoreOptions;
@@ -222,6 +223,8 @@ final class RandomSimulationPlanGenerator {
       families.addAll(FaultScheduleGenerator.REPAIRED);
       families.addAll(FaultScheduleGenerator.CHANGING);
       families.add(FaultScheduleGenerator.SWITCH_STEP);
+    } else if (storageModel == StorageModel.ALL) {
+      families.add(FaultKind.MOVE.family());
     }
     families.add(FaultScheduleGenerator.UPGRADE);
     return families;

@@ -13,6 +13,8 @@ import java.util.List;
 enum SimFeature {
   /** Replicas and clients have the settings that ship, instead of random ones. */
   DEFAULTS("defaults", 0.3, Scope.ALWAYS),
+  /** Clients find the members by address. Without this, they reach every replica by its name. */
+  DISCOVERY("discovery", 1, Scope.ALWAYS),
   /** The load has quiet periods, in which the group sleeps. */
   SLEEP("sleep", 0.3, Scope.SWARM),
   /** The machines also run another group, and are sometimes congested. */

@@ -55,6 +55,7 @@ final class SimRun {
     cluster =
         new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
     cluster.settings().allowFeatureLevel(plan.level());
+    extensionFactory.prepare(plan, cluster);
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
     extension =

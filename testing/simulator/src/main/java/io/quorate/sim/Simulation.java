@@ -390,7 +390,7 @@ public final class Simulation {
     if (plan.has(SimFeature.OPERATOR)) {
       return OperatorPlans.run(backend, plan, options.capture, reproduce());
     }
-    return run(withSwitches(plan), FeatureExtensions::new);
+    return run(withSwitches(plan), FeatureExtensions.FACTORY);
   }
 
   private SimResult run(SimPlan plan, SimulationExtension.Factory extensions) {

@@ -27,6 +27,9 @@ interface SimulationExtension extends AutoCloseable {
   /** Attaches an extension to a cluster that has not started yet. */
   interface Factory {
     SimulationExtension attach(Context run);
+
+    /** Called first, before the workload creates its clients. */
+    default void prepare(SimPlan plan, SimCluster cluster) {}
   }
 
   /** Runs until no problem is left, or fails the run with the problem after the timeout. */

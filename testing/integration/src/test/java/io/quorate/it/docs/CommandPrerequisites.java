@@ -115,6 +115,7 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("admin move n3")) {
       replicas.ensureRunning("F");
       replicas.stop("n3");
+      replicas.serve("./quorate serve --config F --node n3 --join 10.0.0.9:7101");
     } else if (NEEDS_GROUP.matcher(command).matches() || command.contains("--join")) {
       if (!command.contains("s3.conf")) {
         replicas.ensureRunning(DocumentedGroup.option(command, "--config"));

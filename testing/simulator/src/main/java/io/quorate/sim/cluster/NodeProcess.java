@@ -4,6 +4,9 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.GatewayDirectory;
+import io.quorate.core.client.LogClient;
 import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -43,6 +46,7 @@ final class NodeProcess {
   private CrashSwitch crashSwitch = new CrashSwitch();
   private SortedMap<NodeId, String> listed = new TreeMap<>();
   private List<ServerConnection> connections = new ArrayList<>();
+  private final List<LogClient> clients = new ArrayList<>();
   private @Nullable ReplicaLifecycle replica;
   private @Nullable StateMachine stateMachine;
   private @Nullable StartRefusedException startRefusal;
@@ -165,7 +169,7 @@ final class NodeProcess {
     dispatchTo(stopping, () -> node.lifecycle().prepareShutdown(() -> world.after(0, exit::run)));
   }
 
-  private void dispatchTo(int process, Runnable task) {
+  void dispatchTo(int process, Runnable task) {
     dispatch(unused -> {
       if (runNumber == process) {
         task.run();
@@ -250,6 +254,8 @@ final class NodeProcess {
     List<ServerConnection> lost = connections;
     connections = new ArrayList<>();
     lost.forEach(ServerConnection::breakConnection);
+    clients.forEach(client -> world.after(0, client::abort));
+    clients.clear();
     backend.onStopped();
     replica = null;
     stateMachine = null;
@@ -281,6 +287,14 @@ final class NodeProcess {
         .mapToLong(ServerConnection::oldestNanos)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Starts a client in this process. Its calls fail when the process stops. */
+  LogClient startClient(GatewayDirectory directory, ClientOptions options) {
+    SimRandom own = random.child("client/" + runNumber + "/" + clients.size());
+    LogClient client = LogClient.start(directory, node.clock(), scheduler.host(), options, own);
+    clients.add(client);
+    return client;
   }
 
   private void runCatchingCrash(Runnable work) {

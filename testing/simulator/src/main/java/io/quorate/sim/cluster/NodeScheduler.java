@@ -6,6 +6,7 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when the actors of a {@link SimNode} run, and simulates pauses of its process. */
@@ -32,6 +33,10 @@ final class NodeScheduler {
   SimActorHost newHost() {
     host = new SimActorHost(world, node.clock(), node);
     return host;
+  }
+
+  SimActorHost host() {
+    return Objects.requireNonNull(host);
   }
 
   boolean hasHost() {

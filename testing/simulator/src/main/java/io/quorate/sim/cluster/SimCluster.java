@@ -48,6 +48,10 @@ public final class SimCluster {
   private @Nullable Function<Integer, BackendSpec> specs;
 
   private final Function<NodeId, StateMachine> stateMachines;
+
+  /** Creates the directory of a client, or is null if clients reach the replicas by name. */
+  private @Nullable Function<String, GatewayDirectory> directories;
+
   private final SimNetwork network;
   private final SimAddresses addresses;
   private @Nullable SimBucket bucket;
@@ -383,10 +387,15 @@ public final class SimCluster {
    * be waiting to join, and trying each of them would stall a watch.
    */
   public LogClient clientOfMembers(String name, ClientOptions clientOptions) {
-    return client(name, clientOptions, new SimConnections(this, name, this::joinedNodes));
+    return client(
+        name,
+        clientOptions,
+        directories == null
+            ? new SimConnections(this, name, this::joinedNodes)
+            : directories.apply(name));
   }
 
-  private List<NodeId> joinedNodes() {
+  List<NodeId> joinedNodes() {
     List<NodeId> admitted =
         activeNodes().stream().filter(id -> !node(id).isWaitingToJoin()).toList();
     return admitted.isEmpty() ? activeNodes() : admitted;
@@ -398,15 +407,24 @@ public final class SimCluster {
    */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
-    return current.get().client(name, clientOptions, new SimGatewayDirectory(current, name));
+    return SimClients.following(current, name, clientOptions);
   }
 
   /** Creates a client that knows only the given replicas, or all if the list is empty. */
   public LogClient client(String name, ClientOptions clientOptions, List<NodeId> known) {
-    return client(name, clientOptions, new SimConnections(this, name, known));
+    return client(
+        name,
+        clientOptions,
+        directories == null || !known.isEmpty()
+            ? new SimConnections(this, name, known)
+            : directories.apply(name));
   }
 
-  private LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {
+  void useDirectories(Function<String, GatewayDirectory> factory) {
+    directories = factory;
+  }
+
+  LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {
     SimClock clock = newClock(name);
     SimActorHost host = new SimActorHost(world, clock, new ClientMachine(name));
     return LogClient.start(

@@ -4,8 +4,10 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ClientHistoryCheck;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.SessionGateway;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -55,7 +57,12 @@ final class SimConnections implements GatewayDirectory {
 
   @Override
   public Gateway gateway(NodeId node) {
-    return connections.computeIfAbsent(node, id -> new Connection(cluster.node(id)));
+    return connections.computeIfAbsent(node, id -> new Connection(cluster.node(id), () -> null));
+  }
+
+  /** Opens a connection whose calls only a replica of the expected history serves. */
+  Gateway open(SimNode node, Supplier<@Nullable GroupHistory> expected) {
+    return new Connection(node, expected);
   }
 
   @Override
@@ -70,10 +77,12 @@ final class SimConnections implements GatewayDirectory {
 
   private final class Connection implements SessionGateway {
     private final SimNode node;
+    private final Supplier<@Nullable GroupHistory> expected;
     private int connectedTo;
     private @Nullable ServerConnection serverConnection;
 
-    Connection(SimNode node) {
+    Connection(SimNode node, Supplier<@Nullable GroupHistory> expected) {
+      this.expected = expected;
       this.node = node;
     }
 
@@ -149,13 +158,25 @@ final class SimConnections implements GatewayDirectory {
     public void flush() {}
 
     private void sendRequest(long sizeBytes, RemoteCall call, ReplySink sink, long tag) {
-      network.carry(client, node.id().value(), sizeBytes, () -> deliverRequest(call, sink, tag));
+      GroupHistory history = expected.get();
+      network.carry(
+          client,
+          node.machine().value(),
+          sizeBytes,
+          () -> deliverRequest(history, call, sink, tag));
     }
 
-    private void deliverRequest(RemoteCall call, ReplySink sink, long tag) {
+    private void deliverRequest(
+        @Nullable GroupHistory history, RemoteCall call, ReplySink sink, long tag) {
       boolean delivered =
           node.dispatch(handler -> {
             ServerConnection server = server();
+            Refusal otherHistory =
+                ClientHistoryCheck.check(node.id(), handler.history(), history, handler);
+            if (otherHistory != null) {
+              server.refused(server.register(sink, tag), otherHistory);
+              return;
+            }
             call.invoke(handler, server, server.register(sink, tag));
             handler.flush();
           });
@@ -187,7 +208,7 @@ final class SimConnections implements GatewayDirectory {
 
     private void carryResponse(long sizeBytes, World.Action arrival) {
       network.carry(
-          node.id().value(),
+          node.machine().value(),
           client,
           sizeBytes,
           () -> {

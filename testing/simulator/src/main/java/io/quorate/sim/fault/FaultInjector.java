@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
   private final World world;
   private final MembershipChanger operator;
+  private final MemberMover mover;
   private final SimCluster cluster;
   private final TriggerMonitor triggers;
   private final ScriptedClient scriptedClient;
@@ -42,12 +43,14 @@ public final class FaultInjector {
     this.world = world;
     this.cluster = cluster;
     this.operator = new MembershipChanger(world, cluster);
+    this.mover = new MemberMover(cluster);
     this.triggers = new TriggerMonitor(world, cluster, this::inject);
   }
 
   /** Schedules the given faults. */
   public void plan(List<Fault> schedule) {
-    if (schedule.stream().anyMatch(fault -> fault.kind().family().equals("members"))) {
+    if (schedule.stream()
+        .anyMatch(fault -> FaultScheduleGenerator.CHANGING.contains(fault.kind().family()))) {
       cluster.expectChanges();
     }
     for (Fault fault : schedule) {
@@ -142,6 +145,11 @@ public final class FaultInjector {
       case ROLL_BACK -> forEachTarget(fault.place(), node -> rollBack(fault, node));
       case STEP_CLOCK -> forEachTarget(fault.place(), node -> node.clock().step(fault.amount()));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
+      case MOVE -> forEachTarget(fault.place(), node -> move(fault, node));
+      case REUSE_IP ->
+          forEachTarget(
+              fault.place(),
+              taker -> forEachTarget(fault.other(), holder -> reuseIp(fault, taker, holder)));
       case RESET -> forEachTarget(fault.place(), node -> breakConnections(fault, node));
       case OTHER_GROUP -> {
         ForeignGroupInjector other =
@@ -209,6 +217,23 @@ public final class FaultInjector {
     }
     node.wipe();
     scheduleEnd(fault, node::start);
+  }
+
+  private void move(Fault fault, SimNode node) {
+    if (mover.tryMove(node, fault.amount())) {
+      breakConnections(fault, node);
+      scheduleEnd(fault, node::start);
+    } else {
+      currentFault.addSkipReason(
+          node.id()
+              + " is skipped: a move needs a leader, two voters and no other change in progress");
+    }
+  }
+
+  private void reuseIp(Fault fault, SimNode taker, SimNode holder) {
+    mover.reuseIp(taker, holder, fault.amount());
+    scheduleEnd(fault, taker::start);
+    scheduleEnd(fault, holder::start);
   }
 
   private void takeSnapshot(SimNode node) {

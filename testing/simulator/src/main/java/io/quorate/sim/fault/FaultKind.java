@@ -189,7 +189,17 @@ public enum FaultKind {
   /** Asks a replica to take a snapshot. This is not a fault. */
   SNAPSHOT("snapshot", "call"),
   /** A step of the simulated operator, such as {@code wipe}. The amount seeds its choices. */
-  OPERATE("operate", "operator");
+  OPERATE("operate", "operator"),
+  /**
+   * Stops a member and starts it at a new address, which is announced {@code amount} after the
+   * stop.
+   */
+  MOVE("move", "move"),
+  /**
+   * Restarts two replicas. The first gets the IP address of the second, and DNS is {@code amount}
+   * late.
+   */
+  REUSE_IP("reuse-ip", "move");
 
   private final String keyword;
   private final String family;
@@ -212,7 +222,7 @@ public enum FaultKind {
   /** Returns true if the fault stays active for its duration, false if it is a single event. */
   public boolean lasts() {
     return switch (this) {
-      case CRASH, DEPLOY, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
+      case CRASH, DEPLOY, MOVE, REUSE_IP, PAUSE, WIPE, STALL_DISK, FILL_DISK -> true;
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, CUT_CLIENT, MUTE, DEAFEN, FLAP -> true;
       case CLOG, HOLD_UP, SLOW, LOSE, DROP_KIND, DELAY, ELECTION_STORM -> true;
       case STORE_OUTAGE, STORE_CUT, STORE_SLOW, STORE_THROTTLE, STORE_ERROR, STORE_LOSE -> true;
@@ -232,7 +242,7 @@ public enum FaultKind {
       case LOSE, HEAL, CHANGE_MEMBERS, READ, INCREMENT, ELECTION_STORM -> 0;
       case STORE_OUTAGE, STORE_FULL, STORE_LOSE_ANSWER -> 0;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> 0;
-      case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY, RECONNECT -> 2;
+      case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY, RECONNECT, REUSE_IP -> 2;
       default -> 1;
     };
   }
@@ -255,7 +265,7 @@ public enum FaultKind {
   /** Returns true if the amount is a duration in nanoseconds. */
   boolean takesTime() {
     return switch (this) {
-      case FLAP, HOLD_UP, SLOW, STEP_CLOCK, STORE_SLOW -> true;
+      case FLAP, HOLD_UP, SLOW, STEP_CLOCK, STORE_SLOW, MOVE, REUSE_IP -> true;
       default -> false;
     };
   }

@@ -62,7 +62,7 @@ public final class FaultScheduleGenerator {
   public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
 
   /** The fault families that apply only to protocols that support membership changes. */
-  public static final List<String> CHANGING = List.of("members");
+  public static final List<String> CHANGING = List.of("members", "move");
 
   /**
    * The fault family for rolling upgrades. It is not part of {@code swarm} and must be requested
@@ -245,6 +245,16 @@ public final class FaultScheduleGenerator {
               truncateToMicros(random.logBetween(100_000_000, 3 * SECOND)));
       case "members" ->
           fault(FaultKind.CHANGE_MEMBERS, at, "-", "-", random.between(1, 1 << 30), 0);
+      case "move" ->
+          random.chance(0.6)
+              ? fault(
+                  FaultKind.MOVE,
+                  at,
+                  node,
+                  "-",
+                  random.chance(0.5) ? 0 : longNanos / 2_000 * 1_000,
+                  shortNanos)
+              : fault(FaultKind.REUSE_IP, at, other, node, longNanos, shortNanos);
       case "reset" -> fault(FaultKind.RESET, at, node, "-", 0, 0);
       case "other-group" ->
           fault(FaultKind.OTHER_GROUP, at, node, "-", random.between(1, 1 << 30), 0);

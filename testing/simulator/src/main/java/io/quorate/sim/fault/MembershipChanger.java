@@ -118,7 +118,8 @@ final class MembershipChanger {
       return new MemberChange.Remove(voter);
     }
     if (roll == 7) {
-      return new MemberChange.Move(voter, voter + ":" + random.between(1, 9));
+      return new MemberChange.Move(
+          voter, MemberMover.hostOf(cluster.node(voter)) + ":" + random.between(1, 9));
     }
     return current.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
   }

@@ -1,0 +1,212 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.client.ReplicaConnector;
+import io.quorate.core.client.ReplicaConnector.Identity;
+import io.quorate.core.client.SessionGateway;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A client's connection to an address. Like TCP, it stays with one process until that stops. */
+final class AddressConnection implements ReplicaConnector.Connection, SessionGateway {
+  private static final long FAILURE_DELAY_NANOS = 1_000_000;
+
+  private final SimConnector owner;
+  private final String address;
+  private final ExpectedHistory expected;
+  private final Set<Call> pending = new LinkedHashSet<>();
+  private @Nullable Target target;
+  private boolean closed;
+
+  private record Target(SimCluster cluster, SimNode node, int runNumber, Gateway gateway) {}
+
+  AddressConnection(SimConnector owner, String address, ExpectedHistory expected) {
+    this.owner = owner;
+    this.address = address;
+    this.expected = expected;
+    var unused = expected.ready().thenRun(() -> List.copyOf(pending).forEach(Call::send));
+  }
+
+  private @Nullable Target connected() {
+    Target last = target;
+    return last != null
+            && last.cluster.equals(owner.cluster())
+            && last.node.isUp()
+            && last.node.runNumber() == last.runNumber
+        ? last
+        : null;
+  }
+
+  private @Nullable Target connect() {
+    if (connected() == null) {
+      SimCluster cluster = owner.cluster();
+      SimNode node = owner.resolve(address);
+      target =
+          node == null
+              ? null
+              : new Target(cluster, node, node.runNumber(), owner.open(node, expected));
+    }
+    return target;
+  }
+
+  @Override
+  public Gateway gateway() {
+    return this;
+  }
+
+  @Override
+  public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
+    Target open = connected();
+    owner.identify(open == null ? owner.resolve(address) : open.node, timeoutNanos, callback);
+  }
+
+  @Override
+  public void reconnect() {
+    owner.cluster().world().coverage().hit("client.reconnected");
+    disconnect();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    disconnect();
+  }
+
+  private void disconnect() {
+    target = null;
+    Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, "the connection was closed");
+    List.copyOf(pending).forEach(call -> call.refused(call.tag, lost));
+  }
+
+  @Override
+  public void submit(
+      GroupIdentity openedIn,
+      @Nullable Nonce nonce,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
+    byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
+    new Call(
+            sink,
+            tag,
+            (to, call) ->
+                to.submit(
+                    openedIn,
+                    nonce,
+                    kind,
+                    session,
+                    sequence,
+                    acknowledgedBelow,
+                    copy,
+                    0,
+                    copy.length,
+                    call,
+                    tag))
+        .start();
+  }
+
+  @Override
+  public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
+    new Call(sink, tag, (to, call) -> to.read(consistency, query, call, tag)).start();
+  }
+
+  @Override
+  public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+    Call asking = new Call(sink, tag, (to, call) -> to.ask(subject, question, call, tag));
+    asking.listsMembers = subject == Subject.MEMBERS;
+    asking.start();
+  }
+
+  @Override
+  public void admin(AdminCommand command, ReplySink sink, long tag) {
+    new Call(sink, tag, (to, call) -> to.admin(command, call, tag)).start();
+  }
+
+  @Override
+  public void flush() {}
+
+  /** A call, which waits until the client knows which history to expect. */
+  private final class Call implements ReplySink {
+    private final ReplySink sink;
+    private final long tag;
+    private final BiConsumer<Gateway, ReplySink> request;
+    private boolean listsMembers;
+
+    Call(ReplySink sink, long tag, BiConsumer<Gateway, ReplySink> request) {
+      this.sink = sink;
+      this.tag = tag;
+      this.request = request;
+    }
+
+    void start() {
+      pending.add(this);
+      if (closed) {
+        refused(tag, Refusal.of(RefusalCode.CLOSED, "the connection is closed"));
+      } else if (expected.ready().isDone()) {
+        send();
+      }
+    }
+
+    void send() {
+      Target to = connect();
+      if (to != null) {
+        request.accept(to.gateway, this);
+      } else {
+        Refusal down = Refusal.of(RefusalCode.NOT_READY, "no machine has the address " + address);
+        owner.cluster().world().after(FAILURE_DELAY_NANOS, () -> refused(tag, down));
+      }
+    }
+
+    @Override
+    public void done(long unused, long index, long epoch, byte[] result) {
+      deliver(() -> {
+        if (listsMembers) {
+          GroupView.decode(result)
+              .configuration()
+              .members()
+              .forEach(member -> owner.onLearned(member.address()));
+        }
+        sink.done(tag, index, epoch, result);
+      });
+    }
+
+    @Override
+    public void refused(long unused, Refusal refusal) {
+      deliver(() -> sink.refused(tag, refusal));
+    }
+
+    private void deliver(Runnable response) {
+      if (pending.remove(this)) {
+        owner.deliver(() -> {
+          response.run();
+          sink.flush();
+        });
+      }
+    }
+
+    @Override
+    public void flush() {}
+  }
+}

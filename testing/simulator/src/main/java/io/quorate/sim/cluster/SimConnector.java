@@ -1,0 +1,150 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.client.ExpectedHistory;
+import io.quorate.core.client.ReplicaConnector;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.net.SimNetwork;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The network of one client that connects by address. */
+final class SimConnector implements ReplicaConnector {
+  /** An address that leads to the running members in turn. */
+  static final String LOAD_BALANCER = "balancer:1";
+
+  private final Supplier<SimCluster> cluster;
+  private final String endpoint;
+  private final Consumer<Runnable> process;
+
+  /** The hosts of all addresses that the client was given or sent. */
+  private final Set<String> learned = new TreeSet<>();
+
+  private boolean helpsIfStranded;
+  private int balanced;
+
+  /**
+   * Creates the connector of the given end of network links.
+   *
+   * @param process runs a callback in the client's process
+   */
+  SimConnector(Supplier<SimCluster> cluster, String endpoint, Consumer<Runnable> process) {
+    this.cluster = cluster;
+    this.endpoint = endpoint;
+    this.process = process;
+  }
+
+  /**
+   * Random faults can replace all members before a client hears of a new one, and no client could
+   * find its group then. In that case only, the leader answers its next request for an identity, as
+   * if an operator had pointed the host name at it.
+   */
+  SimConnector helpingIfStranded() {
+    helpsIfStranded = true;
+    return this;
+  }
+
+  SimCluster cluster() {
+    return cluster.get();
+  }
+
+  @Override
+  public Connection connect(String address, ExpectedHistory expected) {
+    onLearned(address);
+    return new AddressConnection(this, address, expected);
+  }
+
+  @Nullable SimNode resolve(String address) {
+    if (!address.equals(LOAD_BALANCER)) {
+      return cluster().addresses().nodeAt(address);
+    }
+    List<SimNode> running =
+        cluster().joinedNodes().stream().map(cluster()::node).filter(SimNode::isUp).toList();
+    return running.isEmpty()
+        ? cluster().nodes().getFirst()
+        : running.get(balanced++ % running.size());
+  }
+
+  Gateway open(SimNode node, ExpectedHistory expected) {
+    return new SimConnections(cluster(), endpoint, List.of()).open(node, expected::current);
+  }
+
+  void deliver(Runnable callback) {
+    process.accept(callback);
+  }
+
+  void onLearned(String address) {
+    learned.add(hostOf(address));
+  }
+
+  private static String hostOf(String address) {
+    return address.substring(0, Math.max(0, address.indexOf(':')));
+  }
+
+  /** Asks a machine for its identity. The request times out if there is no machine. */
+  void identify(@Nullable SimNode found, long timeoutNanos, Consumer<@Nullable Identity> callback) {
+    CompletableFuture<@Nullable Identity> response = new CompletableFuture<>();
+    var unused =
+        response.thenAccept(identity -> {
+          if (identity != null) {
+            identity.members().values().forEach(this::onLearned);
+            identity.announced().values().forEach(this::onLearned);
+          }
+          deliver(() -> callback.accept(identity));
+        });
+    cluster().world().after(timeoutNanos, () -> response.complete(null));
+    SimNode node = isStranded() ? cluster().leader() : found;
+    if (node == null) {
+      return;
+    }
+    SimNetwork network = cluster().network();
+    String machine = node.machine().value();
+    Consumer<@Nullable Identity> reply =
+        identity -> network.carry(machine, endpoint, 128, () -> response.complete(identity));
+    network.carry(
+        endpoint,
+        machine,
+        32,
+        () -> {
+          if (!node.dispatch(
+              replica ->
+                  reply.accept(
+                      new Identity(
+                          node.id(),
+                          replica.history(),
+                          node.location().known(),
+                          replica.announcedAddresses())))) {
+            reply.accept(null);
+          }
+        });
+  }
+
+  /** Returns true if the client has never had the address of the leader or of a follower. */
+  private boolean isStranded() {
+    SimNode leader = helpsIfStranded ? cluster().leader() : null;
+    if (leader == null) {
+      return false;
+    }
+    for (SimNode node : cluster().nodes()) {
+      ReplicaStatus status = node.status();
+      boolean follows =
+          node.isLive()
+              && status != null
+              && leader.id().equals(status.leader())
+              && !cluster().network().link(endpoint, node.machine().value()).isCut();
+      if ((follows || node.equals(leader)) && learned.contains(hostOf(node.location().address()))) {
+        return false;
+      }
+    }
+    cluster().world().coverage().hit("client.stranded");
+    return true;
+  }
+}
