@@ -38,7 +38,7 @@ final class ClientMutantsTest implements MutantSuite {
             "was acknowledged with the result of"),
         new MutantCase(
             ClientMutants.unknownSessionTrusted(),
-            new Worlds(Rollbacks.class, 1, 300),
+            new Worlds(Rollbacks.class, 21, 300),
             "rolled back"),
         MutantCase.story(
             ClientMutants.fullDiskRetried(),
@@ -47,7 +47,7 @@ final class ClientMutantsTest implements MutantSuite {
             "deletes behind refused commands"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
-        swarm(ClientMutants.eventsNotSaved(), 51, "events behind (retention limit"));
+        swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));
   }
 
   static final class Rollbacks implements LongFunction<@Nullable String> {

@@ -84,6 +84,10 @@ final class RollbackRun {
     world.tell(TraceKind.FAULT, "world", null, "a new group starts, to be rolled back", 0);
     group.start();
     use();
+    // A copy without a group id would become another group, which the clients rightly reject.
+    world.runUntil(
+        () -> group.nodes().stream().anyMatch(RollbackRun::hasGroupId),
+        world.now() + plan.proofNanos());
     for (int i = 0; i < ROLLBACKS && world.failure() == null; i++) {
       Copy copy = stopAndCopy();
       group.start();
@@ -96,6 +100,11 @@ final class RollbackRun {
       clients.submitFromAll(true);
       awaitCalls();
     }
+  }
+
+  private static boolean hasGroupId(SimNode node) {
+    var membership = node.membership();
+    return membership != null && membership.identity().isKnown();
   }
 
   private void use() {
