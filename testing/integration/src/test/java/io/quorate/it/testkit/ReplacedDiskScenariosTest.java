@@ -7,15 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
+import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that outdated machines and messages do not get a replica with a new disk excluded. */
+@Tag("full")
 final class ReplacedDiskScenariosTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos");
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -91,6 +94,15 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void emptyS3ReplicasDoNotFollowAPeerThatMissedTheSwitchToS3() {
+    startEmptyDuringAnOutage(LifecycleState.RUNNING);
+  }
+
+  @Test
+  void emptyS3ReplicasThatAnOutdatedPeerKeptFromStartingReturnToTheirBucket() {
+    startEmptyDuringAnOutage(LifecycleState.SWITCHING);
+  }
+
+  private static void startEmptyDuringAnOutage(LifecycleState expected) {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("vsr")) {
         Scenario s = group.scenario;
@@ -103,13 +115,22 @@ final class ReplacedDiskScenariosTest {
 
         s.happens("store-outage");
         wiped.forEach(SimNode::wipe);
-        s.cluster().nodes().forEach(SimNode::start);
+        if (expected == LifecycleState.SWITCHING) {
+          outdated.start();
+        }
+        wiped.forEach(SimNode::start);
+        outdated.start();
+        assertThat(wiped).allMatch(node -> node.state() == expected);
         for (SimNode node : wiped) {
           s.until(
-              () -> node.generation() > 0 || group.status(node).problem().contains("is empty"),
+              () ->
+                  group.status(node).generation() > 0
+                      || group.status(node).problem().contains("is empty"),
               Duration.ofMinutes(2),
               "the replica hears from the outdated peer");
-          assertThat(node.generation()).as("the generation of the empty replica").isZero();
+          assertThat(group.status(node).generation())
+              .as("the generation of the empty replica")
+              .isZero();
         }
 
         assertThat(group.status(outdated).backend().name()).isEqualTo(backend);

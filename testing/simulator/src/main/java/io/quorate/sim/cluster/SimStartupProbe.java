@@ -11,6 +11,7 @@ import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,6 +67,15 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
 
   @Override
   public RemoteLog findConfiguredLog() {
+    // Only empty directories see an outage, because the others could refuse to start.
+    SimNode node = environment.node;
+    SimBucket store = cluster.objectStore();
+    if (store != null
+        && !cluster.isOperated()
+        && node.disk().backend().read() == null
+        && !store.faults().isReachableFrom(node.id())) {
+      return new RemoteLog(null, "cannot connect");
+    }
     return new RemoteLog(environment.logId(config.backend()), null);
   }
 
