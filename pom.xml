@@ -97,6 +97,7 @@
     <h2.version>2.5.252</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jctools.version>4.0.7</jctools.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jmh.version>1.37</jmh.version>

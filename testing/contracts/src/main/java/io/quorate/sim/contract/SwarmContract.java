@@ -50,6 +50,11 @@ public interface SwarmContract {
     assertRepeatable(3);
   }
 
+  /** The soak sets the property from the commit, so that it does not repeat old seeds. */
+  private static long soakSeed(long offset) {
+    return Long.getLong("quorate.seed", 0) + offset;
+  }
+
   private void assertRepeatable(long seed) {
     SimResult first = swarm().seed(seed).run();
     assertThat(first.failure()).as(first.report()).isNull();
@@ -75,7 +80,8 @@ public interface SwarmContract {
   @Tag("slow")
   default void aLargeSwarmStaysRight() {
     staysRight(swarm(), FIRST, WORLDS_MAX);
-    assertThat(staysRight(swarm(), 10_000, 1_000)).containsKeys(rare().toArray(String[]::new));
+    assertThat(staysRight(swarm(), soakSeed(10_000), 1_000))
+        .containsKeys(rare().toArray(String[]::new));
   }
 
   @Test
@@ -101,7 +107,7 @@ public interface SwarmContract {
   @Test
   @Tag("slow")
   default void manyRandomSeedsWithUpgradesPass() {
-    assertThat(staysRight(swarm().faults("swarm,upgrade"), 20_000, 200))
+    assertThat(staysRight(swarm().faults("swarm,upgrade"), soakSeed(20_000), 200))
         .containsKeys("upgrade.activated", "upgrade.rollback", "upgrade.too old");
   }
 
