@@ -13,6 +13,7 @@ import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.Entry;
@@ -60,7 +61,7 @@ public final class Membership {
   private boolean historyDigests;
   private volatile String address = "";
   private @Nullable Supplier<ReplicaStatus> status;
-  private @Nullable Configuration latestConfiguration;
+  private volatile @Nullable Configuration latestConfiguration;
   private long lastSlot;
 
   private Membership(
@@ -226,9 +227,15 @@ public final class Membership {
    * returns the configuration that the protocol last reported instead.
    */
   public synchronized Configuration configuration() {
-    return usesRemoteRegistry && latestConfiguration != null
-        ? latestConfiguration
-        : record.memberState().committed();
+    return view().configuration();
+  }
+
+  /** Returns the {@link #configuration} with its slot. Never blocks on disk I/O. */
+  public GroupView view() {
+    MembershipState state = record.memberState();
+    Configuration latest = latestConfiguration;
+    return new GroupView(
+        state.slot(), usesRemoteRegistry && latest != null ? latest : state.committed());
   }
 
   /** Returns the slot of the last committed membership change, or 0 if there has been none. */

@@ -114,14 +114,14 @@ public final class MembershipTracker {
 
   /** Answers a membership query. */
   public void handleQuery(ReplySink sink, long tag) {
-    Configuration known = members.configuration();
-    if (known.members().isEmpty()) {
+    GroupView known = members.view();
+    if (known.configuration().members().isEmpty()) {
       sink.refused(
           tag,
           Refusal.of(
               RefusalCode.UNSUPPORTED, "this replica has no membership information for its group"));
     } else {
-      sink.done(tag, 0, 0, new GroupView(members.configurationSlot(), known).encode());
+      sink.done(tag, 0, 0, known.encode());
     }
     sink.flush();
   }
