@@ -114,7 +114,10 @@ final class OperatorPlans {
     if (plan.has(SimFeature.SLEEP)) {
       new SimMachines(List.of(cluster));
     }
-    run.run(plan.faults(), plan.timeNanos());
+    run.run(
+        plan.faults(),
+        plan.timeNanos(),
+        new OperatorRun.Load(plan.has(SimFeature.SUBMIT), plan.has(SimFeature.WATCH)));
     Coverage seen = world.coverage();
     return new SimResult(
         plan,

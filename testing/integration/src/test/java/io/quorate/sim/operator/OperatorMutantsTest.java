@@ -7,6 +7,11 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.sim.Minimiser;
+import io.quorate.sim.SimPlan;
+import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
+import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
@@ -27,23 +32,39 @@ final class OperatorMutantsTest implements MutantSuite {
     }
   }
 
+  /** Minimizes a failing seed, and returns the failure of the resulting scenario file. */
+  static final class MinimizedSeeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation simulation = OperatorRunTest.simulation(seed);
+      SimResult result = simulation.run();
+      if (result.passed()) {
+        return null;
+      }
+      SimPlan small = new Minimiser(simulation, 12).minimise(result).plan();
+      return small.faults().size() < result.plan().faults().size()
+          ? simulation.run(SimScript.parse(SimScript.text(small))).failure()
+          : "the run was not minimized";
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        detected(
+        new MutantCase(
             SourceMutant.named("believe a caller that expected another replica")
                 .replace(ADMISSION, "!theirs.addressee().equals(self.value())", "false"),
-            21,
+            new MutantCase.Worlds(MinimizedSeeds.class, 21, 100),
             "the intact member"),
         detected(
             SourceMutant.named("let a switched directory override a file that names another log")
                 .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
-            328,
+            1_744,
             "but is configured for history"),
         detected(
             SourceMutant.named("let only a dialed member stop a second group")
                 .replace(HISTORY, "(atMemberAddress || knewThisAddress)", "atMemberAddress"),
-            22,
+            7_000,
             "keeps serving a second group"),
         detected(
             SourceMutant.named("believe a claim about an earlier holder of the name")
@@ -51,12 +72,12 @@ final class OperatorMutantsTest implements MutantSuite {
                     DETECTOR,
                     "own.id() == known.id() || witness.hasMet(replica)",
                     "own.id() == known.id() || witness.hasMet(replica) || !waiting"),
-            57,
+            373,
             "the intact member"),
         detected(
             SourceMutant.named("only reject a descendant")
                 .replace(HISTORY, "relation == Relation.ANCESTOR && dialed", "false"),
-            14,
+            921,
             "keeps serving a superseded history"),
         detected(
             SourceMutant.named("do not detect a second group across a backend switch")
@@ -65,7 +86,7 @@ final class OperatorMutantsTest implements MutantSuite {
                     "? histories().decide()",
                     "&& !histories().relation().name().equals(\"UNRELATED\") ?"
                         + " histories().decide()"),
-            22,
+            11_198,
             "keeps serving a second group"),
         MutantCase.story(
             SourceMutant.named("do not answer an old machine whose name is connected")

@@ -3,9 +3,11 @@
 package io.quorate.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import java.time.Duration;
@@ -20,13 +22,16 @@ final class OperatorRunTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
 
   static SimResult run(long seed) {
+    return simulation(seed).run();
+  }
+
+  static Simulation simulation(long seed) {
     SimBackend backend = Backends.simulated(BACKENDS.get(Math.floorMod(seed, BACKENDS.size())));
     return Simulation.of(backend)
         .seed(seed)
         .time(Duration.ofSeconds(10))
         .features("operator")
-        .faults("none")
-        .run();
+        .faults("none");
   }
 
   @Test
@@ -42,6 +47,61 @@ final class OperatorRunTest {
             "operator.restarts gracefully",
             "operator.restores",
             "operator.second group serves");
+  }
+
+  @Test
+  @Tag("full")
+  void oneSeedCombinesStepsWithFaultsSleepAndClients() {
+    Simulation simulation = Simulation.of("raft");
+    SimResult result =
+        simulation.run(
+            SimScript.parse(
+                """
+                time 12s
+                features operator,sleep,submit,watch
+                at 1s operate move by 1
+                at 2s operate reuse-ips by 2
+                at 2s isolate leader for 1s
+                at 7s fail-sync n1+n2+n3
+                at 10s operate idle by 3
+                """));
+
+    assertThat(result.failure()).as(result::report).isNull();
+    assertThat(result.coverage())
+        .containsKeys(
+            "operator.moves",
+            "operator.changes the IP address of",
+            "operator.finds a member asleep",
+            "operator.client writes",
+            "operator.client watches",
+            "node.halted by storage",
+            "fault.isolate");
+  }
+
+  @Test
+  @Tag("full")
+  void scenarioFileReplaysASeed() {
+    Simulation simulation = withFaults(3);
+
+    assertThat(simulation.run(SimScript.parse(SimScript.text(simulation.plan()))).hash())
+        .isEqualTo(simulation.run().hash());
+  }
+
+  @Test
+  void rejectsWhatTheOperatorCannotRun() {
+    Simulation simulation = withFaults(1);
+
+    assertThatThrownBy(simulation.faults("disk-lost")::plan).hasMessageContaining("disk-lost");
+    assertThatThrownBy(simulation.features("operator,bursts")::plan).hasMessageContaining("bursts");
+    assertThatThrownBy(simulation.level(0)::plan).hasMessageContaining("level 0");
+    assertThatThrownBy(() -> SimScript.parse("at 1s operate wipe"))
+        .hasMessageContaining("features operator");
+    assertThatThrownBy(() -> SimScript.parse("features operator\nat 1s operate dance"))
+        .hasMessageContaining("use any of");
+  }
+
+  private static Simulation withFaults(long seed) {
+    return simulation(seed).features("random,operator").faults("swarm");
   }
 
   @Test

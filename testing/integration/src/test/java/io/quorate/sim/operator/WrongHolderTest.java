@@ -3,6 +3,7 @@
 package io.quorate.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
@@ -92,7 +93,8 @@ final class WrongHolderTest extends OperatorFixture {
     new RecoveryTools(fleet, random).restore(backup, List.of(restored));
     fleet.start(restored);
     admin.awaitCaughtUp(List.of(restored));
-    admin.add(joiner, false);
+
+    assertThatCode(() -> admin.add(joiner, false)).doesNotThrowAnyException();
 
     assertThat(joiner.membership().isMember()).isTrue();
   }

@@ -163,16 +163,24 @@ final class HistoryChecker {
   }
 
   private void onAcknowledged(SimNode leader, String state) {
+    onAcknowledged(leader.toString(), state);
+    if (historyOf(state) != inventory.history) {
+      checkRival(leader, historyOf(state));
+    }
+  }
+
+  /** Checks that a result of the current history agrees with all earlier ones. */
+  void onAcknowledged(String source, String state) {
     world.coverage().hit(OperatorRun.ACKNOWLEDGED);
-    int history = historyOf(state);
-    if (history != inventory.history) {
-      checkRival(leader, history);
-    } else if (!hasHistoryBegun() || state.startsWith(acknowledged)) {
+    if (historyOf(state) != inventory.history) {
+      return;
+    }
+    if (!hasHistoryBegun() || state.startsWith(acknowledged)) {
       acknowledged = state;
     } else if (!acknowledged.startsWith(state)) {
       world.fail(
           "acknowledged writes are lost: "
-              + leader
+              + source
               + " has "
               + state
               + " instead of "

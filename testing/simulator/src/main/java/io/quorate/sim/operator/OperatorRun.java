@@ -33,6 +33,9 @@ public final class OperatorRun {
   private final FaultInjector injector;
   private final int nodes;
 
+  /** What the long-lived clients do. */
+  public record Load(boolean submits, boolean watches) {}
+
   /** Creates a cluster without machines. The first group gets {@code options.nodes()} members. */
   public OperatorRun(World world, SimBackend first, ClusterOptions options) {
     fleet = new Fleet(world, first, options);
@@ -56,7 +59,7 @@ public final class OperatorRun {
    * @param schedule the operator's steps, and the faults that are injected meanwhile
    * @param timeNanos the time at which the faults end
    */
-  public void run(List<Fault> schedule, long timeNanos) {
+  public void run(List<Fault> schedule, long timeNanos, Load load) {
     String backend = cluster().protocol();
     List<Fault> steps = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
@@ -76,7 +79,7 @@ public final class OperatorRun {
               fleet.applyPartition();
             });
     try (fleet) {
-      new RandomOperator(fleet, backend, new FaultTimes(faults, timeNanos)).run(nodes, steps);
+      new RandomOperator(fleet, backend, new FaultTimes(faults, timeNanos)).run(nodes, steps, load);
     } catch (RuntimeException e) {
       fleet.world().fail(ExceptionFormatter.describe(e)); // Has no effect if a check has failed.
     }

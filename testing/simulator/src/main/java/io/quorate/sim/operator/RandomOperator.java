@@ -57,7 +57,8 @@ final class RandomOperator {
   /**
    * Creates a group and takes the steps in turn. A step waits until the previous one is complete.
    */
-  void run(int nodes, List<Fault> steps) {
+  void run(int nodes, List<Fault> steps, OperatorRun.Load load) {
+    var applications = new Applications(fleet, inventory, checker, load);
     provisionGroup(nodes).forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
     backUp();
@@ -71,6 +72,7 @@ final class RandomOperator {
     repair();
     reconnect();
     admin.awaitCaughtUp(inventory.intact());
+    applications.checkProgress();
   }
 
   private void take(OperatorStep step) {
@@ -103,6 +105,11 @@ final class RandomOperator {
     trace("stops writing to", inventory.intact());
     checker.stayQuietUntil(fleet.world().now() + random.between(3 * SECOND, 8 * SECOND));
     admin.sleep(3 * SECOND);
+    if (inventory.intact().stream()
+        .anyMatch(
+            member -> member.isUp() && report(member).protocol().details().containsKey("asleep"))) {
+      fleet.world().coverage().hit("operator.finds a member asleep");
+    }
   }
 
   /** Restarts machines in turn. Each gets the IP address of the previous one, as containers do. */
@@ -423,7 +430,7 @@ final class RandomOperator {
     }
     for (SimNode kept : inventory.substitutes.values()) {
       fleet.start(kept);
-      admin.sleep(random.between(0, 2 * SECOND));
+      admin.sleep(random.between(0, 5 * SECOND));
     }
     inventory.intact().forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());

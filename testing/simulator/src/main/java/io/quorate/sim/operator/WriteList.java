@@ -9,9 +9,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A state machine that appends each command to a text, and returns the whole text. */
+/**
+ * A state machine that appends each command to a text, and returns and publishes the whole text.
+ */
 final class WriteList implements StateMachine {
   private String writes = "";
+
+  /** Returns true if a state has exactly one more write than the previous one. */
+  static boolean follows(String previous, String state) {
+    return state.startsWith(previous)
+        && state.substring(previous.length()).matches("[^,\\]]+[,\\]]");
+  }
 
   @Override
   public String name() {
@@ -21,6 +29,7 @@ final class WriteList implements StateMachine {
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     writes += new String(command, StandardCharsets.UTF_8);
+    context.publish(query(command));
     return query(command);
   }
 

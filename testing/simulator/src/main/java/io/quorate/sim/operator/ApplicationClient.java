@@ -1,0 +1,119 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.EventsGone;
+import io.quorate.api.watch.Watch;
+import io.quorate.core.client.LogClient;
+import io.quorate.sim.world.World;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A production client that submits commands and watches events for as long as its process lives.
+ */
+final class ApplicationClient {
+  private final World world;
+  private final HistoryChecker checker;
+  private final String name;
+  private final LogClient log;
+  private @Nullable Watch watch;
+  private boolean submitting;
+  private String acknowledged = "";
+  private String watched = "";
+  private String problem = "no response";
+
+  ApplicationClient(
+      World world, HistoryChecker checker, String name, LogClient log, boolean watches) {
+    this.world = world;
+    this.checker = checker;
+    this.name = name;
+    this.log = log;
+    watch = watches ? log.watch(1) : null;
+  }
+
+  /** Submits a command unless one is in flight. */
+  void submit() {
+    if (submitting) {
+      return;
+    }
+    submitting = true;
+    world.coverage().hit(OperatorRun.WRITES);
+    String write = "c" + world.coverage().count(OperatorRun.WRITES) + ",";
+    var unused =
+        log.submit(write.getBytes(StandardCharsets.UTF_8))
+            .whenComplete((receipt, failure) -> {
+              submitting = false;
+              if (failure == null) {
+                onResult(write, new String(receipt.result(), StandardCharsets.UTF_8));
+              } else {
+                problem = failure.toString();
+              }
+            });
+  }
+
+  private void onResult(String write, String state) {
+    world.coverage().hit("operator.client writes");
+    if (!state.endsWith(write) || state.indexOf(write) != state.lastIndexOf(write)) {
+      world.fail(
+          "a command was not applied exactly once: "
+              + name
+              + " sent "
+              + write
+              + " and got "
+              + state);
+    }
+    acknowledged = state;
+    checker.onAcknowledged(name, state);
+  }
+
+  /** Checks the events that have arrived. A watch that has failed is opened again. */
+  void pollWatch() {
+    Watch open = watch;
+    if (open == null) {
+      return;
+    }
+    try {
+      for (var event = open.next(Duration.ZERO); event != null; event = open.next(Duration.ZERO)) {
+        onEvent(new String(event.payload(), StandardCharsets.UTF_8));
+      }
+    } catch (ConsensusException e) {
+      open.close();
+      watch = log.watch(e instanceof EventsGone gone ? gone.firstIndex() : 1);
+      watched = "";
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the simulation was interrupted", e);
+    }
+  }
+
+  private void onEvent(String state) {
+    world.coverage().hit("operator.client watches");
+    if (!watched.isEmpty() && !WriteList.follows(watched, state)) {
+      world.fail(
+          "a watch has skipped, repeated or mixed events: "
+              + name
+              + " got "
+              + state
+              + " after "
+              + watched);
+    }
+    watched = state;
+  }
+
+  /** Describes why this client has not seen a later state than the given one, or returns null. */
+  @Nullable String describeLag(String state, boolean submits) {
+    if (submits && (!acknowledged.startsWith(state) || acknowledged.equals(state))) {
+      return name + " cannot submit: " + problem;
+    }
+    return watch == null || watched.startsWith(state)
+        ? null
+        : "the watch of " + name + " is silent";
+  }
+
+  void abort() {
+    log.abort();
+  }
+}
