@@ -40,7 +40,7 @@ final class ClientRoutingMutantsTest implements MutantSuite {
             SourceMutant.named("learn new addresses only from the members at the old ones")
                 .replace(
                     CLIENT + "MemberLocator",
-                    "table.addCandidates(local.gateway.announcedAddresses());",
+                    "table.addMembers(local.gateway.announcedAddresses());",
                     "")
                 .replace(CLIENT + "RoutingTable", "addCandidates(reported);", "")
                 .replace(
@@ -57,7 +57,8 @@ final class ClientRoutingMutantsTest implements MutantSuite {
             "no recovery"),
         new MutantCase(
             SourceMutant.named("wait for the announcement of a moved leader")
-                .replace(CLIENT + "DiscoveryRound", "table.addCandidates(found.announced());", ""),
+                .replace(CLIENT + "DiscoveryRound", "table.addCandidates(found.announced());", "")
+                .replace(CLIENT + "DiscoveryRound", "table.addMembers(found.announced());", ""),
             new Worlds(RandomMoves.class, 13, 150),
             "no recovery"));
   }

@@ -234,6 +234,10 @@ final class DiscoveryRound {
     } else {
       table.addCandidates(found.members());
     }
+    if (!replacesMembers && found.members().containsKey(found.node())) {
+      // A member that is behind may be connected to a leader that it does not list yet.
+      table.addMembers(found.announced());
+    }
     table.addCandidates(found.announced());
     if (replacesMembers && first && !listed.isEmpty()) {
       table.routes().stream().filter(route -> !listed.contains(route.node)).forEach(table::remove);

@@ -281,7 +281,7 @@ public final class MemberLocator implements GatewayDirectory {
   private void askLocalReplica() {
     if (local != null) {
       local.poll.send(local.gateway);
-      table.addCandidates(local.gateway.announcedAddresses());
+      table.addMembers(local.gateway.announcedAddresses());
     }
   }
 

@@ -117,6 +117,18 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void embeddedClientFindsAConnectedLeaderWithoutALoggedAddress() {
+    logged.keySet().retainAll(Set.of(N2));
+    locator =
+        MemberLocator.embedded(
+            GROUP, logged, this::connect, ExpectedHistory.ofMember(() -> OURS), N2, new Fake("b"));
+    announced.put(N1, "a");
+    locator.unreachable(N1);
+    locator.turn(nowNanos, false);
+    assertThat(open).contains("a");
+  }
+
+  @Test
   void remoteClientsReadFromDifferentReplicas() {
     var random = new SplittableRandom(1);
     assertThat(Stream.generate(() -> locator.chooseReadReplica(random)).limit(30))
