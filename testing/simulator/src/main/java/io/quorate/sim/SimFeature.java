@@ -36,7 +36,7 @@ enum SimFeature {
   /** An operator changes, moves and recovers the group, and makes mistakes. */
   OPERATOR("operator", 0, Scope.ALL_BACKENDS),
   /** Before everything heals, a quorum must serve the clients while the rest is broken. */
-  MINORITY("minority", 0, Scope.SWARM),
+  MINORITY("minority", 0.5, Scope.SWARM),
   /** A caller of the plain services sends its calls through any replica. */
   PROXY("proxy", 0.2, Scope.OWN_STATE_MACHINE),
   /** After the run, all disks of a second group are rolled back while its clients keep running. */

@@ -9,6 +9,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.net.SimNetwork;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +140,7 @@ final class SimConnector implements ReplicaConnector {
           node.isLive()
               && status != null
               && leader.id().equals(status.leader())
+              && !Objects.requireNonNull(node.report()).isStalled()
               && !cluster().network().link(endpoint, node.machine().value()).isCut();
       if ((follows || node.equals(leader)) && learned.contains(hostOf(node.location().address()))) {
         return false;

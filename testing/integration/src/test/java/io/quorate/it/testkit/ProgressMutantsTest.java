@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import io.quorate.core.events.WatchRequestQueue;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the simulator detects clients that stay with a broken replica or an old history. */
+class ProgressMutantsTest implements MutantSuite {
+  private static final String SILENT_WATCH = "the watch never received";
+
+  /** Runs without other faults. Consecutive seeds use different backends. */
+  public static final class Seeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return Simulation.of(List.of("s3", "raft", "vsr", "paxos").get((int) (seed % 4)))
+          .seed(seed)
+          .time(Duration.ofSeconds(1))
+          .features("minority")
+          .faults("none")
+          .level(1)
+          .run()
+          .failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        detected(
+            SourceMutant.named("keep watches on a follower that receives no entries")
+                .replace(WatchRequestQueue.class, "isStalled.getAsBoolean()", "false"),
+            117,
+            SILENT_WATCH),
+        detected(
+            SourceMutant.named("keep reporting the primary on an isolated VSR backup")
+                .replace(
+                    "io.quorate.vsr.protocol.viewchange.ViewChange",
+                    "timer.isPrimaryLost(now)",
+                    "false"),
+            6,
+            SILENT_WATCH),
+        detected(
+            SourceMutant.named("keep reporting the leader on an S3 follower that is cut off")
+                .replace(
+                    "io.quorate.s3.protocol.FollowerState", "updateKnownLeader(now, out);", ""),
+            20,
+            SILENT_WATCH),
+        MutantCase.story(
+            SourceMutant.named("ignore calls that end before their attempt times out")
+                .replace(
+                    "io.quorate.core.client.CallScheduler",
+                    "due.call.failOverIfUnanswered(nowNanos);",
+                    ""),
+            BrokenMinorityTest.class,
+            "readsWithAShortTimeoutLeaveAHungReplica",
+            "the last read"),
+        MutantCase.story(
+            SourceMutant.named("continue a watch in a recreated group")
+                .replace("io.quorate.core.client.EventWatch", "relation.differs()", "false"),
+            RecreatedGroupTest.class,
+            "watchFailsInsteadOfMixingHistories",
+            "events of both groups"));
+  }
+
+  private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {
+    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 200), failure);
+  }
+}

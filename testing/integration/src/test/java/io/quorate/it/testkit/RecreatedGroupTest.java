@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.error.EventsGone;
+import io.quorate.api.watch.Event;
+import io.quorate.api.watch.Watch;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
+import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.ContractTestStateMachine;
+import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Deletes a simulated group, and creates it again at the same addresses under a running watch. */
+public class RecreatedGroupTest {
+  private final World world = new World(1, 1_000_000, new TraceLog(false));
+  private SimCluster group = newGroup();
+  private final LogClient watcher =
+      SimCluster.clientOf(() -> group, "watcher", ClientOptions.DEFAULT);
+  private Watch watch = watcher.watch(1);
+  private final List<String> seen = new ArrayList<>();
+
+  @Test
+  public void watchFailsInsteadOfMixingHistories() throws InterruptedException {
+    publish("a", "b");
+    group.nodes().forEach(SimNode::crash);
+    group = newGroup();
+    // The same machine and start number would give the same random group id.
+    group.nodes().forEach(SimNode::start);
+    group.nodes().forEach(SimNode::crash);
+    publish("x", "y", "z");
+
+    assertThat(world.failure()).isNull();
+    assertThat(seen).as("events of both groups").containsExactly("a", "b", "gone", "x", "y", "z");
+  }
+
+  private SimCluster newGroup() {
+    var created =
+        new SimCluster(
+            world,
+            ClusterOptions.calm(3),
+            Backends.simulated("raft"),
+            node -> new ContractTestStateMachine());
+    created.start();
+    return created;
+  }
+
+  private void publish(String... words) throws InterruptedException {
+    LogClient writer = group.client("writer-" + words[0], ClientOptions.DEFAULT);
+    for (String word : words) {
+      var unused = writer.submit(ContractTestStateMachine.bytes("tell " + word));
+    }
+    for (int i = 0; i < 200; i++) {
+      world.runUntil(world.now() + 50_000_000);
+      try {
+        Event event = watch.next(Duration.ZERO);
+        if (event != null) {
+          seen.add(ContractTestStateMachine.text(event.payload()));
+        }
+      } catch (EventsGone gone) {
+        seen.add("gone");
+        watch = watcher.watch(gone.firstIndex());
+      }
+    }
+  }
+}
