@@ -188,11 +188,24 @@ final class DiscoveryRound {
     List<Probe> asked = Objects.requireNonNull(probes.get(route));
     Probe best = asked.get(0);
     for (Probe probe : asked) {
-      if (match(route, probe).compareTo(match(route, best)) > 0) {
+      if (isEligible(route, probe) && match(route, probe).compareTo(match(route, best)) > 0) {
         best = probe;
       }
     }
     return best;
+  }
+
+  /**
+   * Returns false for an unrelated group at a reported address. In the client's network, that
+   * address may belong to another deployment, so it does not show that the group was recreated.
+   */
+  private boolean isEligible(MemberRoute route, Probe candidate) {
+    Identity found = candidate.identity;
+    GroupHistory history = expected.current();
+    return found == null
+        || history == null
+        || route.isConfiguredAt(candidate.address)
+        || found.history().relationTo(history) != GroupHistory.Relation.UNRELATED;
   }
 
   private Match match(MemberRoute route, Probe probe) {

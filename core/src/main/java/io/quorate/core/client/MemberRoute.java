@@ -50,6 +50,10 @@ final class MemberRoute {
     return configured != null;
   }
 
+  boolean isConfiguredAt(String candidate) {
+    return candidate.equals(configured);
+  }
+
   void addCandidate(String candidate) {
     reported.remove(candidate);
     reported.add(candidate);

@@ -181,6 +181,23 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void outageBehindNatDoesNotLeadToAnotherGroupAtTheReportedAddresses() {
+    for (NodeId node : List.of(N1, N2, N3)) {
+      logged.put(node, node + ".internal");
+      listen(node + ".internal", node, OTHER);
+    }
+    run(3_000);
+
+    listeners.keySet().removeAll(CONFIGURED.values());
+    run(10_000);
+    CONFIGURED.forEach((node, address) -> listen(address, node, OURS));
+    run(10_000);
+
+    assertThat(locator.history()).isEqualTo(OURS);
+    assertThat(locator.addresses()).isEqualTo(CONFIGURED);
+  }
+
+  @Test
   void reconnectsOnlyToTheWrongReplicaAndOnlyOncePerFailure() {
     run(3_000);
     listen("b", N3, OURS);
