@@ -343,6 +343,9 @@ final class BackendSwitchDriver implements Actor {
       UUID id = log.id();
       return id != null && !id.equals(seal.id()) && !id.equals(seal.predecessorLog());
     } catch (IOException e) {
+      if (isConfirmed(status)) {
+        return false; // The store may have been shut down after the switch.
+      }
       throw new IOException(
           ("the data directory is empty, and the bucket cannot confirm the switch to %s that %s"
                   + " reports: %s. If the bucket is gone, configure the current backend and restart"
@@ -353,8 +356,8 @@ final class BackendSwitchDriver implements Actor {
   }
 
   /**
-   * Returns true if a replica that started without its bucket can rely on the peer: it has no vote
-   * to lose there, or every quorum includes a voter that still runs the peer's backend.
+   * Returns true if a replica that cannot read its bucket can rely on the peer: it has no vote to
+   * lose there, or every quorum includes a voter that still runs the peer's backend.
    */
   private boolean isConfirmed(BackendSwitchStatus status) {
     return environment.remoteLog(status.backend()) != null

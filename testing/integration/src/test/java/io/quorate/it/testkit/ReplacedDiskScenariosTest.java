@@ -102,6 +102,26 @@ final class ReplacedDiskScenariosTest {
     startEmptyDuringAnOutage(LifecycleState.SWITCHING);
   }
 
+  @Test
+  void s3ReplicaThatStartsBeforeItsPeersFollowsTheirSwitchWithoutTheOldStore() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimNode late = s.follower(1);
+      List<SimNode> peers = List.of(s.leader(), s.follower(2));
+      late.crash();
+      group.switchTo("raft");
+      s.happens("store-outage");
+      peers.forEach(SimNode::crash);
+
+      late.start();
+      assertThat(late.state()).isEqualTo(LifecycleState.RUNNING);
+      peers.forEach(SimNode::start);
+
+      group.awaitGeneration(late, 1);
+      s.check();
+    }
+  }
+
   private static void startEmptyDuringAnOutage(LifecycleState expected) {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("vsr")) {
