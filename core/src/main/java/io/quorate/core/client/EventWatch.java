@@ -291,7 +291,7 @@ final class EventWatch implements Watch {
       onEventsMissing(now);
       return;
     }
-    if (reason.code().isNotReady()) {
+    if (RefusalAction.of(reason).failsOver()) {
       directory.unreachable(replica);
     }
     failOver(now);

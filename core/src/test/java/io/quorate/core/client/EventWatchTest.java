@@ -103,6 +103,14 @@ class EventWatchTest {
   }
 
   @Test
+  void brokenConnectionAndTimeoutStartASearchForMembers() throws InterruptedException {
+    assertThat(take()).isEmpty();
+    replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
+    pollFor(3_000);
+    assertThat(replicas.unreachable).containsExactly("n1", "n2");
+  }
+
+  @Test
   void deliversEventsOfLateResponseOnce() throws InterruptedException {
     assertThat(take()).isEmpty();
     ReceivedRequest slow = replicas.at("n1").takeOne();

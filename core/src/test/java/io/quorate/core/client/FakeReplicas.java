@@ -152,6 +152,9 @@ final class FakeReplicas implements GatewayDirectory {
   /** The result of {@link #chooseReadReplica}. */
   int readReplica;
 
+  /** The replicas that the client has reported as unreachable. */
+  final List<String> unreachable = new ArrayList<>();
+
   FakeReplicas(String... names) {
     for (String name : names) {
       fakes.put(NodeId.of(name), new FakeGateway());
@@ -195,4 +198,9 @@ final class FakeReplicas implements GatewayDirectory {
 
   @Override
   public void close() {}
+
+  @Override
+  public synchronized void unreachable(NodeId node) {
+    unreachable.add(node.value());
+  }
 }
