@@ -368,7 +368,13 @@ public final class SimCommand extends Subcommand {
               .seed(seed)
               .time(Objects.requireNonNullElse(givenTime, operator ? OPERATOR_TIME : DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, operator ? "none" : "swarm"));
-      return ArgumentUtils.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
+      SimPlan plan = ArgumentUtils.parse("--faults: ", one::plan);
+      return ArgumentUtils.parse(
+          "--features: ",
+          () -> {
+            one.check(plan);
+            return new SimulationTask(one, plan);
+          });
     }
     OptionalLong ownSeed = givenSeeds == null ? OptionalLong.empty() : OptionalLong.of(seed);
     OptionalLong ownTime =

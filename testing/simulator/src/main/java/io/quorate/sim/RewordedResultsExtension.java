@@ -36,7 +36,13 @@ final class RewordedResultsExtension implements SimulationExtension {
       workload.rewordResults(id -> reworded && id.equals(node.id()));
       cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
       // A replica halts if its peers do not confirm a changed replay in time, and is restarted.
-      cluster.settings().tolerateHalts("replaying the log produced different results");
+      // With S3, the others also replay against the result hashes that this one logged as the
+      // leader.
+      cluster
+          .settings()
+          .tolerateHalts((id, reason) ->
+              (id.equals(node.id()) || cluster.objectStore() != null)
+                  && reason.contains("replaying the log produced different results"));
       scheduleDeployment();
     }
   }

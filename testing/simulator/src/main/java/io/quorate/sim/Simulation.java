@@ -359,6 +359,13 @@ public final class Simulation {
       OperatorPlans.check(withSwitches(plan));
     }
     boolean switching = operated || withSwitches(plan).has(SimFeature.SWITCH);
+    if (plan.has(SimFeature.SWITCH) && !BUILT_IN.contains(backend.name())) {
+      throw new IllegalArgumentException(
+          "the feature \"switch\" cannot start from "
+              + backend.name()
+              + "; use one of "
+              + BUILT_IN);
+    }
     if (plan.quorum() != 0 && switching) {
       throw new IllegalArgumentException(
           "backend switches are simulated only with majority quorums. Remove \"quorum\""

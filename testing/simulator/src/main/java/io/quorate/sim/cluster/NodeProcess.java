@@ -244,7 +244,7 @@ final class NodeProcess {
 
   /** Returns true if the fault schedule allows the replica to halt. */
   boolean mayHalt(String reason) {
-    return mayHalt || cluster.settings().toleratesHalt(reason);
+    return mayHalt || cluster.settings().toleratesHalt(node.id(), reason);
   }
 
   private void clearVolatileState() {

@@ -14,6 +14,7 @@ import io.quorate.core.snapshot.SnapshotInterval;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ public final class PerNodeSettings {
   private int featureLevelMax;
   private LeaderPreference commonPreference = LeaderPreference.NONE;
   private boolean shipped;
-  private @Nullable String toleratedHalt;
+  private BiPredicate<NodeId, String> toleratedHalts = (node, reason) -> false;
   private BiFunction<SimNode, ReplicaObserver, ReplicaObserver> decorator =
       (node, observer) -> observer;
 
@@ -102,13 +103,13 @@ public final class PerNodeSettings {
     return leaderPreferences.getOrDefault(node, commonPreference);
   }
 
-  /** Allows replicas to halt with a reason that contains the given text. */
-  public void tolerateHalts(String text) {
-    toleratedHalt = text;
+  /** Sets which replicas may halt, and for which reasons. */
+  public void tolerateHalts(BiPredicate<NodeId, String> tolerated) {
+    toleratedHalts = tolerated;
   }
 
-  boolean toleratesHalt(String reason) {
-    return toleratedHalt != null && reason.contains(toleratedHalt);
+  boolean toleratesHalt(NodeId node, String reason) {
+    return toleratedHalts.test(node, reason);
   }
 
   /** Sets a function that wraps the observer of each new process. */
