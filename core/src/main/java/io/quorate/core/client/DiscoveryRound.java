@@ -197,15 +197,23 @@ final class DiscoveryRound {
 
   /**
    * Returns false for an unrelated group at a reported address. In the client's network, that
-   * address may belong to another deployment, so it does not show that the group was recreated.
+   * address may belong to another deployment, so it does not show that the group was recreated. A
+   * descendant there may be a test system, and counts only if no member responds.
    */
   private boolean isEligible(MemberRoute route, Probe candidate) {
     Identity found = candidate.identity;
     GroupHistory history = expected.current();
-    return found == null
-        || history == null
-        || route.isConfiguredAt(candidate.address)
-        || found.history().relationTo(history) != GroupHistory.Relation.UNRELATED;
+    if (found == null || history == null || route.isConfiguredAt(candidate.address)) {
+      return true;
+    }
+    GroupHistory.Relation relation = found.history().relationTo(history);
+    return relation == GroupHistory.Relation.DESCENDANT
+        ? allProbes().stream()
+            .allMatch(probe ->
+                probe.done
+                    && (probe.identity == null
+                        || !probe.identity.history().id().equals(history.id())))
+        : relation != GroupHistory.Relation.UNRELATED;
   }
 
   private Match match(MemberRoute route, Probe probe) {

@@ -198,6 +198,22 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void restoredCopyAtAReportedAddressCountsOnlyIfTheGroupIsGone() {
+    run(3_000);
+    GroupHistory restored = OURS.child(OTHER.id());
+    logged.put(N3, "x");
+    listeners.remove("c");
+    listen("x", N3, restored);
+
+    fail(N3);
+    assertThat(locator.history()).isEqualTo(OURS);
+
+    listeners.keySet().retainAll(Set.of("x"));
+    fail(N3);
+    assertThat(locator.history()).isEqualTo(restored);
+  }
+
+  @Test
   void reconnectsOnlyToTheWrongReplicaAndOnlyOncePerFailure() {
     run(3_000);
     listen("b", N3, OURS);
