@@ -142,6 +142,8 @@ public final class AdminCommands extends CommandGroup {
     @Override
     public Integer call() {
       try (QuorateClient client = group.connect()) {
+        // The file may be outdated, so find the current members and their addresses first.
+        ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(group.timeout()));
         List<NodeId> nodes = new ArrayList<>();
         if (node == null) {
           nodes.addAll(client.members().keySet());

@@ -48,6 +48,9 @@ final class MovedMembersTest {
               "admin", "move", "n3", address, "--config", group.config(), "--timeout", "60s");
 
       assertThat(moved.code()).as(moved.toString()).isZero();
+      CliResult snapshot =
+          CliResult.run("admin", "snapshot", "--config", group.config(), "--timeout", "60s");
+      assertThat(snapshot.code()).as(snapshot.toString()).isZero();
     }
   }
 
