@@ -14,6 +14,7 @@ import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,18 +48,28 @@ final class BackupSnapshotRequester {
    * @throws IOException if no replica with a usable state is reachable
    */
   static BackupSnapshotRequester of(QuorateClient client) throws IOException {
+    try {
+      return of(client, RESPONSE_TIMEOUT);
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      // The short timeout only skips hung replicas. A process with little CPU time may need longer
+      // to reach any of them.
+      return of(client, client.callTimeout());
+    }
+  }
+
+  private static BackupSnapshotRequester of(QuorateClient client, Duration timeout)
+      throws IOException {
     // Refresh the member list, because the configured one may be outdated.
-    client.findMembers(RESPONSE_TIMEOUT);
+    client.findMembers(timeout);
     SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
-    client
-        .members()
-        .keySet()
-        .forEach(node -> asked.put(node, client.report(node, RESPONSE_TIMEOUT)));
+    client.members().keySet().forEach(node -> asked.put(node, client.report(node, timeout)));
     List<ReplicaReport> usable = new ArrayList<>();
     List<String> others = new ArrayList<>();
     for (var each : asked.entrySet()) {
       try {
-        ReplicaReport report = Waits.on(each.getValue(), RESPONSE_TIMEOUT.multipliedBy(2));
+        ReplicaReport report = Waits.on(each.getValue(), timeout.multipliedBy(2));
         Role role = report.protocol().role();
         if (role == Role.HALTED || role == Role.RECOVERING) {
           others.add(each.getKey() + " is excluded from the quorum: " + report.health());

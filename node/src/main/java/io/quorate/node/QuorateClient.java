@@ -291,6 +291,10 @@ public final class QuorateClient implements AutoCloseable {
     directory.discoverMembers(timeout.toNanos()).join();
   }
 
+  Duration callTimeout() {
+    return callTimeout;
+  }
+
   /** Returns the admin interface for managing members, effects and the state machine version. */
   public GroupAdmin admin() {
     return new GroupAdmin(this, log, false);

@@ -45,6 +45,9 @@ class LargeBackupTest {
           .withAttemptTimeout(Duration.ofSeconds(1))
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
+  /** Only the optimizing compiler uses the processor's SHA-256 instructions. */
+  private static final String OPTIMIZE = "-XX:TieredStopAtLevel=4";
+
   @TempDir private Path tempDir;
 
   private final List<TestProcess> started = new ArrayList<>();
@@ -119,7 +122,7 @@ class LargeBackupTest {
   private void start(Path config, String node) {
     TestProcess jvm =
         TestProcess.java(LargeSnapshotNode.class, config.toString(), node)
-            .jvmOptions(QuorateJvm.SMALL_HEAP)
+            .jvmOptions(QuorateJvm.SMALL_HEAP, OPTIMIZE)
             .directory(tempDir)
             .start();
     started.add(jvm);
@@ -130,6 +133,7 @@ class LargeBackupTest {
     long startNanos = System.nanoTime();
     String output =
         QuorateJvm.current(tempDir)
+            .jvmOptions(OPTIMIZE)
             .arguments("admin")
             .arguments(words)
             .timeout(Duration.ofMinutes(10))
