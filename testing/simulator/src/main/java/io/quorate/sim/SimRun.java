@@ -11,6 +11,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -120,7 +121,7 @@ final class SimRun {
       if (world.failure() == null) {
         extension.finish();
       }
-    } catch (RuntimeException bug) {
+    } catch (RuntimeException | SimulatedCrash bug) {
       StackTraceElement[] stack = bug.getStackTrace();
       world.fail(bug, "the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));
     }

@@ -181,6 +181,20 @@ public final class SimActorHost implements ActorHost {
       return known;
     }
 
+    private void fail(Throwable failure) {
+      closed = true;
+      SimulatedCrash crash = null;
+      try {
+        onFailure.onFailure(failure);
+      } catch (SimulatedCrash e) { // A halting replica still sends messages, to wake its peers.
+        crash = e;
+      }
+      machine.onFailure(name, failure);
+      if (crash != null) {
+        machine.onPowerCut(crash);
+      }
+    }
+
     @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions are passed to the failure handler.
     private void turn() {
       Now now = beginTurn();
@@ -194,9 +208,7 @@ public final class SimActorHost implements ActorHost {
         machine.onPowerCut(crash);
         return;
       } catch (Throwable failure) { // Catch everything, as the production host does.
-        closed = true;
-        onFailure.onFailure(failure);
-        machine.onFailure(name, failure);
+        fail(failure);
         return;
       } finally {
         busyUntilNanos = clock.endTurn();
