@@ -13,6 +13,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -53,7 +54,7 @@ final class PooledConnection extends Channel {
    * Opens the shared streams.
    *
    * @param onDecided called when the mode is known
-   * @param onBroken called at least once if the streams cannot be opened, or when they end
+   * @param onBroken called at least once if the streams cannot be opened, or the connection ends
    */
   void negotiate(ConnectionTarget target, Runnable onDecided, Consumer<Status> onBroken) {
     mode = Mode.NEGOTIATING;
@@ -69,6 +70,7 @@ final class PooledConnection extends Channel {
         status -> {
           if (mode != Mode.SHARED && status.getCode() == Status.Code.UNIMPLEMENTED) {
             mode = Mode.SEPARATE;
+            endWithSocket(onBroken);
             onDecided.run();
           } else {
             onBroken.accept(status);
@@ -85,6 +87,20 @@ final class PooledConnection extends Channel {
           new SharedStreamDialer<>(channel, GrpcMethodDescriptors.CALLS, onAccepted, onEnded));
     }
     streams.forEach(stream -> stream.start(target.messageBytesMax()));
+  }
+
+  /** gRPC would silently reconnect, possibly to an upgraded server that must be asked again. */
+  private void endWithSocket(Consumer<Status> onBroken) {
+    Executor loop = EventLoops.shared().serial();
+    Runnable end =
+        () -> {
+          onBroken.accept(Status.UNAVAILABLE.withDescription("the connection was closed"));
+          if (!forClients) {
+            // A call may already be reconnecting. Without heartbeats, its group would never sleep.
+            channel.shutdownNow();
+          }
+        };
+    channel.notifyWhenStateChanged(ConnectivityState.READY, () -> loop.execute(end));
   }
 
   @Override

@@ -7,17 +7,24 @@ import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.time.Backoff;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.mux.ChannelPool;
+import io.quorate.grpc.mux.ConnectionTarget;
+import io.quorate.grpc.mux.ProcessMonitor;
+import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
@@ -27,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -35,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Phaser;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -273,6 +282,44 @@ final class SharedPortTest {
 
       start(bindProcess(B, groups, port), toA.endpoint(), port);
       awaitAll(a, "is monitored again", replica -> replica.transport.isMonitored(B));
+    }
+  }
+
+  @Test
+  void anUpgradeBetweenTwoCallsEnablesSharedStreams() throws Exception {
+    Server oldServer = NettyServerBuilder.forAddress(ANY_PORT.resolveLocal()).build().start();
+    Endpoint port = new Endpoint(ANY_PORT.host(), oldServer.getPort());
+    SharedConnector.Member member =
+        new ChannelPool()
+            .join(
+                ConnectionTarget.ofPeer(port, null, 1 << 20),
+                this,
+                () -> new Backoff(TIMEOUT, TIMEOUT, new Random(1)));
+    List<SharedConnector.Lease> leases = new CopyOnWriteArrayList<>();
+    BooleanSupplier isShared =
+        () -> {
+          CompletableFuture<Object> call = new CompletableFuture<>();
+          member.open(
+              TIMEOUT,
+              lease -> {
+                leases.add(lease);
+                lease.onEstablished();
+                call.complete(
+                    lease.channel().newCall(GrpcMethodDescriptors.PRIORITY, CallOptions.DEFAULT));
+              },
+              call::complete);
+          return Await.value(call) instanceof ProcessMonitor;
+        };
+    try {
+      assertThat(isShared.getAsBoolean()).isFalse();
+      // No call fails, and no lease ends, while the port is closed.
+      oldServer.shutdownNow().awaitTermination();
+      bindProcess(B, 1, port);
+      Await.until("the server is asked again", isShared);
+    } finally {
+      oldServer.shutdownNow();
+      leases.forEach(SharedConnector.Lease::release);
+      member.leave();
     }
   }
 
