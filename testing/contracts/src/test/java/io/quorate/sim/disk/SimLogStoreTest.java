@@ -114,6 +114,21 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
+  void entryStaysDamagedUntilItsRepairIsDurable() {
+    SimDisk disk = new SimDisk();
+    DurableWrite append = writes(1).getFirst();
+    disk.apply(append);
+    disk.rotEntry(1, 0);
+    disk.markSyncFailure();
+    disk.apply(new DurableWrite(2, null, append.append(), 0, null, List.of(), 0));
+
+    assertThat(disk.damaged()).containsExactly(1L);
+    assertThat(disk.isDamaged(1)).isTrue();
+    store(disk, new CrashSwitch()).recover(null, 1_000);
+    assertThat(disk.damaged()).isEmpty();
+  }
+
+  @Test
   void storeThatTrustsPageCacheIsDetected() {
     SourceMutant mutant =
         SourceMutant.named("trust the page cache after a failed sync")

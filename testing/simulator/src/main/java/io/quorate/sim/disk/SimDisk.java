@@ -83,6 +83,7 @@ public final class SimDisk {
   private @Nullable SnapshotRef receiving;
   private byte[] received = {};
   private @Nullable Runnable undoUnsyncedWrites;
+  private List<Long> damagedAtFailedSync = List.of();
   private boolean syncFails;
   private boolean readFails;
   private boolean outOfDescriptors;
@@ -403,20 +404,24 @@ public final class SimDisk {
         && storedEntryAt(slot).headerIntact();
   }
 
-  /** Returns the slots of the corrupt entries. */
+  /** Returns the slots of the entries that are {@linkplain #isDamaged damaged}. */
   public List<Long> damaged() {
     List<Long> damaged = new ArrayList<>();
     for (StoredEntry stored : log) {
-      if (!stored.isWhole()) {
+      if (isDamaged(stored.entry().slot())) {
         damaged.add(stored.entry().slot());
       }
     }
     return damaged;
   }
 
-  /** Returns true if the entry is in the log but corrupt. */
+  /**
+   * Returns true if the entry is in the log but corrupt, or a power failure would undo its repair.
+   */
   public boolean isDamaged(long slot) {
-    return entry(slot) != null && !storedEntryAt(slot).isWhole();
+    return entry(slot) != null
+        && (!storedEntryAt(slot).isWhole()
+            || (undoUnsyncedWrites != null && damagedAtFailedSync.contains(slot)));
   }
 
   /** Corrupts the newest snapshot. Returns false if there is none. */
@@ -540,6 +545,7 @@ public final class SimDisk {
 
   /** Marks the point at which a sync fails. Later writes exist only in the page cache. */
   void markSyncFailure() {
+    damagedAtFailedSync = damaged();
     List<StoredEntry> logThen = List.copyOf(log);
     LogBase baseThen = base;
     byte @Nullable [] hardStateThen = hardState;
