@@ -13,6 +13,7 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
+import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -91,9 +92,17 @@ public final class BackendSwitchScheduler {
         cluster.nodes().stream()
             .filter(
                 node -> !node.isLeaving() && (node.isFounder() || status.members().has(node.id())))
-            .map(node -> new Member(node.id(), Part.VOTER, node.id() + ":1"))
+            .map(node -> new Member(node.id(), Part.VOTER, addressOf(node, status)))
             .toList(),
         0);
+  }
+
+  /** Returns the registered address, or else the one in the operator's up-to-date file. */
+  private static String addressOf(SimNode node, BackendSwitchStatus status) {
+    Member registered = status.members().member(node.id());
+    return registered == null || registered.address().isEmpty()
+        ? NodeLocation.of(node).address()
+        : registered.address();
   }
 
   /**
