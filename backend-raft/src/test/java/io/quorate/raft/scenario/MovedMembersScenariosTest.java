@@ -66,6 +66,17 @@ final class MovedMembersScenariosTest {
     assertThat(s.count("client.reconnected")).isPositive();
   }
 
+  @Test
+  void replicaWithAReusedIpAddressHangs() {
+    s.happens("reuse-ip " + second.id() + " " + first.id() + " by 3s for 100ms");
+    s.run(Duration.ofSeconds(1));
+    s.pause(second);
+    s.run(Duration.ofSeconds(15));
+
+    assertClientsReach(first);
+    assertThat(s.count("client.keep-alive expired")).isPositive();
+  }
+
   private void assertClientsReach(SimNode leader) {
     s.leader().order(new AdminCommand.TransferLeadership(leader.id()));
     s.until(leader::isLeader, TIMEOUT, leader.id() + " leads");

@@ -23,15 +23,22 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection to an address. Like TCP, it stays with one process until that stops. */
+/**
+ * A client's connection to an address. Like TCP, it stays with one process until that stops or
+ * hangs.
+ */
 final class AddressConnection implements ReplicaConnector.Connection, SessionGateway {
   private static final long FAILURE_DELAY_NANOS = 1_000_000;
+
+  /** The interval plus the timeout of gRPC's keep-alive pings. */
+  private static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
 
   private final SimConnector owner;
   private final String address;
   private final ExpectedHistory expected;
   private final Set<Call> pending = new LinkedHashSet<>();
   private @Nullable Target target;
+  private @Nullable Target pinged;
   private boolean closed;
 
   private record Target(SimCluster cluster, SimNode node, int runNumber, Gateway gateway) {}
@@ -62,7 +69,20 @@ final class AddressConnection implements ReplicaConnector.Connection, SessionGat
               ? null
               : new Target(cluster, node, node.runNumber(), owner.open(node, expected));
     }
+    if (target != null && target.node.isPaused() && !target.equals(pinged)) {
+      Target hung = target;
+      pinged = hung;
+      hung.cluster.world().after(KEEP_ALIVE_NANOS, () -> onKeepAliveTimeout(hung));
+    }
     return target;
+  }
+
+  private void onKeepAliveTimeout(Target hung) {
+    pinged = null;
+    if (hung.equals(connected()) && hung.node.isPaused()) {
+      hung.cluster.world().coverage().hit("client.keep-alive expired");
+      disconnect();
+    }
   }
 
   @Override
