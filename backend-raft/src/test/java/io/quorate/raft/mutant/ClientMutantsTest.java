@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientMutantsTest implements MutantSuite {
   private static final String APPLIED = "was reported as not applied, but took effect";
+  private static final String READS = "io.quorate.core.quorum.ForwardedReads";
 
   @Override
   public List<MutantCase> mutants() {
@@ -45,6 +46,18 @@ final class ClientMutantsTest implements MutantSuite {
             RaftScenariosTest.class,
             "deletesPassRefusedCommandsOnFullDisks",
             "deletes behind refused commands"),
+        MutantCase.story(
+            SourceMutant.named("drop the reply to a read index request that was retried")
+                .replace(READS, "replyId > requestId", "replyId != requestId"),
+            RaftScenariosTest.class,
+            "distantFollowerServesReads",
+            "reads on the distant follower"),
+        MutantCase.story(
+            SourceMutant.named("keep the read timeout below the round trip")
+                .replace(READS, "slow |= timedOut;", ""),
+            RaftScenariosTest.class,
+            "distantFollowerServesReads",
+            "reads on the distant follower"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

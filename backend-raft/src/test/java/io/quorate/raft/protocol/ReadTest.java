@@ -154,6 +154,24 @@ public class ReadTest {
     assertThat(follower.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
+  @Test
+  void lateReplyServesOnlyReadsThatPrecedeItsRequest() {
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    long before = follower.read(LINEARIZABLE);
+    long first = follower.lastSentTo(N2, ReadIndex.class).requestId();
+    long after = follower.read(LINEARIZABLE);
+    follower.tick();
+    long retry = follower.lastSentTo(N2, ReadIndex.class).requestId();
+
+    follower.receive(N2, new ReadIndexReply(1, first - 1, 5));
+    follower.receive(N2, new ReadIndexReply(1, retry + 1, 6));
+    assertThat(follower.out().readSlots).as("replies to an earlier process").isEmpty();
+    follower.receive(N2, new ReadIndexReply(1, first, 7));
+    assertThat(follower.out().readSlots).as("reads of the late reply").containsOnlyKeys(before);
+    follower.receive(N2, new ReadIndexReply(1, retry, 8));
+    assertThat(follower.out().readSlots).containsEntry(before, 7L).containsEntry(after, 8L);
+  }
+
   /** The leader answers a ReadIndex request after a heartbeat round. */
   @Test
   void leaderAnswersReadIndex() {

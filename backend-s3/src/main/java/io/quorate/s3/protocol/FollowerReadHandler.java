@@ -6,12 +6,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.reads.BoundedStalenessReadHandler;
-import io.quorate.s3.protocol.reads.ForwardedReads;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 
@@ -34,7 +35,12 @@ final class FollowerReadHandler {
     long timeoutNanos = timing.failureTimeout().toNanos();
     long retryNanos = timing.heartbeatInterval().toNanos();
     this.forwarded =
-        new ForwardedReads(timeoutNanos, retryNanos, context.random().nextLong() >>> 2);
+        new ForwardedReads(
+            (leader, requestId, out) ->
+                out.send(new Outgoing(leader, new S3Message.ReadIndex(state.epoch(), requestId))),
+            timeoutNanos,
+            retryNanos,
+            context.random().nextLong() >>> 2);
     this.boundedReads = new BoundedStalenessReadHandler(timeoutNanos);
   }
 
@@ -61,13 +67,13 @@ final class FollowerReadHandler {
       // data. Rule: Wait for pending writes before serving a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
     } else {
-      forwarded.add(readId, leader, state.epoch(), now, out);
+      forwarded.add(readId, leader, now, out);
     }
     return false;
   }
 
   void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
-    forwarded.onReply(from, reply, now, out);
+    forwarded.onReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
   }
 
   /**
@@ -79,7 +85,7 @@ final class FollowerReadHandler {
   }
 
   void tick(Now now, Effects out) {
-    forwarded.tick(state.leader(), state.epoch(), now, out);
+    forwarded.tick(state.leader(), now, out);
     boundedReads.tick(now, out);
   }
 
@@ -97,6 +103,6 @@ final class FollowerReadHandler {
   }
 
   boolean isEmpty() {
-    return forwarded.isEmpty() && !boundedReads.hasPendingReads();
+    return forwarded.deadlineNanos() == Long.MAX_VALUE && !boundedReads.hasPendingReads();
   }
 }

@@ -8,8 +8,8 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import java.util.ArrayList;
-import java.util.List;
+import io.quorate.core.protocol.Trace;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * is recent enough, and rejected otherwise. For other reads, the follower asks the leader which
  * slot it must apply first (Raft's ReadIndex).
  *
- * <p>At most one request is in flight. It covers the reads that arrived before it was sent, and
- * later reads wait for the next one. A request is retried with a new id until it is answered or its
- * reads time out.
+ * <p>A reply serves the reads that arrived before its request was sent. Later reads wait for the
+ * next request, which is sent after the reply or as a retry. Each retry has the next id, and a
+ * reply to an earlier id still counts, because a round trip can take longer than the retry
+ * interval.
  */
 public final class ForwardedReads {
   /** Sends the protocol's read index request. */
@@ -28,15 +29,22 @@ public final class ForwardedReads {
     void sendRequest(NodeId leader, long requestId, Effects out);
   }
 
-  private record PendingRead(long readId, long untilNanos) {}
+  /** The minimum timeout after a reply has arrived too late for its reads. */
+  private static final long SLOW_TIMEOUT_NANOS = 3_000_000_000L;
+
+  private record PendingRead(long readId, long arrivedNanos, long firstRequestId) {}
 
   private final RequestSender sender;
   private final long timeoutNanos;
   private final long retryIntervalNanos;
-  private List<PendingRead> queued = new ArrayList<>();
-  private List<PendingRead> inFlight = new ArrayList<>();
+  private final ArrayDeque<PendingRead> pending = new ArrayDeque<>();
   private long requestId;
   private long nextRetryNanos;
+
+  /** Whether a read has timed out since one was last served. */
+  private boolean timedOut;
+
+  private boolean slow;
 
   /**
    * Creates an empty queue.
@@ -87,18 +95,16 @@ public final class ForwardedReads {
     }
   }
 
-  private void add(long readId, NodeId leader, Now now, Effects out) {
-    queued.add(new PendingRead(readId, now.monotonicNanos() + timeoutNanos));
-    if (inFlight.isEmpty()) {
-      sendNextRequest(leader, now, out);
-    }
+  /** Queues a read for confirmation by the leader. */
+  public void add(long readId, NodeId leader, Now now, Effects out) {
+    pending.add(new PendingRead(readId, now.monotonicNanos(), requestId + 1));
+    sendUnlessInFlight(leader, now, out);
   }
 
-  private void sendNextRequest(NodeId leader, Now now, Effects out) {
-    List<PendingRead> empty = inFlight;
-    inFlight = queued;
-    queued = empty;
-    sendRequest(leader, now, out);
+  private void sendUnlessInFlight(NodeId leader, Now now, Effects out) {
+    if (!pending.isEmpty() && pending.element().firstRequestId > requestId) {
+      sendRequest(leader, now, out);
+    }
   }
 
   private void sendRequest(NodeId leader, Now now, Effects out) {
@@ -107,24 +113,23 @@ public final class ForwardedReads {
     sender.sendRequest(leader, requestId, out);
   }
 
-  /**
-   * Handles the leader's reply to a read index request, and completes the reads that were waiting
-   * for it.
-   *
-   * @return false if the reply belongs to a request that has since been retried or abandoned
-   */
-  public boolean onReply(NodeId from, long replyRequestId, long slot, Now now, Effects out) {
-    if (inFlight.isEmpty() || replyRequestId != requestId) {
-      return false;
+  /** Completes the reads that the leader's reply serves. If there are none, traces the reply. */
+  public void onReply(
+      NodeId from, String messageName, long replyId, long slot, Now now, Effects out) {
+    PendingRead oldest = pending.peek();
+    if (oldest == null || replyId < oldest.firstRequestId || replyId > requestId) {
+      slow |= timedOut;
+      out.trace(
+          new Trace.Ignored(
+              from, messageName, "the read request was already answered or abandoned"));
+      return;
     }
-    for (PendingRead read : inFlight) {
-      out.answer(read.readId, slot);
+    timedOut = false;
+    slow &= now.monotonicNanos() - oldest.arrivedNanos > timeoutNanos / 2;
+    while (!pending.isEmpty() && pending.element().firstRequestId <= replyId) {
+      out.answer(pending.remove().readId, slot);
     }
-    inFlight.clear();
-    if (!queued.isEmpty()) {
-      sendNextRequest(from, now, out);
-    }
-    return true;
+    sendUnlessInFlight(from, now, out);
   }
 
   /**
@@ -132,31 +137,22 @@ public final class ForwardedReads {
    * passed.
    */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
-    rejectExpired(inFlight, now, out);
-    rejectExpired(queued, now, out);
-    if (now.monotonicNanos() < nextRetryNanos) {
-      return;
+    while (!pending.isEmpty() && expiryNanos() <= now.monotonicNanos()) {
+      timedOut = true;
+      out.rejectRead(
+          pending.remove().readId,
+          Refusal.of(RefusalCode.NOT_READY, "the leader did not confirm the read in time"));
     }
-    nextRetryNanos = now.monotonicNanos() + retryIntervalNanos;
-    if (leader == null) {
-      return;
-    }
-    if (!inFlight.isEmpty()) {
-      sendRequest(leader, now, out);
-    } else if (!queued.isEmpty()) {
-      sendNextRequest(leader, now, out);
+    if (now.monotonicNanos() >= nextRetryNanos) {
+      nextRetryNanos = now.monotonicNanos() + retryIntervalNanos;
+      if (leader != null && !pending.isEmpty()) {
+        sendRequest(leader, now, out);
+      }
     }
   }
 
-  private static void rejectExpired(List<PendingRead> reads, Now now, Effects out) {
-    int expired = 0;
-    while (expired < reads.size() && reads.get(expired).untilNanos <= now.monotonicNanos()) {
-      out.rejectRead(
-          reads.get(expired).readId,
-          Refusal.of(RefusalCode.NOT_READY, "the leader did not confirm the read in time"));
-      expired++;
-    }
-    reads.subList(0, expired).clear();
+  private long expiryNanos() {
+    return pending.element().arrivedNanos + Math.max(timeoutNanos, slow ? SLOW_TIMEOUT_NANOS : 0);
   }
 
   /**
@@ -164,29 +160,13 @@ public final class ForwardedReads {
    * waiting.
    */
   public long deadlineNanos() {
-    if (inFlight.isEmpty() && queued.isEmpty()) {
-      return Long.MAX_VALUE;
-    }
-    long first = nextRetryNanos;
-    if (!inFlight.isEmpty()) {
-      first = Math.min(first, inFlight.get(0).untilNanos);
-    }
-    if (!queued.isEmpty()) {
-      first = Math.min(first, queued.get(0).untilNanos);
-    }
-    return first;
+    return pending.isEmpty() ? Long.MAX_VALUE : Math.min(nextRetryNanos, expiryNanos());
   }
 
-  /** Rejects all waiting reads because this replica is becoming the leader. */
-  public void rejectAll(Effects out) {
-    Refusal refusal =
-        Refusal.of(
-            RefusalCode.NOT_READY, "this replica has just become the leader; retry the read");
-    for (List<PendingRead> reads : List.of(inFlight, queued)) {
-      for (PendingRead read : reads) {
-        out.rejectRead(read.readId, refusal);
-      }
-      reads.clear();
+  /** Rejects all waiting reads. */
+  public void rejectAll(Refusal reason, Effects out) {
+    while (!pending.isEmpty()) {
+      out.rejectRead(pending.remove().readId, reason);
     }
   }
 }

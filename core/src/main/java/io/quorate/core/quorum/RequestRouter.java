@@ -13,7 +13,6 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.protocol.Trace;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -57,7 +56,10 @@ public final class RequestRouter {
    * that were waiting for the previous leader are rejected.
    */
   public void becomeLeader(LeaderCoordinator<?> coordinator, Effects out) {
-    reads.rejectAll(out);
+    reads.rejectAll(
+        Refusal.of(
+            RefusalCode.NOT_READY, "this replica has just become the leader; retry the read"),
+        out);
     leader = coordinator;
   }
 
@@ -127,11 +129,7 @@ public final class RequestRouter {
   /** Completes forwarded reads with the leader's reply. An outdated reply is traced and ignored. */
   public void onReadReply(
       NodeId from, String messageName, long requestId, long slot, Now now, Effects out) {
-    if (!reads.onReply(from, requestId, slot, now, out)) {
-      out.trace(
-          new Trace.Ignored(
-              from, messageName, "the read request was already retried or abandoned"));
-    }
+    reads.onReply(from, messageName, requestId, slot, now, out);
   }
 
   /** Starts executing an admin request, or rejects it. */

@@ -4,7 +4,7 @@
  * Internal: Serves consistent reads without writing to the bucket.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReadHandler} on the leader and
- * {@link io.quorate.s3.protocol.reads.ForwardedReads} on followers.
+ * {@link io.quorate.core.quorum.ForwardedReads} on followers.
  */
 @NullMarked
 package io.quorate.s3.protocol.reads;

@@ -99,4 +99,9 @@ public interface BackendContract
   default void writesSucceedDespiteConnectionResets() {
     LostConnectionStories.breakingConnectionsLeaveALeader(group());
   }
+
+  @Test
+  default void distantFollowerServesReads() {
+    SlowReaderStories.distantFollowerServesReads(group());
+  }
 }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Scenarios with a client that does not receive its responses. */
+/** Scenarios with slow reads: a client that receives no responses, and a distant follower. */
 final class SlowReaderStories {
   private static final int READS = 10;
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -46,6 +46,26 @@ final class SlowReaderStories {
     s.resume(leader);
     s.run(SECOND);
     assertThat(reader.refusals).as("refusals of expired reads").hasSize(READS - 2);
+    s.check();
+  }
+
+  /** The round trip is longer than a heartbeat interval, and than Raft's election timeout. */
+  static void distantFollowerServesReads(Scenario s) {
+    s.await(s.client(1).put(1, 10));
+    SimNode follower = s.follower(1);
+    s.cluster().network().link(follower.id().value(), s.leader().id().value()).slow(500_000_000);
+    SlowReader reader = new SlowReader();
+    reader.resultsMax = READS;
+    for (int i = 0; i < 3; i++) {
+      follower.ask(handler -> {
+        handler.read(ReadConsistency.LINEARIZABLE, SimKvStateMachine.queryOf(1), reader, 0);
+        handler.flush();
+      });
+      s.run(SECOND);
+    }
+    // The first read may time out before the follower knows that replies are slow.
+    assertThat(reader.results).as("reads on the distant follower").isGreaterThanOrEqualTo(2);
+    s.heal();
     s.check();
   }
 
