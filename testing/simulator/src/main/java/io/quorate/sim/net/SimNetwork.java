@@ -9,6 +9,7 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,8 @@ public final class SimNetwork {
   private final SimRandom untracedRandom;
   private final BiFunction<String, String, LinkProfile> profiles;
   private final TreeMap<String, Link> links = new TreeMap<>();
-  private final Map<NodeId, Inbound> inbounds = new TreeMap<>();
+  private final Map<String, Map<String, Link>> linksBySender = new HashMap<>();
+  private final Map<NodeId, Inbound> inbounds = new HashMap<>();
 
   /** Maps the name of each message type sent so far to its original name. */
   private final LinkedHashMap<String, String> kindsSeen = new LinkedHashMap<>();
@@ -92,18 +94,20 @@ public final class SimNetwork {
 
   /** Returns the link from one endpoint to another, creating it if necessary. */
   public Link link(String from, String to) {
-    String name = from + ">" + to;
-    Link link = links.get(name);
+    Map<String, Link> outgoing = linksBySender.computeIfAbsent(from, unused -> new HashMap<>());
+    Link link = outgoing.get(to);
     if (link == null) {
+      String name = from + ">" + to;
       link = new Link(world, world.random("net/" + name), profiles.apply(from, to));
       links.put(name, link);
+      outgoing.put(to, link);
     }
     return link;
   }
 
   /** Returns true if the link in this direction is cut. */
   public boolean isCut(String from, String to) {
-    Link link = links.get(from + ">" + to);
+    Link link = linksBySender.getOrDefault(from, Map.of()).get(to);
     return link != null && link.isCut();
   }
 

@@ -15,7 +15,6 @@ import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * that every write produces a new ETag.
  */
 public final class SimBucket {
+  private static final int HASH_DIGITS = 8;
   private final World world;
   private final StoreOptions options;
   private final SimRandom random;
@@ -282,24 +282,34 @@ public final class SimBucket {
   /** Lists keys in hash order, as partitioned stores do. */
   private ObjectResult list(ObjectRequest.List list) {
     String from = list.continuation();
+    String last = from == null ? null : from.substring(HASH_DIGITS);
     List<String> keys = new ArrayList<>();
     for (String key : objects.keySet()) {
-      if (key.startsWith(list.key()) && (from == null || listOrder(key).compareTo(from) > 0)) {
+      if (key.startsWith(list.key()) && (last == null || compareListOrder(key, last) > 0)) {
         keys.add(key);
       }
     }
-    keys.sort(Comparator.comparing(SimBucket::listOrder));
+    keys.sort(SimBucket::compareListOrder);
     boolean more = keys.size() > options.listPageMax();
     List<ObjectResult.Item> items = new ArrayList<>();
     for (String key : more ? keys.subList(0, options.listPageMax()) : keys) {
       byte[] bytes = objects.get(key);
       items.add(new ObjectResult.Item(key, bytes == null ? 0 : bytes.length));
     }
-    return new ObjectResult.Listed(items, more ? listOrder(items.getLast().key()) : null);
+    return new ObjectResult.Listed(items, more ? continuation(items.getLast().key()) : null);
   }
 
-  private static String listOrder(String key) {
-    return HexFormat.of().toHexDigits(key.hashCode() * 0x9e3779b9) + key;
+  private static int compareListOrder(String a, String b) {
+    int byHash = Long.compare(hash(a) & 0xffffffffL, hash(b) & 0xffffffffL);
+    return byHash != 0 ? byHash : a.compareTo(b);
+  }
+
+  private static int hash(String key) {
+    return key.hashCode() * 0x9e3779b9;
+  }
+
+  private static String continuation(String key) {
+    return HexFormat.of().toHexDigits(hash(key)) + key;
   }
 
   /** Returns the ETag of a plain single-part upload: the quoted MD5 of the content. */

@@ -2,12 +2,14 @@
 
 package io.quorate.sim.world;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Counters for rare events, which show whether the simulation actually exercises them. */
 public final class Coverage {
-  private final TreeMap<String, Long> counts = new TreeMap<>();
+  private final Map<String, Long> counts = new HashMap<>();
 
   /** Increments a counter. */
   public void hit(String name) {

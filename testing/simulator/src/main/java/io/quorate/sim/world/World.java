@@ -67,6 +67,7 @@ public final class World {
   private long now;
   private long sequence;
   private long events;
+  private int compactAtSize;
   private @Nullable String failure;
   private @Nullable Listener listener;
 
@@ -111,7 +112,18 @@ public final class World {
   public Timer at(long nanos, Action action) {
     Timer timer = new Timer(Math.max(nanos, now), sequence++, action);
     queue.add(timer);
+    if (queue.size() > compactAtSize) {
+      compact();
+    }
     return timer;
+  }
+
+  /** Most deadlines are cancelled long before they are due, and would slow down the queue. */
+  private void compact() {
+    List<Timer> live = queue.stream().filter(timer -> timer.action != null).toList();
+    queue.clear();
+    queue.addAll(live);
+    compactAtSize = 3 * live.size() + 64;
   }
 
   /** Schedules an event after a delay. */
