@@ -8,9 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A handle for running work while this replica is the leader. An instance represents one period of
  * leadership, which starts once the replica has applied all earlier entries and confirmed that it
- * is the leader. Each later leadership, on any replica, has a new instance and a higher epoch. The
- * exception is an S3 leader that resumes after a store outage in which no other replica took over:
- * it gets a new instance with the same epoch.
+ * is the leader. Each later leadership, on any replica, has a new instance and a higher epoch.
  *
  * <p>A leader does not learn immediately that it has been replaced, so its tasks may overlap with
  * those of the next leader. Commands that they {@link #submit} during that time are rejected.
@@ -40,8 +38,8 @@ public interface Lead {
   }
 
   /**
-   * Returns the epoch of this leadership. It is higher than that of any other replica that led
-   * earlier, so it can be used as a fencing token.
+   * Returns the epoch of this leadership. It is higher than that of any earlier leader, so it can
+   * be used as a fencing token.
    */
   long epoch();
 
@@ -55,9 +53,8 @@ public interface Lead {
   void every(Duration period, Task task);
 
   /**
-   * Submits a command that is applied only if it is logged in this leadership's epoch. Fails with
-   * {@link io.quorate.api.error.NotLeader} if the leadership {@linkplain #isOver is over}. See
-   * {@link ReplicatedLog#submitAs(long, byte[])}.
+   * Submits a command that is applied only if it is logged during this leadership. See {@link
+   * ReplicatedLog#submitAs(long, byte[])}.
    */
   CompletableFuture<Receipt> submit(byte[] command);
 

@@ -240,7 +240,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     onLeaderAlive(reason, now);
   }
 
-  private void startTakeover(String reason, Now now, Effects out) {
+  void startTakeover(String reason, Now now, Effects out) {
     cancelPending();
     long expectedRound = round;
     long epoch = rootCache.requireRoot().epoch();

@@ -310,9 +310,11 @@ final class LeaderState implements AppendPipeline.Listener {
         publisher.tick(now, out);
       }
       case STALLED -> {
-        if (!tryResumeLeadership(out)) {
-          pollRoot(now, out);
+        if (outage.hasRecovered()) {
+          renewEpoch(now, out);
+          return;
         }
+        pollRoot(now, out);
       }
       case RESOLVING -> {
         boolean late = now.monotonicNanos() - resolvingSinceNanos >= stepDownNanos;
@@ -339,8 +341,8 @@ final class LeaderState implements AppendPipeline.Listener {
             if (!ended && rootCache.requireRoot().epoch() == epoch) {
               reads.confirmLeadership(sentNanos);
             }
-            if (!ended && state.phase() == ReplicaPhase.STALLED) {
-              tryResumeLeadership(effects);
+            if (!ended && state.phase() == ReplicaPhase.STALLED && outage.hasRecovered()) {
+              renewEpoch(then, effects);
             }
           },
           now,
@@ -376,13 +378,13 @@ final class LeaderState implements AppendPipeline.Listener {
     pollRoot(now, out);
   }
 
-  private boolean tryResumeLeadership(Effects out) {
-    if (!outage.hasRecovered()) {
-      return false;
-    }
-    state.transitionTo(
-        ReplicaPhase.LEADING, epoch, context.self(), "the store is responding again", out);
-    return true;
+  /**
+   * Claims the next epoch after an outage. The application has seen this leadership end, and may
+   * use the epoch as a fencing token against its own earlier tasks.
+   */
+  private void renewEpoch(Now now, Effects out) {
+    close(out);
+    roles.onStoreRecovered(now, out);
   }
 
   /** Handles an admin request to transfer leadership. */
@@ -488,12 +490,16 @@ final class LeaderState implements AppendPipeline.Listener {
     }
   }
 
-  private void stepDown(Now now, Effects out) {
+  private void close(Effects out) {
     ended = true;
     epochEndResolver.stop();
     pipeline.close();
     publisher.stop();
     reads.close(Refusal.notLeader(null), out);
+  }
+
+  private void stepDown(Now now, Effects out) {
+    close(out);
     PendingTransfer handover = transfer.pending();
     if (handover != null) {
       pusher.sendToAll(

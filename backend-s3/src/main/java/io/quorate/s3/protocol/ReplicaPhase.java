@@ -26,7 +26,7 @@ import io.quorate.api.Role;
  * WAIT_LEASE  LEADING     the lease has expired
  * LEADING     DRAINING    an operator requests a leadership transfer
  * LEADING     STALLED     the store is unresponsive
- * STALLED     LEADING     the store responds, and all in-flight slots are durable
+ * STALLED     SEALING     the store responds, and all in-flight slots are durable
  * DRAINING    LEADING     the in-flight commands did not complete in time
  * DRAINING    FOLLOWER    the epoch is fenced for the successor
  * DRAINING    STALLED     the store is unresponsive

@@ -22,6 +22,9 @@ interface RoleTransitionHandler {
    */
   void onLeadershipEnded(@Nullable PendingTransfer handover, String reason, Now now, Effects out);
 
+  /** Called when a stalled leader has completed all its writes and needs a new epoch. */
+  void onStoreRecovered(Now now, Effects out);
+
   /** Called when a snapshot from the bucket replaces the local state. */
   void onSnapshotInstalled(SnapshotRef snapshot);
 }

@@ -320,6 +320,12 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   }
 
   @Override
+  public void onStoreRecovered(Now now, Effects out) {
+    leadership = null;
+    followerState.startTakeover("the store is responding again", now, out);
+  }
+
+  @Override
   public long deadlineNanos() {
     LeaderState leaderState = leadership;
     long nextSend = leaderState == null ? Long.MAX_VALUE : leaderState.nextSendNanos();

@@ -270,7 +270,8 @@ class AppendTest {
     leader.held = false;
     two.run(Duration.ofSeconds(2));
     assertThat(leader.isLeader()).isTrue();
-    assertThat(leader.committed()).isEqualTo(2);
+    assertThat(leader.core.status().epoch()).isEqualTo(2);
+    assertThat(leader.committed()).as("the command and two takeover entries").isEqualTo(3);
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a periodic leader task. It must begin once per leadership, on the leader, after all earlier
+ * Runs a periodic leader task. It must begin once per epoch, on the leader, after all earlier
  * entries are applied. It must stop with the leadership, and its commands must not outlive it.
  */
 final class LeaderTaskExtension implements SimulationExtension {
@@ -52,21 +52,12 @@ final class LeaderTaskExtension implements SimulationExtension {
     world.coverage().hit("leader task.begun");
     world.tell(TraceKind.NOTE, node.id().value(), null, "begins its leader task", epoch);
     Oracle oracle = cluster.oracleOf(epoch);
-    // An S3 leader resumes its epoch after a store outage.
-    Lead earlier = leads.put(epoch, lead);
     if (!leads(node, epoch)) {
       fail("began without leadership", node, epoch);
-    } else if (earlier != null && !(earlier.isOver() && oracle.traits().sharedStore())) {
+    } else if (leads.put(epoch, lead) != null) {
       fail("began twice", node, epoch);
     } else if (Objects.requireNonNull(node.report()).appliedSlot() < oracle.lastSlotBefore(epoch)) {
       fail("began before earlier entries were applied", node, epoch);
-    }
-    if (earlier != null) {
-      world.coverage().hit("leader task.resumed");
-      lateRuns.remove(epoch);
-      workload
-          .submit(CLIENT, earlier::submit)
-          .thenRun(() -> fail("had a command accepted after it had ended", node, epoch));
     }
     lead.every(PERIOD, () -> runOnce(node, lead));
   }

@@ -50,7 +50,7 @@ final class LeadershipContext implements Lead {
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] command) {
-    // The epoch alone is not enough, because an S3 leader may resume it after a store outage.
+    // The epoch can outlast the task, for example while the node is closing.
     if (isOver()) {
       return CompletableFuture.failedFuture(
           new NotLeader("the leadership in epoch " + epoch + " has ended", null));

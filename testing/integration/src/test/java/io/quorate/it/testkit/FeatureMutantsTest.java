@@ -57,13 +57,15 @@ class FeatureMutantsTest implements MutantSuite {
     MutantCase.Worlds replicas = new MutantCase.Worlds(Replicas.class, 1, 30);
     return List.of(
         new MutantCase(
-            SourceMutant.named("accept the commands of an ended leader task")
+            SourceMutant.named("resume the same epoch after a store outage")
                 .replace(
-                    "io.quorate.core.runtime.callback.LeadershipContext",
-                    "if (isOver())",
-                    "if (false)"),
+                    "io.quorate.s3.protocol.LeaderState",
+                    "private void renewEpoch(Now now, Effects out) {",
+                    "private void renewEpoch(Now now, Effects out) { if (!ended) {"
+                        + " state.transitionTo(ReplicaPhase.LEADING, epoch, context.self(), \"\","
+                        + " out); return; }"),
             new MutantCase.Worlds(StoreOutages.class, 1, 100),
-            "accepted after it had ended"),
+            "began twice"),
         new MutantCase(
             SourceMutant.named("keep the task of a deposed leader running")
                 .replace(RUNNER, "current.end();", ""),

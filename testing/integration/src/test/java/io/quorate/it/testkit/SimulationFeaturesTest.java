@@ -90,14 +90,14 @@ class SimulationFeaturesTest {
 
   @Test
   @Tag("full")
-  void anEndedLeaderTaskCannotSubmitWhenS3ResumesItsEpoch() {
+  void aLeaderTaskGetsANewEpochAfterAStoreOutage() {
     String script =
         "time 40s\nnodes 1\nclients 0\nfeatures leader-tasks\nat 2s store-outage for 30s";
 
     SimResult result = Simulation.of("s3").run(SimScript.parse(script));
 
     assertThat(result.failure()).as(result::report).isNull();
-    assertThat(result.coverage()).containsKey("leader task.resumed");
+    assertThat(result.coverage()).containsEntry("leader task.begun", 2L);
   }
 
   @Test
