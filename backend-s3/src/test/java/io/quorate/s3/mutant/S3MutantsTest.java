@@ -55,6 +55,15 @@ final class S3MutantsTest implements MutantSuite {
             S3ScenariosTest.class,
             "aCleanlyStoppedReplicaDelaysTheActivation",
             "the active version"),
+        story(
+            SourceMutant.named("log results that no peer has confirmed")
+                .replace(
+                    "io.quorate.core.runtime.apply.ResultVerifier",
+                    "checker.confirmedByPeers(record)",
+                    "record"),
+            S3ScenariosTest.class,
+            "anIsolatedLeaderDoesNotImposeItsResults",
+            "halted unexpectedly"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

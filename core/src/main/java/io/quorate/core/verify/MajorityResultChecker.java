@@ -65,6 +65,7 @@ public final class MajorityResultChecker {
   private long confirmedIndex;
   private @Nullable AppliedPosition confirmed;
 
+  private long peerConfirmedFrom;
   private long peerConfirmedIndex;
   private boolean unresolvedMismatch;
   private @Nullable Divergence tolerated;
@@ -109,6 +110,11 @@ public final class MajorityResultChecker {
    */
   public long peerConfirmedIndex() {
     return peerConfirmedIndex;
+  }
+
+  /** Limits a checkpoint to the latest range of results that peers confirmed without a gap. */
+  public ResultHashCheckpoint confirmedByPeers(ResultHashCheckpoint all) {
+    return all.between(peerConfirmedFrom, peerConfirmedIndex);
   }
 
   /**
@@ -303,6 +309,9 @@ public final class MajorityResultChecker {
             verifications.values().stream().anyMatch(peer -> peer.difference() != null);
       } else if (voting.values().stream()
           .anyMatch(peer -> peer.state() == PeerVerificationState.State.AGREES)) {
+        if (peerConfirmedIndex < confirmedIndex) {
+          peerConfirmedFrom = confirmedIndex;
+        }
         peerConfirmedIndex = end.index();
       }
       confirmedIndex = end.index();

@@ -98,10 +98,15 @@ public record ResultHashCheckpoint(
 
   /** Returns a copy without the samples before an index. */
   public ResultHashCheckpoint since(long index) {
+    return between(index, Long.MAX_VALUE);
+  }
+
+  ResultHashCheckpoint between(long from, long through) {
+    long digestIndex = end.digest().index();
     return new ResultHashCheckpoint(
         version,
-        end.digest().index() > index ? end : end.withDigest(StateDigest.NONE),
-        samples.stream().filter(sample -> sample.index() >= index).toList(),
+        digestIndex > from && digestIndex <= through ? end : end.withDigest(StateDigest.NONE),
+        samples.stream().filter(each -> each.index() >= from && each.index() <= through).toList(),
         state);
   }
 

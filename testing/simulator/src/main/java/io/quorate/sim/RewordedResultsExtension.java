@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -16,14 +17,16 @@ import io.quorate.sim.world.World;
  * it.
  */
 final class RewordedResultsExtension implements SimulationExtension {
+  private final SimCluster cluster;
   private final World world;
   private final SimRandom random;
   private final SimNode node;
   private boolean reworded;
   private boolean stopped;
+  private boolean mayHaveLoggedAlone;
 
   RewordedResultsExtension(Context run) {
-    SimCluster cluster = run.cluster();
+    cluster = run.cluster();
     world = cluster.world();
     random = world.random("reworded");
     node = random.pick(cluster.nodes());
@@ -36,13 +39,12 @@ final class RewordedResultsExtension implements SimulationExtension {
       workload.rewordResults(id -> reworded && id.equals(node.id()));
       cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
       // A replica halts if its peers do not confirm a changed replay in time, and is restarted.
-      // With S3, the others also replay against the result hashes that this one logged as the
-      // leader.
       cluster
           .settings()
           .tolerateHalts((id, reason) ->
-              (id.equals(node.id()) || cluster.objectStore() != null)
+              (id.equals(node.id()) || mayHaveLoggedAlone)
                   && reason.contains("replaying the log produced different results"));
+      watchMembers();
       scheduleDeployment();
     }
   }
@@ -59,6 +61,20 @@ final class RewordedResultsExtension implements SimulationExtension {
       node.shutDown(node::start);
       scheduleDeployment();
     }
+  }
+
+  /**
+   * The only member of an S3 group logs its results when it shuts down. Members that join later
+   * cannot tell that they are not a changed program that replays the log of the original one.
+   */
+  private void watchMembers() {
+    Membership known = node.membership();
+    mayHaveLoggedAlone |=
+        cluster.objectStore() != null
+            && known != null
+            && known.configuration().voters().size() == 1
+            && node.isLeader();
+    world.after(50_000_000, this::watchMembers);
   }
 
   private void countMismatches() {

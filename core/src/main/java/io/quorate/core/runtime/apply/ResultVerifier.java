@@ -290,8 +290,15 @@ public final class ResultVerifier implements Actor {
     }
     submit(nowNanos -> {
       requestedIndex = history.last().index();
-      saver.startFlush(callback);
+      // An isolated S3 leader confirms its own results. They must not halt the other members.
+      saver.startFlush(record ->
+          callback.accept(
+              record == null || isOnlyVoter() ? record : checker.confirmedByPeers(record)));
     });
+  }
+
+  private boolean isOnlyVoter() {
+    return voters.get().voters().stream().allMatch(self::equals);
   }
 
   /**
@@ -403,8 +410,7 @@ public final class ResultVerifier implements Actor {
       replayHaltNanos = nowNanos + REPLAY_PEER_TIMEOUT_NANOS;
     }
     // A leader has replayed its whole log and knows all voters.
-    boolean alone =
-        inheritedIndex != NEVER && voters.get().voters().stream().allMatch(self::equals);
+    boolean alone = inheritedIndex != NEVER && isOnlyVoter();
     StateComparator.Outcome outcome =
         mismatch.evaluate(
             self,

@@ -38,6 +38,7 @@ final class ResultVerifierTest {
   private final MemoryFile file = new MemoryFile();
   private Runnable duringTurn = () -> {};
   private final List<VerificationMessage> sent = new ArrayList<>();
+  private List<NodeId> voters = List.of(SELF);
   private boolean objectStore;
   private int wakeUps;
   private long pacingNanos;
@@ -52,7 +53,7 @@ final class ResultVerifierTest {
             new ResultHashFile(file),
             () -> {
               duringTurn.run();
-              return Configuration.ofVoters(List.of(SELF));
+              return Configuration.ofVoters(voters);
             },
             (peer, message) -> sent.add(message)),
         1,
@@ -185,6 +186,32 @@ final class ResultVerifierTest {
     var request = (VerificationMessage.Request) sent.getLast();
     List<ResultHashSample> equal = List.of(new ResultHashSample(2, 0), new ResultHashSample(3, 0));
     verifier.receive(peer, new VerificationMessage.Response(request, equal, 1, StateDigest.NONE));
+
+    assertThat(flush(verifier).samples())
+        .extracting(ResultHashSample::index)
+        .containsExactly(2L, 3L);
+  }
+
+  @Test
+  void leaderWithOtherMembersPublishesOnlyWhatTheyConfirmed() {
+    NodeId peer = NodeId.of("n2");
+    objectStore = true;
+    voters = List.of(SELF, peer);
+    ResultVerifier verifier = newVerifier();
+    applier.apply(log.apply(0, 0), null);
+    assertThat(verifier.allows(2)).isFalse();
+    verifier.turn(new Now(0, 0));
+    applier.history().append(log.apply(0), new int[1], StateDigest.NONE);
+    verifier.onConnected(peer, true);
+    assertThat(verifier.allows(3)).isFalse();
+    verifier.turn(new Now(0, 0));
+    var request = (VerificationMessage.Request) sent.getLast();
+    List<ResultHashSample> equal = List.of(new ResultHashSample(2, 0), new ResultHashSample(3, 0));
+    verifier.receive(peer, new VerificationMessage.Response(request, equal, 1, StateDigest.NONE));
+    verifier.turn(new Now(0, 0));
+
+    verifier.onDisconnected(peer);
+    applier.history().append(log.apply(0), new int[1], StateDigest.NONE);
 
     assertThat(flush(verifier).samples())
         .extracting(ResultHashSample::index)

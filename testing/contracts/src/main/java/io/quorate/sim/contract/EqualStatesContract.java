@@ -121,6 +121,25 @@ public interface EqualStatesContract {
   }
 
   @Test
+  default void anIsolatedLeaderDoesNotImposeItsResults() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    SimNode odd = group.leader();
+    machineOf(odd).setVariant(Variant.UNSTABLE_RESULT);
+    group.isolate(odd);
+
+    // An S3 leader keeps committing, and logs its results when it shuts down.
+    for (int i = 0; i < 100; i++) {
+      group.load(1);
+      group.run(Duration.ofMillis(50));
+    }
+    odd.shutDown(() -> {});
+    group.load(200);
+    group.run(Duration.ofSeconds(20));
+
+    assertThat(group.read()).isEqualTo(1 + 300L * TRIGGER);
+  }
+
+  @Test
   default void timersArePartOfTheComparedState() {
     SumStateMachineFixture group = start(Variant.VERSION_1);
     SimNode broken = group.follower(0);

@@ -123,6 +123,16 @@ final class SumStateMachineFixture {
     await(answer).join();
   }
 
+  /** Cuts a replica off from its peers, but not from the client or the object store. */
+  void isolate(SimNode node) {
+    for (SimNode peer : nodes()) {
+      if (peer != node) {
+        cluster.network().link(node.id().value(), peer.id().value()).cut();
+        cluster.network().link(peer.id().value(), node.id().value()).cut();
+      }
+    }
+  }
+
   void stop(SimNode node) {
     node.crash();
     nodes().forEach(other -> other.loseConnection(node.id()));
