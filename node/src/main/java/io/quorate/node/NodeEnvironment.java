@@ -185,6 +185,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
+  public byte @Nullable [] storedHardState() {
+    return files.log().peekHardState();
+  }
+
+  @Override
   public long newStartId(int generation) {
     return new SecureRandom().nextLong();
   }

@@ -15,6 +15,7 @@ import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.protocol.log.HardState;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
@@ -99,6 +100,11 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       StoredRoot root = readRootOrFailQuickly(store);
       return root == null || root.manifest.isRetired() ? null : root.manifest.group();
     }
+  }
+
+  @Override
+  public long lastSeenEpoch(byte[] hardState) {
+    return HardState.decode(hardState).epoch();
   }
 
   @Override

@@ -96,7 +96,8 @@ public interface LogStore extends AutoCloseable {
   }
 
   /**
-   * Reads and verifies the whole log. Called once, before any other method.
+   * Reads and verifies the whole log. Called once, before any other method except {@link
+   * #peekHardState}.
    *
    * <p>The store keeps a second copy of each entry's header. If an entry is damaged but that copy
    * is intact, the entry is reported as faulty until a write repairs it. If synced writes were
@@ -109,6 +110,14 @@ public interface LogStore extends AutoCloseable {
    *     the location
    */
   DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax);
+
+  /**
+   * Reads the hard state before {@link #recover}, without changing anything. The result may be
+   * outdated, and is null if the hard state is missing, damaged or not available at this point.
+   */
+  default byte @Nullable [] peekHardState() {
+    return null;
+  }
 
   /**
    * Performs the writes in order, with one sync. Once this returns, they survive a power loss.

@@ -33,6 +33,14 @@ public interface RemoteLogManager {
   @Nullable UUID id() throws IOException;
 
   /**
+   * Returns the last epoch that a replica with this hard state has read from the store, or 0 if it
+   * is unknown. Does not block.
+   */
+  default long lastSeenEpoch(byte[] hardState) {
+    return 0;
+  }
+
+  /**
    * Checks that a log can be created at this location.
    *
    * @throws IOException if the store fails the compatibility check or already holds a live log of

@@ -221,6 +221,15 @@ public final class DurableLog implements LogStore {
         committed);
   }
 
+  @Override
+  public byte @Nullable [] peekHardState() {
+    try {
+      return LogVerifier.readHardState(files);
+    } catch (StorageFault e) {
+      return null; // Recovery reports the damage.
+    }
+  }
+
   private void loadRecoveredState(LogVerifier.VerifiedLog verified, TailRecoveryPlan plan) {
     base = verified.base();
     baseSlot = base.slot();

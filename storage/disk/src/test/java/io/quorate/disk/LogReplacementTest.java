@@ -33,6 +33,7 @@ class LogReplacementTest extends LogRecoveryTestBase {
             empty.write(List.of(new DurableWrite(1, hardState(77), 0, base, List.of())));
           });
 
+      assertThat(storage.log().peekHardState()).isEqualTo(hardState(77));
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.base()).isEqualTo(base);
       assertThat(state.tail()).isEmpty();

@@ -524,6 +524,11 @@ public final class Replica implements AutoCloseable {
     return loop.status().epoch();
   }
 
+  /** Returns the last slot in the log, which may not be committed. */
+  public long lastSlot() {
+    return loop.status().lastSlot();
+  }
+
   /** Returns the last applied slot. */
   public long appliedSlot() {
     return shared.progress.appliedSlot();

@@ -40,6 +40,7 @@ final class BackendDirectoryManager {
   private final NodeId self;
   private final BackendSpec initial;
   private final ReplicaEnvironment environment;
+  private final byte @Nullable [] initialHardState;
   private volatile @Nullable BackendMetadata record;
 
   /** Reads the directory, and completes a conversion that was interrupted. */
@@ -56,6 +57,7 @@ final class BackendDirectoryManager {
     SnapshotRef newest = newestSnapshot();
     LogSeal saved = newest == null ? null : LogSeal.of(newest);
     BackendMetadata current = record;
+    initialHardState = current == null && newest == null ? environment.storedHardState() : null;
     initial =
         current == null
             ? policy.originalBackend(environment.storedBackend(), saved)
@@ -128,6 +130,11 @@ final class BackendDirectoryManager {
     return generation() > 0
         || newestSnapshot() != null
         || (start != 0 && start == seal.knownStarts().getOrDefault(self, 0L));
+  }
+
+  /** Returns the last epoch that an earlier process without a snapshot saw in the log, or 0. */
+  long storedEpoch(RemoteLogManager log) {
+    return initialHardState == null ? 0 : log.lastSeenEpoch(initialHardState);
   }
 
   /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */

@@ -332,24 +332,26 @@ final class BackendSwitchDriver implements Actor {
       @Nullable Replica replica, NodeId peer, BackendSwitchStatus status) throws IOException {
     LogSeal seal = Objects.requireNonNull(status.seal());
     RemoteLogManager log = environment.remoteLog(directory.backend());
-    if (log == null
-        || directory.predates(seal)
-        || (replica == null
-            ? isConfirmed(status)
-            : replica.appliedSlot() > 0 || replica.haltReason() != null)) {
+    if (log == null || directory.predates(seal)) {
+      return false;
+    }
+    long seenEpoch = Math.max(directory.storedEpoch(log), replica == null ? 0 : replica.epoch());
+    // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
+    boolean confirmed = (seenEpoch > 0 && seenEpoch < seal.epochFloor()) || isConfirmed(status);
+    if (replica == null ? confirmed : replica.appliedSlot() > 0 || replica.haltReason() != null) {
       return false;
     }
     try {
       UUID id = log.id();
       return id != null && !id.equals(seal.id()) && !id.equals(seal.predecessorLog());
     } catch (IOException e) {
-      if (isConfirmed(status)) {
+      if (confirmed) {
         return false; // The store may have been shut down after the switch.
       }
       throw new IOException(
-          ("the data directory is empty, and the bucket cannot confirm the switch to %s that %s"
-                  + " reports: %s. If the bucket is gone, configure the current backend and restart"
-                  + " with an empty directory")
+          ("this replica has no snapshot, and its bucket cannot confirm the switch to %s that %s"
+               + " reports: %s. Start the other members. If the bucket is gone, you can also"
+               + " configure the current backend and restart with an empty directory")
               .formatted(status.backend().name(), peer, e.getMessage()),
           e);
     }
@@ -357,17 +359,12 @@ final class BackendSwitchDriver implements Actor {
 
   /**
    * Returns true if a replica that cannot read its bucket can rely on the peer: it has no vote to
-   * lose there, or every quorum includes a voter that still runs the peer's backend.
+   * lose there, or every quorum includes a voter that has no later seal.
    */
   private boolean isConfirmed(BackendSwitchStatus status) {
     return environment.remoteLog(status.backend()) != null
         || !status.members().isVoter(self)
-        || !status
-            .members()
-            .quorumHolds(voter -> {
-              BackendSwitchStatus other = peers.statuses().get(voter);
-              return other == null || LogSeal.generationOf(other.seal()) != status.generation();
-            });
+        || !status.members().quorumHolds(voter -> !peers.isUnsealed(voter, status.generation()));
   }
 
   private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)

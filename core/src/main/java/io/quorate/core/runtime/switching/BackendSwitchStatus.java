@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the replica's newest snapshot, or null if it has none
  * @param problem the error from the last attempt at the current step, or an empty string
  * @param ancestors the ancestors of the group id; earlier releases report none
+ * @param appliedSlot the slot up to which {@code seal} is current; earlier releases report 0
+ * @param lastSlot the end of the local log, or {@link Long#MAX_VALUE} if that log is closed or has
+ *     lost entries; earlier releases report 0
  */
 public record BackendSwitchStatus(
     GroupIdentity identity,
@@ -34,7 +37,9 @@ public record BackendSwitchStatus(
     Configuration members,
     @Nullable SnapshotRef snapshot,
     String problem,
-    List<GroupIdentity> ancestors) {
+    List<GroupIdentity> ancestors,
+    long appliedSlot,
+    long lastSlot) {
 
   /** The steps of a switch on one replica. The ordinals are part of the wire format. */
   public enum Phase {
@@ -101,7 +106,7 @@ public record BackendSwitchStatus(
     }
     out.putText(problem).putInt(ancestors.size());
     ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
-    return out.toBytes();
+    return out.putLong(appliedSlot).putLong(lastSlot).toBytes();
   }
 
   /**
@@ -122,7 +127,9 @@ public record BackendSwitchStatus(
         Configuration.readFrom(in),
         in.getFlag() ? readSnapshot(in) : null,
         in.getText(),
-        readAncestors(in));
+        readAncestors(in),
+        in.remaining() == 0 ? 0 : in.getLong(),
+        in.remaining() == 0 ? 0 : in.getLong());
   }
 
   private static List<GroupIdentity> readAncestors(ByteReader<IllegalArgumentException> in) {

@@ -26,6 +26,9 @@ public interface ReplicaEnvironment {
   /** Returns the name of the backend that created the data directory, or null if it is unknown. */
   @Nullable String storedBackend();
 
+  /** See {@link LogStore#peekHardState}. Called before any backend is opened. */
+  byte @Nullable [] storedHardState();
+
   /** Returns a random id for a start of the given generation. */
   long newStartId(int generation);
 

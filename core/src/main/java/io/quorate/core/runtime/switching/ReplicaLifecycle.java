@@ -232,6 +232,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     SnapshotRef snapshot = directory.newestSnapshot();
     LogSeal last = record == null ? null : record.seal();
     LogSeal saved = snapshot == null ? null : LogSeal.of(snapshot);
+    long appliedSlot = running == null ? 0 : running.appliedSlot(); // Read before the seal.
     LogSeal applied = running == null ? null : running.seal();
     int generation = LogSeal.generationOf(last);
     LogSeal seal = last;
@@ -262,7 +263,9 @@ public final class ReplicaLifecycle implements AutoCloseable {
         known == null ? Configuration.UNKNOWN : known.configuration(),
         snapshot,
         problem(running, phase),
-        known == null ? List.of() : known.history().ancestors());
+        known == null ? List.of() : known.history().ancestors(),
+        appliedSlot,
+        running == null || running.isRecovering() ? Long.MAX_VALUE : running.lastSlot());
   }
 
   private String problem(@Nullable Replica running, Phase phase) {

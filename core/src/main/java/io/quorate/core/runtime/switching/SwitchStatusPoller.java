@@ -4,6 +4,7 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.Gateway;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,9 @@ final class SwitchStatusPoller {
   private final SortedMap<NodeId, Long> completedNanos = new TreeMap<>();
 
   private final SortedMap<NodeId, BackendSwitchStatus> statuses = new TreeMap<>();
+
+  /** The lowest last slot that each peer has reported. */
+  private final SortedMap<NodeId, Long> logEnds = new TreeMap<>();
 
   /** The time reserved for the next paced request to each peer. */
   private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
@@ -58,6 +62,7 @@ final class SwitchStatusPoller {
         BackendSwitchStatus status = response == null ? null : BackendSwitchStatus.decode(response);
         if (status != null && !identity.conflictsWith(status.identity())) {
           statuses.put(peer, status);
+          logEnds.merge(peer, status.lastSlot(), Math::min);
         }
       } else if (call == null && (last == null || nowNanos - last >= intervalNanos)) {
         if (nowNanos < reservedNanos.computeIfAbsent(peer, key -> nowNanos + pacer.getAsLong())) {
@@ -94,11 +99,24 @@ final class SwitchStatusPoller {
     return statuses;
   }
 
+  /**
+   * Returns true if a peer is in this generation, and held no committed seal of it when polling
+   * began. A peer reports only an applied seal, so it must have applied the log that it had then.
+   */
+  boolean isUnsealed(NodeId peer, int generation) {
+    BackendSwitchStatus status = statuses.get(peer);
+    return status != null
+        && status.generation() == generation
+        && LogSeal.generationOf(status.seal()) == generation
+        && status.appliedSlot() >= logEnds.getOrDefault(peer, Long.MAX_VALUE);
+  }
+
   /** Discards all responses, including those that are still in flight. */
   void reset() {
     calls.clear();
     reservedNanos.clear();
     completedNanos.clear();
     statuses.clear();
+    logEnds.clear();
   }
 }

@@ -75,6 +75,19 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             .replace(DRIVER, "|| directory.predates(seal)", "|| true");
     return List.of(
         scenario(
+            SourceMutant.named("treat an S3 replica without a snapshot as empty")
+                .replace(DRIVER, "directory.storedEpoch(log)", "0"),
+            "intactS3ReplicaThatMissedASwitchCompletesAQuorumWithoutTheOldStore",
+            "starts generation 1"),
+        scenario(
+            SourceMutant.named("let a voter with unapplied entries confirm its backend")
+                .replace(
+                    "io.quorate.core.runtime.switching.SwitchStatusPoller",
+                    "status.lastSlot()",
+                    "0L"),
+            "votersWithAnUnappliedSealDoNotConfirmTheirBackend",
+            "the generation of the empty replica"),
+        scenario(
             SourceMutant.named("keep waiting for a peer although the bucket has a log")
                 .replace(DRIVER, "owner.resumeStoredBackend();", ""),
             "emptyS3ReplicasThatAnOutdatedPeerKeptFromStartingReturnToTheirBucket",

@@ -122,6 +122,63 @@ final class ReplacedDiskScenariosTest {
     }
   }
 
+  @Test
+  void intactS3ReplicaThatMissedASwitchCompletesAQuorumWithoutTheOldStore() {
+    for (LifecycleState state : List.of(LifecycleState.RUNNING, LifecycleState.SWITCHING)) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode late = s.follower(1);
+        SimNode peer = s.follower(2);
+        late.writeConfigFile(late.configFile()); // Otherwise its startup probes are lost.
+        late.crash();
+        group.switchTo("raft");
+        s.happens("store-outage");
+        s.cluster().nodes().forEach(SimNode::crash);
+
+        (state == LifecycleState.RUNNING ? List.of(late, peer) : List.of(peer, late))
+            .forEach(SimNode::start);
+
+        assertThat(late.state()).isEqualTo(state);
+        group.awaitGeneration(late, 1);
+        s.puts(2, 3, 0);
+        s.check();
+      }
+    }
+  }
+
+  @Test
+  void votersWithAnUnappliedSealDoNotConfirmTheirBackend() {
+    for (String backend : BACKENDS) {
+      try (var group = new BackendSwitchScenarioFixture("vsr")) {
+        Scenario s = group.scenario;
+        group.switchTo(backend);
+        SimNode wiped = s.leader();
+        List<SimNode> outdated = List.of(s.follower(1), s.follower(2));
+        s.untilEqual();
+        long slot = wiped.status().commitSlot();
+        group.requestSwitch("s3");
+        s.until(() -> wiped.status().commitSlot() > slot, TIMEOUT, "the leader commits the seal");
+        outdated.forEach(SimNode::crash);
+        s.until(() -> s.cluster().switches() == 2, TIMEOUT, "the leader switches alone");
+
+        s.happens("store-outage");
+        wiped.wipe();
+        s.happens("cut " + outdated.getFirst().id() + " " + outdated.getLast().id());
+        outdated.forEach(SimNode::start);
+        wiped.start();
+        s.run(TIMEOUT);
+
+        assertThat(outdated).allMatch(node -> group.status(node).seal().generation() == 1);
+        assertThat(group.status(wiped).generation())
+            .as("the generation of the empty replica")
+            .isZero();
+        s.heal();
+        s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
+        s.check();
+      }
+    }
+  }
+
   private static void startEmptyDuringAnOutage(LifecycleState expected) {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("vsr")) {
@@ -145,7 +202,7 @@ final class ReplacedDiskScenariosTest {
           s.until(
               () ->
                   group.status(node).generation() > 0
-                      || group.status(node).problem().contains("is empty"),
+                      || group.status(node).problem().contains("has no snapshot"),
               Duration.ofMinutes(2),
               "the replica hears from the outdated peer");
           assertThat(group.status(node).generation())

@@ -83,6 +83,11 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   }
 
   @Override
+  public byte @Nullable [] storedHardState() {
+    return node.disk().hardState();
+  }
+
+  @Override
   public long newStartId(int generation) {
     return process.randomOf(generation).child("start").nextLong();
   }
