@@ -7,6 +7,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.HealthyQuorum;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.SimRandom;
@@ -77,10 +78,14 @@ final class SleepExtension implements SimulationExtension {
     profile.setQuiet(false);
   }
 
-  /** Checks that the group sleeps again, unless settings or a user's timers may keep it awake. */
+  /**
+   * Checks that the group sleeps again, unless settings, timers or a recovery may keep it awake.
+   */
   @Override
   public void finish() {
-    if (mustSleep) {
+    if (mustSleep
+        && cluster.nodes().stream()
+            .noneMatch(node -> HealthyQuorum.waitsForDeadVoter(cluster, node))) {
       SimulationExtension.await(
           world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
       checkFailover();

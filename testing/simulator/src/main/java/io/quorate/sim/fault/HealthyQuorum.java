@@ -3,9 +3,11 @@
 package io.quorate.sim.fault;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
@@ -13,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides whether a group must make progress without some of its machines. */
-final class HealthyQuorum {
+public final class HealthyQuorum {
   private HealthyQuorum() {}
 
   /** Returns true if the machines that are not broken can elect a leader and commit. */
@@ -31,6 +33,20 @@ final class HealthyQuorum {
     int commitQuorum = cluster.oracle().traits().committedOnDisks();
     return healthy.stream().allMatch(node -> canRepair(node.disk(), healthy))
         && configurations(cluster).stream().allMatch(each -> isQuorum(ids, each, commitQuorum));
+  }
+
+  /**
+   * Returns true if a replica has lost its disk, and cannot recover because another voter is dead.
+   * It may have voted for that one, so Raft and Paxos need a response from every voter.
+   */
+  public static boolean waitsForDeadVoter(SimCluster cluster, SimNode node) {
+    ReplicaStatus status = node.status();
+    return status != null
+        && status.role() == Role.RECOVERING
+        && cluster.bucket() == null
+        && cluster.expended().contains(node.machine())
+        && cluster.nodes().stream()
+            .anyMatch(other -> other.isDead() && !cluster.oracle().isRemoved(other.id()));
   }
 
   private static boolean isQuorum(List<NodeId> ids, Configuration members, int commitQuorum) {
