@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ChannelPoolTest {
   private final AtomicInteger connections = new AtomicInteger();
@@ -129,6 +131,21 @@ final class ChannelPoolTest {
     second.release();
     use(open(port));
     assertThat(connections).hasValue(2);
+  }
+
+  /** The handshakes of many groups overlap, so the connection is never unused. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keepsAConnectionOnlyIfSomeGroupIsAccepted(boolean accepted) {
+    Lease first = open(server.getPort());
+    if (accepted) {
+      first.onEstablished();
+    }
+    for (int i = 0; i < 300; i++) {
+      open(server.getPort()).release();
+    }
+
+    assertThat(connections).hasValue(accepted ? 1 : 2);
   }
 
   private static boolean isReady(Lease channel) {

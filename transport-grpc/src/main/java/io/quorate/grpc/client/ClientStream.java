@@ -422,6 +422,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (tls != null) {
       tls.recordPeerCertificate(endpoint, wire.attributes());
     }
+    SharedConnector.Lease lease = wire.lease;
+    if (lease != null) {
+      lease.onEstablished();
+    }
     connectedNanos = System.nanoTime();
     handshake.complete(
         new ServerInfo(

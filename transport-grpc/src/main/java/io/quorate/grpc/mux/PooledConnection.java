@@ -34,6 +34,9 @@ final class PooledConnection extends Channel {
     SEPARATE
   }
 
+  /** The retries of about three seconds. */
+  private static final int REJECTIONS_MAX = 256;
+
   private static final long BORROW_GRACE_NANOS = 1_000_000_000;
 
   private final ManagedChannel channel;
@@ -41,6 +44,8 @@ final class PooledConnection extends Channel {
   private volatile Mode mode = Mode.UNDECIDED;
   private boolean forClients;
   private int users;
+  private int acceptedUsers;
+  private int rejections;
 
   PooledConnection(ManagedChannel channel) {
     this.channel = channel;
@@ -129,8 +134,26 @@ final class PooledConnection extends Channel {
     users++;
   }
 
-  void release() {
+  void onAccepted() {
+    acceptedUsers++;
+    rejections = 0;
+  }
+
+  void release(boolean accepted) {
     users--;
+    if (accepted) {
+      acceptedUsers--;
+    } else if (acceptedUsers == 0) {
+      rejections++;
+    }
+  }
+
+  /**
+   * Returns true if no group gets through its handshake, as when another process has taken the IP
+   * address. The retries of many groups overlap, so the connection would never close as unused.
+   */
+  boolean rejectsAll() {
+    return rejections >= REJECTIONS_MAX;
   }
 
   boolean isUnused() {

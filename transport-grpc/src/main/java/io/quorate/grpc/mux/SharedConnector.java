@@ -229,7 +229,9 @@ public final class SharedConnector {
     if (connection != released) {
       released.closeIfUnused();
     } else if (attempt.isDone()) { // Otherwise another group is negotiating on this connection.
-      if (!released.isConnected() || (released.isUnused() && members.get() <= 1)) {
+      if (!released.isConnected()
+          || released.rejectsAll()
+          || (released.isUnused() && members.get() <= 1)) {
         retire(released);
       } else {
         closeLaterIfUnused(released);
@@ -344,6 +346,7 @@ public final class SharedConnector {
   public final class Lease {
     private final PooledConnection leased;
     private boolean handshaking = target.peer();
+    private boolean accepted;
     private boolean released;
 
     private Lease(PooledConnection leased) {
@@ -364,9 +367,15 @@ public final class SharedConnector {
       loop.execute(() -> retire(leased));
     }
 
-    /** Lets the next group start its handshake. */
+    /** Records a successful handshake, and lets the next group start its own. */
     public void onEstablished() {
-      loop.execute(this::endHandshake);
+      loop.execute(() -> {
+        if (!released) {
+          accepted = true;
+          leased.onAccepted();
+          endHandshake();
+        }
+      });
     }
 
     private void endHandshake() {
@@ -384,7 +393,7 @@ public final class SharedConnector {
           return;
         }
         released = true;
-        leased.release();
+        leased.release(accepted);
         onReleased(leased);
         endHandshake();
       });
