@@ -464,7 +464,7 @@ public final class QuorateClient implements AutoCloseable {
     if (connection == null) {
       throw new IllegalArgumentException(node + " is not one of the members " + members().keySet());
     }
-    return NetworkConnector.replicaOf(connection);
+    return NetworkConnector.replicaOf(connection, found -> directory.isMisdirected(node, found));
   }
 
   /** Closes the connections. See {@link ReplicatedLog#close}. */

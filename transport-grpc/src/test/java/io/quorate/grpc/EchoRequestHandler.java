@@ -6,6 +6,8 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
@@ -45,6 +47,18 @@ public final class EchoRequestHandler implements ReplicaDoor {
   private @Nullable Function<Command, @Nullable Refusal> refusals;
   private boolean holding;
   private long index;
+  private volatile GroupHistory history = GroupHistory.UNKNOWN;
+
+  /** Makes the replica report a group id. */
+  public EchoRequestHandler withGroupId(long id) {
+    history = GroupHistory.of(GroupIdentity.of(id));
+    return this;
+  }
+
+  @Override
+  public GroupHistory history() {
+    return history;
+  }
 
   /** Rejects each command for which the function returns a refusal. */
   public synchronized EchoRequestHandler rejectWith(

@@ -145,6 +145,15 @@ public final class MemberLocator implements GatewayDirectory {
     return route == null ? null : route.connection();
   }
 
+  /**
+   * Returns true if a call for one particular member has reached another replica. A name that the
+   * group does not list may stand for a load balancer, so any member may respond to it.
+   */
+  public boolean isMisdirected(NodeId node, ReplicaConnector.Identity found) {
+    return expected.excludes(found.history())
+        || (!found.node().equals(node) && found.members().containsKey(node));
+  }
+
   @Override
   public String address(NodeId node) {
     MemberRoute route = table.route(node);

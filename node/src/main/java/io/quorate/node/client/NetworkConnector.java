@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +36,13 @@ public record NetworkConnector(GroupId group, Network network) implements Replic
   /**
    * Returns the replica behind a connection of this class. Its gateway does not check the history,
    * so that operators can reach every replica.
+   *
+   * @param misdirected selects the open connections that must not be used again
    */
-  public static RemoteReplica replicaOf(Connection connection) {
-    return ((RemoteConnection) connection).replica;
+  public static RemoteReplica replicaOf(Connection connection, Predicate<Identity> misdirected) {
+    RemoteReplica replica = ((RemoteConnection) connection).replica;
+    replica.redialIf(found -> misdirected.test(RemoteConnection.identityOf(found)));
+    return replica;
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Connects replicas with each other and with their remote clients. */
@@ -160,6 +161,12 @@ public interface Network {
      * host name is resolved again. Never blocks.
      */
     default void reconnect() {}
+
+    /**
+     * Replaces the idle connections that lead to the wrong replica, so that the next call resolves
+     * the host name again. Never blocks.
+     */
+    default void redialIf(Predicate<Location> misdirected) {}
 
     /**
      * Requests the replica's status. If the replica is unreachable, the future fails within {@code

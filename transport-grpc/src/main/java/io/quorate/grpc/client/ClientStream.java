@@ -330,11 +330,23 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     return lease == null ? null : lease.channel();
   }
 
-  /** Ends the stream, and prevents the next one from using the same connection. */
-  void discardConnection() {
+  /** Returns true if no call waits for a response. */
+  boolean isIdle() {
+    return table.isEmpty();
+  }
+
+  /** Prevents later streams from using this connection. Returns false if there is none yet. */
+  boolean leavePool() {
     SharedConnector.Lease lease = wire.lease;
     if (lease != null) {
       lease.discard();
+    }
+    return lease != null;
+  }
+
+  /** Ends the stream, and prevents the next one from using the same connection. */
+  void discardConnection() {
+    if (leavePool()) {
       end("another replica responds at this address");
     }
   }
@@ -433,7 +445,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             node,
             members,
             hello.getCommandBytesMax(),
-            GroupHistory.UNKNOWN,
+            GroupHistory.of(new GroupIdentity(hello.getGroupId())),
             new TreeMap<>()));
     sender.open(EventLoops.shared().current());
     wire.request();

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,26 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
     if (currentStream != null) {
       currentStream.discardConnection();
     }
+  }
+
+  /**
+   * Replaces an idle connection to the wrong replica. Unlike after {@link #reconnect}, the next
+   * call waits for the new connection instead of failing.
+   */
+  public void redialIf(Predicate<ServerInfo> misdirected) {
+    ClientStream old;
+    synchronized (this) {
+      old = stream;
+      if (old == null
+          || !connected()
+          || !misdirected.test(old.handshake().join())
+          || !old.isIdle()) {
+        return;
+      }
+      old.leavePool();
+      dial();
+    }
+    old.discardConnection();
   }
 
   /**
@@ -236,15 +257,14 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
 
   private synchronized void onEnd(
       ClientStream ended, @Nullable ConnectionFailureReason reason, long uptimeNanos) {
-    if (stream == ended) {
-      stream = null;
+    if (stream != ended) {
+      return; // It was closed or replaced.
     }
+    stream = null;
     problem = reason;
     everConnected |= uptimeNanos > 0;
     failedAttempts = everConnected ? 0 : failedAttempts + 1;
-    if (!closed) {
-      scheduleReconnect(uptimeNanos);
-    }
+    scheduleReconnect(uptimeNanos);
   }
 
   private void scheduleReconnect(long uptimeNanos) {

@@ -73,6 +73,15 @@ final class PendingCallTable {
     }
   }
 
+  boolean isEmpty() {
+    lock.lock();
+    try {
+      return freeCount == used;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void grow() {
     int size = tags.length * 2;
     sinks = Arrays.copyOf(sinks, size);

@@ -15,7 +15,7 @@ import java.util.SortedMap;
  * @param node the replica's name
  * @param members the addresses of all members, used to look up the leader by name
  * @param commandBytesMax the maximum command size, or 0 if not reported
- * @param history the history of the group, which only a membership response contains
+ * @param history the history of the group. Only a membership response contains its ancestors
  * @param announced other addresses that members advertise, also only in a membership response
  */
 public record ServerInfo(

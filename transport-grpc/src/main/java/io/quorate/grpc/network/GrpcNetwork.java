@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -370,6 +371,17 @@ public final class GrpcNetwork implements Network {
       GrpcGateway checked = checkedGateway;
       if (checked != null) {
         checked.reconnect();
+      }
+    }
+
+    @Override
+    public void redialIf(Predicate<Location> misdirected) {
+      // The handshake has checked the group. Status requests may borrow either connection.
+      Predicate<ServerInfo> test = info -> misdirected.test(location(info).join());
+      gateway.redialIf(test);
+      GrpcGateway checked = checkedGateway;
+      if (checked != null) {
+        checked.redialIf(test);
       }
     }
 

@@ -249,6 +249,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
                 .setNode(config.self().value())
                 .addAllMembers(StatusReportCodec.encode(members))
                 .setCommandBytesMax(config.limits().commandBytesMax())
+                .setGroupId(history.get().id().value())
                 .build()
                 .toByteArray()));
     if (hello.getProtocolVersion() != GrpcMethodDescriptors.PROTOCOL_VERSION) {

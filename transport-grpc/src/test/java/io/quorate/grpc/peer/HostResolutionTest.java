@@ -17,14 +17,19 @@ import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that replicas and clients can connect through any resolvable host name. */
@@ -52,16 +57,22 @@ final class HostResolutionTest {
   }
 
   private static GrpcServer server(String address, int port) {
+    return server(address, port, B, new EchoRequestHandler());
+  }
+
+  private static GrpcServer server(
+      String address, int port, NodeId node, EchoRequestHandler handler) {
     GrpcServer server =
         GrpcServer.bind(
             new ServerConfig(
                 GroupId.of("orders"),
-                NodeId.of("b"),
+                node,
                 new Endpoint(address, port),
-                new TreeMap<>(),
+                new TreeMap<>(
+                    node.equals(B) ? Map.of() : Map.of(B, new Endpoint("127.0.0.2", port))),
                 null,
                 ServerConfig.Limits.DEFAULT));
-    server.serveClients(new EchoRequestHandler());
+    server.serveClients(handler);
     return server;
   }
 
@@ -78,6 +89,35 @@ final class HostResolutionTest {
       TestHostResolver.put("orders_moves", "127.0.0.2");
       try (GrpcServer second = server("127.0.0.2", port)) {
         Await.until("the gateway is connected to " + second.endpoint(), gateway::connected);
+      }
+    }
+  }
+
+  /** The first address passes to another member, or to a namesake in another installation. */
+  @ParameterizedTest
+  @CsvSource({"a, 4", "b, 8"})
+  @EnabledOnOs(OS.LINUX)
+  void adminCallsLeaveAReusedAddress(String successor, long groupId) throws UnknownHostException {
+    String host = "orders_reused_by_" + successor;
+    TestHostResolver.put(host, "127.0.0.1");
+    var moved = new EchoRequestHandler().withGroupId(4);
+    var wrong = new EchoRequestHandler().withGroupId(groupId);
+    GrpcServer first = server("127.0.0.1", 0, B, moved);
+    int port = first.port();
+    try (var client =
+        QuorateClient.connect(List.of(new io.quorate.node.config.Endpoint(host, port)))) {
+      client.findMembers(Duration.ofSeconds(20));
+      first.close();
+      try (GrpcServer reused = server("127.0.0.1", port, NodeId.of(successor), wrong);
+          GrpcServer second = server("127.0.0.2", port, B, moved)) {
+        Await.value(client.transferLeadership(B, Optional.empty()));
+        assertThat(wrong.admins())
+            .as("calls to %s while DNS is late", reused.endpoint())
+            .hasSize(1);
+
+        TestHostResolver.put(host, "127.0.0.2");
+        Await.value(client.transferLeadership(B, Optional.empty()));
+        assertThat(moved.admins()).as("calls to %s", second.endpoint()).hasSize(1);
       }
     }
   }
