@@ -106,14 +106,15 @@ final class EventWatch implements Watch {
       Clock clock,
       ClientOptions options,
       Backoff backoff,
-      Origin from) {
+      Origin from,
+      GroupHistory history) {
     this.client = client;
     this.directory = directory;
     this.clock = clock;
     this.attemptNanos = options.attemptTimeout().toNanos();
     this.backoff = backoff;
     this.next = from;
-    this.history = directory.history();
+    this.history = history;
     this.replica = client.readReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
@@ -259,6 +260,7 @@ final class EventWatch implements Watch {
    */
   private boolean followHistory() {
     GroupHistory current = directory.history();
+    client.onHistorySeen(current);
     Relation relation = current.relationTo(history);
     if (relation.differs() && relation != Relation.DESCENDANT) {
       terminate(

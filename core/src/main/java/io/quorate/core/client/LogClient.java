@@ -10,6 +10,7 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Watch;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
@@ -53,6 +54,17 @@ public final class LogClient implements ReplicatedLog, Actor {
   private final Object lock = new Object();
   private final Set<EventWatch> watches = new HashSet<>();
   private boolean closed;
+
+  /** The directory's history as of the last turn, which is when it changes. */
+  private volatile GroupHistory currentHistory = GroupHistory.UNKNOWN;
+
+  /**
+   * The history from which the application has its watch positions. The client may move to a
+   * recreated group at any time, but the application only follows with a read or a watch.
+   */
+  private volatile GroupHistory seenHistory = GroupHistory.UNKNOWN;
+
+  private final Function<Receipt, byte[]> readResult = this::onReadResult;
   private volatile ActorHost.@Nullable Handle handle;
 
   private LogClient(
@@ -269,8 +281,13 @@ public final class LogClient implements ReplicatedLog, Actor {
     return calls.callThrottled(
         (gateway, sink, tag) -> gateway.read(consistency, query, sink, tag),
         anyReplica ? RetryingCall.Kind.READ_ANYWHERE : RetryingCall.Kind.READ,
-        Receipt::result,
+        readResult,
         nanos);
+  }
+
+  private byte[] onReadResult(Receipt receipt) {
+    onHistorySeen(currentHistory);
+    return receipt.result();
   }
 
   @Override
@@ -288,7 +305,8 @@ public final class LogClient implements ReplicatedLog, Actor {
             clock,
             options,
             calls.newBackoff(),
-            new Origin(fromIndex, fromOrdinal));
+            new Origin(fromIndex, fromOrdinal),
+            fromIndex == 1 && fromOrdinal == 0 ? directory.history() : seenHistory);
     synchronized (lock) {
       String closedReason = calls.closedReason();
       if (closedReason == null) {
@@ -298,6 +316,12 @@ public final class LogClient implements ReplicatedLog, Actor {
       }
     }
     return watch;
+  }
+
+  void onHistorySeen(GroupHistory history) {
+    if (history.id().value() != seenHistory.id().value()) {
+      seenHistory = history;
+    }
   }
 
   void removeWatch(EventWatch watch) {
@@ -349,6 +373,10 @@ public final class LogClient implements ReplicatedLog, Actor {
   public long turn(Now now) {
     long nanos = now.monotonicNanos();
     long next = directory.turn(nanos, !sessions.isEmpty());
+    currentHistory = directory.history();
+    if (!seenHistory.id().isKnown()) {
+      onHistorySeen(currentHistory);
+    }
     calls.retryDueCalls(nanos);
     next = Math.min(next, sessions.runTimers(now));
     next = Math.min(next, managed.runTimers(nanos));

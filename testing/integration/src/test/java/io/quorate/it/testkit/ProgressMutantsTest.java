@@ -67,7 +67,13 @@ class ProgressMutantsTest implements MutantSuite {
                 .replace("io.quorate.core.client.EventWatch", "relation.differs()", "false"),
             RecreatedGroupTest.class,
             "watchFailsInsteadOfMixingHistories",
-            "events of both groups"));
+            "events of both groups"),
+        MutantCase.story(
+            SourceMutant.named("start a watch at a position of the deleted group")
+                .replace("io.quorate.core.client.LogClient", ": seenHistory", ": currentHistory"),
+            RecreatedGroupTest.class,
+            "watchFailsAtAPositionThatWasReadFromTheOldGroup",
+            "events after a stale position"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

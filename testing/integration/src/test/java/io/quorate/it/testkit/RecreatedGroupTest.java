@@ -4,6 +4,7 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
@@ -33,15 +34,51 @@ public class RecreatedGroupTest {
   @Test
   public void watchFailsInsteadOfMixingHistories() throws InterruptedException {
     publish("a", "b");
+    recreate();
+    publish("x", "y", "z");
+
+    assertThat(world.failure()).isNull();
+    assertThat(seen).as("events of both groups").containsExactly("a", "b", "gone", "x", "y", "z");
+  }
+
+  @Test
+  public void watchFailsAtAPositionThatWasReadFromTheOldGroup() throws InterruptedException {
+    publish("a");
+    read();
+    recreate();
+    var other = watcher.submitIdempotent(ContractTestStateMachine.bytes("tell w"));
+    world.runUntil(other::isDone, world.now() + 10_000_000_000L);
+    watch = watcher.watch(2);
+    publish("x");
+
+    assertThat(seen).as("events after a stale position").containsExactly("a", "gone", "w", "x");
+  }
+
+  @Test
+  public void watchAcceptsAPositionThatWasReadFromTheNewGroup() throws InterruptedException {
+    publish("a");
+    read();
+    recreate();
+    read();
+    watch = watcher.watch(2);
+    publish("x");
+
+    assertThat(seen).containsExactly("a", "x");
+  }
+
+  private void read() {
+    var result =
+        watcher.read(ContractTestStateMachine.bytes("index"), ReadConsistency.LINEARIZABLE);
+    world.runUntil(result::isDone, world.now() + 10_000_000_000L);
+    assertThat(result).isCompleted();
+  }
+
+  private void recreate() {
     group.nodes().forEach(SimNode::crash);
     group = newGroup();
     // The same machine and start number would give the same random group id.
     group.nodes().forEach(SimNode::start);
     group.nodes().forEach(SimNode::crash);
-    publish("x", "y", "z");
-
-    assertThat(world.failure()).isNull();
-    assertThat(seen).as("events of both groups").containsExactly("a", "b", "gone", "x", "y", "z");
   }
 
   private SimCluster newGroup() {
