@@ -76,11 +76,6 @@ final class ClientRouter {
     }
   }
 
-  /** Like {@link #failOver(NodeId, NodeId)}, with the leader hint of an error response. */
-  boolean failOver(NodeId contacted, Refusal refusal) {
-    return failOver(contacted, refusal.leader());
-  }
-
   /**
    * Switches from the {@code contacted} replica to the leader that it suggested, or to the next
    * replica if there is no usable hint. A hint that points to the most recently failed replica is
@@ -97,17 +92,22 @@ final class ClientRouter {
     if (!contacted.equals(leader)) {
       return true; // Another call has already switched to a different replica.
     }
-    List<NodeId> nodes = directory.nodes();
     if (hint == null) {
       lastFailed = contacted;
-    } else if (!nodes.contains(hint)) {
+    } else if (!nodes().contains(hint)) {
       directory.unreachable(hint);
     } else if (usable) {
       leader = hint;
       return true;
     }
-    leader = nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
+    leader = after(contacted);
     return false;
+  }
+
+  /** Returns the replica to try after the given one. */
+  NodeId after(NodeId contacted) {
+    List<NodeId> nodes = nodes();
+    return nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
   }
 
   /**

@@ -495,7 +495,7 @@ final class ClientSession implements Session {
     synchronized (lock) {
       current = from == attempt;
     }
-    boolean known = current && scheduler.router().failOver(from.node, refusal);
+    boolean known = current && scheduler.router().failOver(from.node, refusal.leader());
     boolean immediately = known && action == RefusalAction.REDIRECT;
     resendAfter(from, immediately ? unused -> 0 : action::pauseNanos);
   }
@@ -558,7 +558,7 @@ final class ClientSession implements Session {
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
-        scheduler.router().failOver(current.node, (NodeId) null);
+        scheduler.router().failOver(current.node, null);
       }
       if (timer.takeResend(nanos)) {
         attempt = null;

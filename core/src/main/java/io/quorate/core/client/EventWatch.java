@@ -23,7 +23,6 @@ import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -115,7 +114,7 @@ final class EventWatch implements Watch {
     this.backoff = backoff;
     this.next = from;
     this.history = history;
-    this.replica = client.readReplica();
+    this.replica = client.calls().router().readReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
 
@@ -313,10 +312,9 @@ final class EventWatch implements Watch {
    * unreachable replicas for twice the attempt timeout.
    */
   private void failOver(long now) {
-    List<NodeId> nodes = directory.nodes();
-    replica = nodes.get((nodes.indexOf(replica) + 1) % nodes.size());
+    replica = client.calls().router().after(replica);
     pauseUntilNanos = now + backoff.next();
-    if (replicasMissingEvents.containsAll(nodes)
+    if (replicasMissingEvents.containsAll(directory.nodes())
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {
       terminate(
           firstIndex == Long.MAX_VALUE

@@ -2,7 +2,6 @@
 
 package io.quorate.core.client;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
@@ -385,10 +384,6 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   CallScheduler calls() {
     return calls;
-  }
-
-  NodeId readReplica() {
-    return calls.router().readReplica();
   }
 
   private void wake() {

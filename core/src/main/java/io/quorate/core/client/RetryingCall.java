@@ -227,12 +227,16 @@ final class RetryingCall<T> implements ReplySink {
     if (!isAbandoned() || (queue != null && queue.isAnsweringEarlierCalls(sentNanos, nowNanos))) {
       return;
     }
-    NodeId node = Objects.requireNonNull(target);
-    if (kind == Kind.READ_ANYWHERE) {
-      scheduler.router().rotateReadReplica(node);
-    } else {
-      scheduler.router().failOver(node, (NodeId) null);
+    failOver(Objects.requireNonNull(target), null);
+  }
+
+  /** Returns true if the call can be retried without a backoff. */
+  private boolean failOver(NodeId node, @Nullable NodeId hint) {
+    if (kind != Kind.READ_ANYWHERE) {
+      return scheduler.router().failOver(node, hint);
     }
+    scheduler.router().rotateReadReplica(node);
+    return true;
   }
 
   /** Handles the timeout of an attempt. */
@@ -309,11 +313,7 @@ final class RetryingCall<T> implements ReplySink {
       pause = minDelayNanos + action.pauseNanos(backoff);
       NodeId node = target;
       if (node != null && action.failsOver()) {
-        if (kind == Kind.READ_ANYWHERE) {
-          scheduler.router().rotateReadReplica(node);
-        } else {
-          elsewhere = scheduler.router().failOver(node, refusal);
-        }
+        elsewhere = failOver(node, refusal.leader());
       }
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
