@@ -24,11 +24,10 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of a session. It sends the commands in its {@link SendWindow}, handles replies,
+ * The client side of a session. It sends the commands in its {@link SendWindow}, handles results,
  * and resends unanswered commands in order when the {@link ResendTimer} fires. It never completes a
  * future or flushes a gateway while holding the session's lock.
  */
@@ -37,13 +36,18 @@ final class ClientSession implements Session {
    * An attempt to send the pending commands to one replica. Errors from superseded attempts do not
    * trigger a resend.
    */
-  private final class Attempt implements ReplySink {
-    private final NodeId node;
+  final class Attempt implements ReplySink {
+    final NodeId node;
     private final Gateway gateway;
 
     Attempt(NodeId node, Gateway gateway) {
       this.node = node;
       this.gateway = gateway;
+    }
+
+    /** Returns false if a resend has superseded this attempt. The caller holds the lock. */
+    boolean isCurrent() {
+      return this == attempt;
     }
 
     @Override
@@ -53,7 +57,7 @@ final class ClientSession implements Session {
 
     @Override
     public void refused(long sequence, Refusal refusal) {
-      onRefused(this, sequence, refusal);
+      failures.onRefused(this, sequence, refusal);
     }
 
     @Override
@@ -84,6 +88,7 @@ final class ClientSession implements Session {
   private final ResendTimer timer;
   private final KeepAliveTimer keepAlives;
   private final SessionLifecycle lifecycle;
+  private final SessionFailureHandler failures;
 
   private @Nullable Attempt attempt;
   private boolean parked;
@@ -116,6 +121,9 @@ final class ClientSession implements Session {
         new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
     this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), clock.now().monotonicNanos());
     this.lifecycle = new SessionLifecycle(id, window, owner, openCommand == null);
+    this.failures =
+        new SessionFailureHandler(
+            this, lock, sessions, scheduler, window, timer, keepAlives, lifecycle, backoff);
   }
 
   @Override
@@ -222,7 +230,7 @@ final class ClientSession implements Session {
     return window;
   }
 
-  private void unpark() {
+  void unpark() {
     if (parked) {
       parked = false;
       sessions.unpark(this);
@@ -337,7 +345,7 @@ final class ClientSession implements Session {
     } catch (RuntimeException | Error e) {
       // Sending failed locally, for example because the JVM is out of memory. The command already
       // has a sequence number, so it must be retried to avoid a gap in the sequence.
-      onRefused(
+      failures.onRefused(
           to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
   }
@@ -350,14 +358,13 @@ final class ClientSession implements Session {
     flush(current);
   }
 
-  private static void flush(@Nullable Attempt to) {
+  static void flush(@Nullable Attempt to) {
     if (to != null) {
       to.gateway.flush();
     }
   }
 
-  private void onResponse(
-      long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
+  void onResponse(long sequence, @Nullable Receipt receipt, @Nullable ConsensusException failure) {
     PendingSessionCommand call;
     Attempt sentTo;
     synchronized (lock) {
@@ -375,7 +382,7 @@ final class ClientSession implements Session {
    *
    * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
-  private @Nullable Attempt retire(PendingSessionCommand call, boolean hasResult) {
+  @Nullable Attempt retire(PendingSessionCommand call, boolean hasResult) {
     long now = clock.now().monotonicNanos();
     timer.onResponse(now);
     if (hasResult) {
@@ -391,7 +398,7 @@ final class ClientSession implements Session {
     return sendPending(now);
   }
 
-  private static void complete(
+  static void complete(
       PendingSessionCommand call,
       @Nullable Attempt sentTo,
       @Nullable Receipt receipt,
@@ -401,134 +408,6 @@ final class ClientSession implements Session {
       call.future.setResult(receipt);
     } else if (failure != null) {
       call.future.setFailure(failure);
-    }
-  }
-
-  private void onRefused(Attempt from, long sequence, Refusal refusal) {
-    synchronized (lock) {
-      PendingSessionCommand call = window.get(sequence);
-      if (call != null) {
-        call.onRefused(from.node, refusal);
-      }
-    }
-    RefusalAction action = RefusalAction.of(refusal);
-    switch (action) {
-      case COMPLETE -> onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));
-      case REJECT -> onRejected(from, sequence, refusal);
-      case SKIP -> skip(from, sequence, refusal);
-      case END_SESSION -> onSessionExpired(sequence, refusal);
-      case REDIRECT, FAIL_OVER, AWAIT_SWITCH -> failOver(from, refusal, action);
-      case THROTTLE, RESEND -> onDeferred(from, sequence, refusal, action);
-    }
-  }
-
-  private void onDeferred(Attempt from, long sequence, Refusal refusal, RefusalAction action) {
-    long extraNanos;
-    synchronized (lock) {
-      if (from == attempt) {
-        window.onDeferred(sequence, refusal, scheduler.nowNanos());
-      }
-      if (action == RefusalAction.THROTTLE) {
-        keepAlives.onCommandRefused();
-      }
-      if (window.isDraining()) {
-        return;
-      }
-      extraNanos = timer.overloadPauseNanos();
-    }
-    resendAfter(from, pause -> action.pauseNanos(pause) + extraNanos);
-  }
-
-  /**
-   * Handles a permanent refusal from one replica. Limits and access rules can differ between
-   * replicas, so the client tries the other replicas if an earlier attempt may have been applied.
-   * After one refusal per replica, the command is abandoned so that it cannot block the session
-   * forever. Later commands acknowledge its sequence number, which lets the group skip it.
-   */
-  private void onRejected(Attempt from, long sequence, Refusal refusal) {
-    int replicas = scheduler.router().nodes().size();
-    PendingSessionCommand call;
-    ConsensusException failure = null;
-    Attempt sentTo = null;
-    synchronized (lock) {
-      call = window.unanswered(sequence);
-      if (call != null && (call.unresolvedSends == 0 || ++call.rejections >= replicas)) {
-        failure = call.errorOf(refusal);
-        call.abandoned = true;
-        sentTo = retire(call, false);
-      }
-    }
-    if (call == null) {
-      resendAfter(from, unused -> 0);
-    } else if (failure == null) {
-      failOver(from, refusal, RefusalAction.FAIL_OVER);
-    } else {
-      // Schedule the resend first, or the caller's next command could be sent twice.
-      resendAfter(from, unused -> 0);
-      complete(call, sentTo, null, failure);
-    }
-  }
-
-  /**
-   * Abandons a command so that it does not block later ones, even if its outcome is unknown. They
-   * acknowledge its sequence number, which lets the group skip it.
-   */
-  private void skip(Attempt from, long sequence, Refusal refusal) {
-    PendingSessionCommand call;
-    ConsensusException failure;
-    synchronized (lock) {
-      call = window.unanswered(sequence);
-      if (call == null || from != attempt) {
-        return; // The current attempt gets its own response.
-      }
-      failure = call.errorOf(refusal);
-      keepAlives.onCommandRefused();
-      window.onSkipped(call, scheduler.nowNanos());
-      retire(call, false);
-    }
-    call.future.setFailure(failure);
-  }
-
-  /** Resends the pending commands to another replica. */
-  private void failOver(Attempt from, Refusal refusal, RefusalAction action) {
-    boolean current;
-    synchronized (lock) {
-      current = from == attempt;
-    }
-    boolean known = current && scheduler.router().failOver(from.node, refusal.leader());
-    boolean immediately = known && action == RefusalAction.REDIRECT;
-    resendAfter(from, immediately ? unused -> 0 : action::pauseNanos);
-  }
-
-  private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
-    synchronized (lock) {
-      if (from != attempt) {
-        return;
-      }
-      if (!timer.isScheduled()) {
-        unpark();
-        timer.schedule(pause.applyAsLong(backoff) + clock.now().monotonicNanos());
-      }
-    }
-    scheduler.wake();
-  }
-
-  private void onSessionExpired(long sequence, Refusal refusal) {
-    List<PendingSessionCommand> failed = List.of();
-    Attempt sentTo = null;
-    synchronized (lock) {
-      PendingSessionCommand refused = window.unanswered(sequence);
-      if (lifecycle.expiresWith(refused)) {
-        sessions.remove(this);
-        failed = lifecycle.expire(refusal);
-      } else if (refused != null) {
-        failed = List.of(refused);
-        sentTo = retire(refused, false);
-      }
-    }
-    flush(sentTo);
-    for (PendingSessionCommand call : failed) {
-      call.future.setFailure(call.expiryError(id, refusal));
     }
   }
 
@@ -586,31 +465,8 @@ final class ClientSession implements Session {
     } else if (keepAlive) {
       keepAlives.onKeepAliveSent(sessions.keepAlive(ref));
     }
-    late.forEach(this::timeOut);
-    for (PendingSessionCommand call : unnumbered) {
-      call.future.setFailure(
-          ClientErrorMapper.ofCommand(
-              Refusal.of(
-                  RefusalCode.OVERLOADED,
-                  "the command was not sent, because it timed out waiting for earlier commands")));
-    }
+    failures.onOverdue(late, unnumbered);
     return due;
-  }
-
-  /** Fails a call whose timeout has passed. */
-  private void timeOut(PendingSessionCommand call) {
-    ConsensusException failure;
-    Attempt sentTo = null;
-    synchronized (lock) {
-      if (call.answered) {
-        return;
-      }
-      failure = call.timeOut(window.overload());
-      if (!call.timedOut) {
-        sentTo = retire(call, false);
-      }
-    }
-    complete(call, sentTo, null, failure);
   }
 
   /** Returns true if the session accepts no more commands. The caller holds the lock. */

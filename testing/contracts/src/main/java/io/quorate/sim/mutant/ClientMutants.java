@@ -5,6 +5,7 @@ package io.quorate.sim.mutant;
 /** Mutants that make a client report a wrong outcome or wrong events, on any backend. */
 public final class ClientMutants {
   private static final String SESSION = "io.quorate.core.client.ClientSession";
+  private static final String FAILURES = "io.quorate.core.client.SessionFailureHandler";
   private static final String CALL = "io.quorate.core.client.PendingSessionCommand";
   private static final String NONCES = "io.quorate.core.runtime.replica.SessionNonceChecker";
   private static final String ONE_SHOT = "io.quorate.core.client.RetryingCall";
@@ -18,7 +19,7 @@ public final class ClientMutants {
   public static SourceMutant sessionIgnoresOpenAttempt() {
     return SourceMutant.named("fail a session command after one rejection")
         .replace(
-            SESSION,
+            FAILURES,
             "call.unresolvedSends == 0 || ++call.rejections >= replicas",
             "++call.rejections > 0")
         .replace(
@@ -52,7 +53,7 @@ public final class ClientMutants {
   public static SourceMutant skippedIsApplied() {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
-            SESSION,
+            FAILURES,
             "onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));",
             """
             onResponse(sequence, null, ClientErrorMapper.ofCommand(
