@@ -19,12 +19,15 @@ import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthGrpc;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,21 +72,27 @@ final class ChannelPoolTest {
   @AfterEach
   void close() {
     opened.forEach(Lease::release);
+    members.forEach(SharedConnector.Member::leave);
     server.shutdownNow();
   }
 
-  private Lease open(int port) {
+  private SharedConnector.Member join(int port) {
     var member =
         channels.join(
             ConnectionTarget.ofPeer(new Endpoint("127.0.0.1", port), null, 1 << 20),
             new Object(),
             () -> new Backoff(Duration.ofMillis(5), Duration.ofMillis(50), new Random(1)));
     members.add(member);
+    return member;
+  }
+
+  private Lease open(int port) {
     CompletableFuture<Lease> lease = new CompletableFuture<>();
-    member.open(
-        Duration.ofSeconds(30),
-        lease::complete,
-        problem -> lease.completeExceptionally(new AssertionError(problem)));
+    join(port)
+        .open(
+            Duration.ofSeconds(30),
+            lease::complete,
+            problem -> lease.completeExceptionally(new AssertionError(problem)));
     opened.add(Await.value(lease));
     return opened.getLast();
   }
@@ -146,6 +155,28 @@ final class ChannelPoolTest {
     }
 
     assertThat(connections).hasValue(accepted ? 1 : 2);
+  }
+
+  @Test
+  void waitingGroupsLearnThatThePortHasClosed() throws IOException {
+    var problem = new AtomicReference<>("");
+    try (var dying = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      join(dying.getLocalPort());
+      keepDialing(join(dying.getLocalPort()), problem);
+      dying.accept().close();
+    }
+
+    Await.until("the reason is current", () -> problem.get().contains("no server is listening"));
+  }
+
+  private static void keepDialing(SharedConnector.Member member, AtomicReference<String> problem) {
+    member.open(
+        Duration.ofSeconds(30),
+        Lease::release,
+        reason -> {
+          problem.set(reason.text());
+          var unused = member.retry(() -> keepDialing(member, problem), 0, true);
+        });
   }
 
   private static boolean isReady(Lease channel) {

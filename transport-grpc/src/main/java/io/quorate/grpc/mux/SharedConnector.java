@@ -65,6 +65,7 @@ public final class SharedConnector {
   private CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
 
   private Duration timeout = Duration.ZERO;
+  private boolean problemChanged;
   private boolean redialScheduled;
   private int dials;
   private int handshakes;
@@ -185,7 +186,10 @@ public final class SharedConnector {
     List<Request> failed = List.copyOf(requests);
     requests.clear();
     EventLoops.shared().forEachInBatches(failed, request -> request.onFailure().accept(reason));
-    if (before != null && before.kind() != reason.kind()) {
+    // A new text counts once it repeats, or texts that vary would wake all groups on each attempt.
+    boolean settled = problemChanged && reason.equals(before);
+    problemChanged = before != null && !reason.equals(before);
+    if (settled || (before != null && before.kind() != reason.kind())) {
       resumeParked(); // Each group must report the new reason.
     }
     scheduleRedial();
