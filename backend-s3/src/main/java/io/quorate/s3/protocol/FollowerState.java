@@ -505,8 +505,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   /**
-   * Reports no leader while neither the leader nor the store responds. The replica cannot learn of
-   * new entries then, and must not appear to be up to date.
+   * Reports no leader while the leader is silent, and the store fails or a snapshot download blocks
+   * the log. The replica cannot learn of new entries then, and must not appear to be up to date.
    */
   private void updateKnownLeader(Now now, Effects out) {
     NodeId leader = rootCache.requireRoot().leader().node();
@@ -516,9 +516,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
     long timeoutNanos = context.config().timing().stepDownAfter().toNanos();
     boolean cutOff =
         state.phase() == ReplicaPhase.SUSPECT
-            && reader.failingSinceNanos() <= now.monotonicNanos() - timeoutNanos;
+            && (download().isActive()
+                || reader.failingSinceNanos() <= now.monotonicNanos() - timeoutNanos);
     if (cutOff != (state.leader() == null)) {
-      String reason = cutOff ? "neither the leader nor the store responds" : "regained contact";
+      String reason =
+          cutOff ? "receives no entries from the leader or the store" : "regained contact";
       state.transitionTo(state.phase(), state.epoch(), cutOff ? null : leader, reason, out);
     }
   }

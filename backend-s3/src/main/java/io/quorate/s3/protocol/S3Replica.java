@@ -262,7 +262,6 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
 
   private void onSnapshotSaved(SnapshotRef snapshot, Effects out) {
     latestSnapshot = snapshot;
-    followerState.download().onLocalSnapshot();
     LeaderState leaderState = leadership;
     if (leaderState != null) {
       leaderState.onSnapshot(snapshot, out);

@@ -308,6 +308,25 @@ public class CompactionTest {
     assertThat(b.out.halts).isEmpty();
   }
 
+  @Test
+  void snapshotsWithAWrongHashHaltTheReplica() {
+    TestReplica a = leader();
+    append(a, 19);
+    TestSnapshots.notifySaved(harness, a, snapshotOf(5)); // The hash of a test snapshot is zero.
+    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestReplica b = harness.start(B);
+    b.partitioned = true;
+    for (int i = 0; i < 600 && b.out.halts.isEmpty(); i++) {
+      harness.run(Duration.ofMillis(50));
+      if (!b.out.chunkWrites.isEmpty()) {
+        var part = b.out.chunkWrites.removeFirst();
+        long next = (part.offset() + part.bytes().length) % part.snapshot().sizeBytes();
+        b.step(new Event.SnapshotReceived(part.snapshot(), next, false));
+      }
+    }
+    assertThat(b.out.halts).singleElement().asString().contains("does not match the checksum");
+  }
+
   /** Earlier releases numbered snapshot parts with the default locale's digits. */
   @Test
   void readsSnapshotWithLocaleSpecificPartNumbers() {

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol.replication;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
@@ -24,6 +25,8 @@ import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
+import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +74,9 @@ public final class SnapshotDownloader {
   private boolean writing;
   private boolean rereading;
   private char zeroDigit = '0';
-  private boolean discarded;
+
+  /** The hash of the parts written so far, if the local store has rejected an earlier attempt. */
+  private @Nullable MessageDigest digest;
 
   /** Creates an idle downloader. */
   public SnapshotDownloader(StoreContext store, S3Log log, Listener listener) {
@@ -93,7 +98,6 @@ public final class SnapshotDownloader {
   public void begin(Now now, Effects out) {
     if (!active) {
       active = true;
-      discarded = false;
       if (downloadedBefore) {
         warnOvertaken("slot " + (log.committed().slot() + 1), out);
       }
@@ -148,6 +152,7 @@ public final class SnapshotDownloader {
   private void discardReads() {
     round++;
     fetched.clear();
+    digest = null;
     writing = false;
   }
 
@@ -200,6 +205,9 @@ public final class SnapshotDownloader {
           SnapshotPartCodec.decode(
               key, rootCache.requireRoot().group(), source, currentPart, found.bytes());
       writing = true;
+      if (digest != null) {
+        digest.update(bytes);
+      }
       out.writeSnapshot(snapshotManifest.snapshot(), snapshotManifest.offset(currentPart), bytes);
     } catch (CorruptObjectException e) {
       if (rereading) {
@@ -233,14 +241,6 @@ public final class SnapshotDownloader {
         .load(List.of(context.keys().snapshot(source)), now, out);
   }
 
-  /**
-   * Called when this replica has taken its own snapshot. The local store discards any partial
-   * download at that point.
-   */
-  public void onLocalSnapshot() {
-    discarded = active;
-  }
-
   /** Continues the download after a snapshot part has been written to local storage. */
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
     SnapshotManifest snapshotManifest = manifest;
@@ -260,9 +260,11 @@ public final class SnapshotDownloader {
       finish();
       downloadedBefore = true;
       listener.onDownloaded(received.snapshot(), now, out);
-    } else if (received.nextOffset() == 0 && discarded) {
-      discarded = false;
+    } else if (received.nextOffset() == 0 && !hasWrongHash(snapshotManifest)) {
+      // The local store also discards a download if its disk is full or the replica takes a
+      // snapshot. Only a wrong hash shows that the bucket is at fault.
       readFrom(source, snapshotManifest, 0, now, out);
+      digest = Checksums.sha256();
     } else if (currentPart == snapshotManifest.partCount() - 1
         || received.nextOffset() % snapshotManifest.partBytes() != 0) {
       String key = context.keys().manifest(source);
@@ -277,6 +279,12 @@ public final class SnapshotDownloader {
           now,
           out);
     }
+  }
+
+  private boolean hasWrongHash(SnapshotManifest snapshotManifest) {
+    return digest != null
+        && currentPart == snapshotManifest.partCount() - 1
+        && !Arrays.equals(digest.digest(), snapshotManifest.snapshot().sha256());
   }
 
   /** Returns true if the log has already reached the snapshot's slot. */

@@ -103,6 +103,31 @@ public class BrokenMinorityTest {
   }
 
   @Test
+  @Tag("full")
+  public void s3FollowerWaitsForSpaceToStoreASnapshot() {
+    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(3).start();
+    s.puts(1, 1, 0);
+    SimNode broken = s.follower(1);
+    s.crash(broken);
+    for (int i = 0; i < 3; i++) {
+      s.puts(1, 5, 0);
+      s.happens("snapshot leader");
+      s.run(Duration.ofSeconds(2));
+    }
+    s.happens("deafen " + broken.id());
+    s.happens("fill-disk " + broken.id());
+    s.restart(broken);
+    s.run(Duration.ofSeconds(10));
+
+    assertThat(isReady(broken)).as("ready while it cannot catch up").isFalse();
+    s.run(Duration.ofSeconds(60));
+    s.heal();
+    s.until(() -> isReady(broken), SOON, "the follower is ready again");
+    s.untilEqual();
+    s.check();
+  }
+
+  @Test
   public void readsWithAShortTimeoutLeaveAHungReplica() {
     Scenario s = Scenario.of(Backends.simulated("raft")).nodes(3).start();
     LogClient client = clientOn(s, s.follower(1));

@@ -54,6 +54,22 @@ class ProgressMutantsTest implements MutantSuite {
             20,
             SILENT_WATCH),
         MutantCase.story(
+            SourceMutant.named("keep reporting a silent leader during an S3 snapshot download")
+                .replace(
+                    "io.quorate.s3.protocol.FollowerState", "(download().isActive()", "(false"),
+            BrokenMinorityTest.class,
+            "s3FollowerWaitsForSpaceToStoreASnapshot",
+            "ready while it cannot catch up"),
+        MutantCase.story(
+            SourceMutant.named("blame the bucket for a snapshot that does not fit on the disk")
+                .replace(
+                    "io.quorate.s3.protocol.replication.SnapshotDownloader",
+                    "!hasWrongHash(snapshotManifest)",
+                    "false"),
+            BrokenMinorityTest.class,
+            "s3FollowerWaitsForSpaceToStoreASnapshot",
+            "does not match the checksum"),
+        MutantCase.story(
             SourceMutant.named("ignore calls that end before their attempt times out")
                 .replace(
                     "io.quorate.core.client.CallScheduler",
