@@ -302,7 +302,7 @@ final class LeaderState implements AppendPipeline.Listener {
               out);
           state.setPhase(ReplicaPhase.LEADING, "leadership transfer aborted");
         }
-        if (outage.hasTimedOut(now)) {
+        if (!epochEndResolver.isKnown() && outage.hasTimedOut(transfer.fencingSinceNanos(), now)) {
           suspendLeadership(now, out);
           return;
         }
@@ -365,10 +365,8 @@ final class LeaderState implements AppendPipeline.Listener {
    * store can take over.
    */
   private void suspendLeadership(Now now, Effects out) {
-    if (transfer.isFencing()) {
-      // A leadership transfer cannot be aborted once it has started to fence the epoch.
-      return;
-    }
+    // The fence marker of a transfer may still arrive. That is safe, because this epoch never
+    // resumes.
     transfer.fail(
         Refusal.of(RefusalCode.NOT_READY, "the store is not responding" + outage.errorSuffix()),
         out);

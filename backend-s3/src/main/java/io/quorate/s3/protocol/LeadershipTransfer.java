@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a leadership transfer. The leader waits for in-flight commands to complete and then
- * fences its own epoch. The transfer cannot be aborted once fencing has started.
+ * fences its own epoch. The epoch cannot continue once fencing has started.
  */
 final class LeadershipTransfer {
   private final StoreContext store;
   private final TimerQueue.Action onFenced;
   private final long timeoutNanos;
   private @Nullable PendingTransfer pending;
+  private long fencingSinceNanos = Long.MAX_VALUE;
 
   /**
    * Creates an instance with no transfer in progress.
@@ -53,13 +54,9 @@ final class LeadershipTransfer {
     return running != null && running.fencer() == null;
   }
 
-  /**
-   * Returns true if the leader has started to fence its epoch, after which it can no longer resume
-   * accepting commands.
-   */
-  boolean isFencing() {
-    PendingTransfer running = pending;
-    return running != null && running.fencer() != null;
+  /** Returns when the leader started to fence its epoch, or {@link Long#MAX_VALUE}. */
+  long fencingSinceNanos() {
+    return fencingSinceNanos;
   }
 
   /** Returns true if the wait for in-flight commands has timed out. */
@@ -78,6 +75,7 @@ final class LeadershipTransfer {
     if (running != null) {
       LeadershipTransferFencer fencer = new LeadershipTransferFencer(store, slot, onFenced, now);
       pending = running.withFencer(fencer);
+      fencingSinceNanos = now.monotonicNanos();
       fencer.send(now, out);
     }
   }

@@ -25,22 +25,26 @@ final class StoreOutageDetector {
     this.timeoutNanos = store.context().config().timing().stepDownAfter().toNanos();
   }
 
-  /** Returns true if the store has been unresponsive for {@code step-down-after}. */
-  boolean hasTimedOut(Now now) {
-    return outageStartNanos() <= now.monotonicNanos() - timeoutNanos;
+  /**
+   * Returns true if the store has been unresponsive for {@code step-down-after}.
+   *
+   * @param fencingSinceNanos the start of a transfer's write, which bypasses the pipeline
+   */
+  boolean hasTimedOut(long fencingSinceNanos, Now now) {
+    return outageStartNanos(fencingSinceNanos) <= now.monotonicNanos() - timeoutNanos;
   }
 
   /**
    * Returns the time at which the store stopped responding. A store that is out of space or is
    * receiving a large write counts as responsive, because a leader change would not help.
    */
-  private long outageStartNanos() {
+  private long outageStartNanos(long fencingSinceNanos) {
     long oldest =
         pipeline.storeFullReason().isEmpty() && !pipeline.isTransferring()
             ? pipeline.oldestSentNanos()
             : Long.MAX_VALUE;
     return Math.min(
-        requests.writesUnresponsiveSince(oldest, timeoutNanos),
+        requests.writesUnresponsiveSince(Math.min(oldest, fencingSinceNanos), timeoutNanos),
         requests.readsUnresponsiveSince(reader.failingSinceNanos(), timeoutNanos));
   }
 

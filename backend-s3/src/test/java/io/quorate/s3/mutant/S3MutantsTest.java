@@ -4,6 +4,7 @@ package io.quorate.s3.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
+import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
 import io.quorate.s3.protocol.TakeoverTest;
@@ -64,6 +65,15 @@ final class S3MutantsTest implements MutantSuite {
             S3ScenariosTest.class,
             "anIsolatedLeaderDoesNotImposeItsResults",
             "halted unexpectedly"),
+        story(
+            SourceMutant.named("ignore a store outage during a transfer")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderState",
+                    "!epochEndResolver.isKnown()",
+                    "isLeading()"),
+            AppendTest.class,
+            "leaderThatLosesTheStoreDuringATransferStalls",
+            "the role without a store"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

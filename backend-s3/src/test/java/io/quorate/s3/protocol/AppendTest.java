@@ -7,6 +7,8 @@ import static io.quorate.s3.protocol.S3TestHarness.B;
 import static io.quorate.s3.protocol.S3TestHarness.slot;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.Role;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how the leader writes entries to the bucket. */
-class AppendTest {
+public class AppendTest {
   private final S3TestHarness harness = new S3TestHarness(A);
 
   private TestReplica leader() {
@@ -272,6 +274,27 @@ class AppendTest {
     assertThat(leader.isLeader()).isTrue();
     assertThat(leader.core.status().epoch()).isEqualTo(2);
     assertThat(leader.committed()).as("the command and two takeover entries").isEqualTo(3);
+  }
+
+  @Test
+  void leaderThatLosesTheStoreDuringATransferStalls() {
+    S3TestHarness two = new S3TestHarness(A, B);
+    TestReplica leader = two.start(A);
+    leader.runUntilIdle();
+    leader.held = true;
+    leader.step(new Event.Admin(1, new AdminCommand.TransferLeadership(B)));
+    var marker = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+
+    leader.wait(Duration.ofSeconds(11));
+
+    assertThat(leader.core.status().role())
+        .as("the role without a store")
+        .isNotEqualTo(Role.LEADER);
+    leader.execute(marker);
+    leader.held = false;
+    two.run(Duration.ofSeconds(10));
+    assertThat(leader.isLeader()).isTrue();
+    assertThat(leader.core.status().epoch()).isEqualTo(2);
   }
 
   @Test
