@@ -350,8 +350,8 @@ final class BackendSwitchDriver implements Actor {
       }
       throw new IOException(
           ("this replica has no snapshot, and its bucket cannot confirm the switch to %s that %s"
-               + " reports: %s. Start the other members. If the bucket is gone, you can also"
-               + " configure the current backend and restart with an empty directory")
+                  + " reports: %s. Start the other members. If the bucket is gone, you can also"
+                  + " configure the current backend and restart with an empty directory")
               .formatted(status.backend().name(), peer, e.getMessage()),
           e);
     }
@@ -376,7 +376,7 @@ final class BackendSwitchDriver implements Actor {
       boolean isMember = replica.components().storage().members().isMember();
       boolean canVote = isMember && !lostDisk;
       boolean remote = environment.remoteLog(status.backend()) != null;
-      boolean empty = replica.appliedSlot() == 0 && directory.newestSnapshot() == null;
+      boolean empty = replica.lastSlot() == 0 && directory.newestSnapshot() == null;
       // An object store admits any replica, so even one that cannot vote must stop if it was
       // removed.
       boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;

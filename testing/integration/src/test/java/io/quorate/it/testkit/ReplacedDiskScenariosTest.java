@@ -14,6 +14,7 @@ import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -176,6 +177,32 @@ final class ReplacedDiskScenariosTest {
         s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
         s.check();
       }
+    }
+  }
+
+  @Test
+  void recoveringReplicaKeepsItsEntriesUntilItHasASnapshot() {
+    try (var group = new BackendSwitchScenarioFixture("paxos")) {
+      Scenario s = group.scenario;
+      SimNode leader = s.leader();
+      SimNode lost = s.follower(1);
+      SimNode other = s.follower(2);
+      lost.loseDisk();
+      lost.start();
+      s.until(() -> lost.disk().lastSlot() > 0, TIMEOUT, "the new disk has entries");
+      lost.crash();
+      // The leader has not recorded this startup, so the replica stays in recovery.
+      var unused =
+          group.requestSeal(
+              group.checkSwitch("raft", List.of()).withKnownStarts(Map.of(lost.id(), 1L)));
+      group.awaitGeneration(leader, 1);
+      other.crash();
+
+      lost.start();
+
+      group.awaitGeneration(lost, 1);
+      assertThat(lost.disk().snapshotSlots()).isNotEmpty();
+      s.check();
     }
   }
 
