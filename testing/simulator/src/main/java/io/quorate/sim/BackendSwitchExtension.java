@@ -2,14 +2,18 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.BackendSwitchScheduler;
 import io.quorate.sim.fault.FaultScheduleGenerator;
+import io.quorate.sim.fault.MissedSwitchInjector;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Adds random backend switches to a run. */
@@ -29,13 +33,14 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
 
   static SimulationExtension attach(Context run) {
     SimCluster cluster = run.cluster();
-    var switching =
-        new SimBackendSwitchManager(
-            cluster,
-            plugins(run.backend().name()),
-            hasStepFaults(run.plan())
-                ? new BackendSwitchFaultInjector(cluster, run.injector())::onStep
-                : (node, step) -> {});
+    BiConsumer<SimNode, BackendSwitchStep> faults = (node, step) -> {};
+    if (hasStepFaults(run.plan())) {
+      faults = new BackendSwitchFaultInjector(cluster, run.injector())::onStep;
+    }
+    if (missesSwitches(run.plan())) {
+      faults = faults.andThen(new MissedSwitchInjector(cluster, run.injector())::onStep);
+    }
+    var switching = new SimBackendSwitchManager(cluster, plugins(run.backend().name()), faults);
     var operator = new BackendSwitchScheduler(cluster, switching);
     operator.start();
     return new BackendSwitchExtension(switching, operator);
@@ -45,6 +50,14 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
     return plan.source().contains(FaultScheduleGenerator.SWITCH_STEP)
         || (plan.source().contains("swarm")
             && new SimRandom(plan.seed()).child("step faults").chance(0.6));
+  }
+
+  /** A swarm without other features keeps the families that its seed was recorded with. */
+  private static boolean missesSwitches(SimPlan plan) {
+    return plan.source().contains(FaultScheduleGenerator.SWITCH_MISSED)
+        || (plan.source().contains("swarm")
+            && plan.features().size() > 1
+            && new SimRandom(plan.seed()).child("missed switches").chance(0.25));
   }
 
   @Override

@@ -143,16 +143,17 @@ final class RandomSimulationPlanGenerator {
     WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
     List<Fault> schedule = new ArrayList<>();
     // Enable fewer fault families in runs with backend switches or sleep. Both need a leader, and
-    // the
-    // group rarely has one if many families are enabled.
+    // the group rarely has one if many families are enabled.
     double familyProbability =
         sleeps || storageModel == StorageModel.SWITCHING
             ? 0.05 + 0.35 * root.child("density").unit()
             : 0.4;
     for (String family : families(storageModel)) {
       SimRandom own = root.child("family/" + family);
+      // This family uses up the disks that the others may damage.
+      double weight = family.equals("disk-twice") ? 0.3 : 1;
       boolean selected =
-          own.chance(familyProbability) && (!stable || STABLE_FAMILIES.contains(family));
+          own.chance(weight * familyProbability) && (!stable || STABLE_FAMILIES.contains(family));
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
       boolean enabled =
           named.contains(family)
@@ -222,7 +223,7 @@ final class RandomSimulationPlanGenerator {
       families.addAll(FaultScheduleGenerator.STORE);
       families.addAll(FaultScheduleGenerator.REPAIRED);
       families.addAll(FaultScheduleGenerator.CHANGING);
-      families.add(FaultScheduleGenerator.SWITCH_STEP);
+      families.addAll(FaultScheduleGenerator.SWITCHING);
     } else if (storageModel == StorageModel.ALL) {
       families.add(FaultKind.MOVE.family());
     }
@@ -236,7 +237,7 @@ final class RandomSimulationPlanGenerator {
     }
     List<String> families = families(storageModel);
     for (String family : faults.split(",")) {
-      if (family.equals(FaultScheduleGenerator.SWITCH_STEP) && !families.contains(family)) {
+      if (FaultScheduleGenerator.SWITCHING.contains(family) && !families.contains(family)) {
         throw new IllegalArgumentException(
             "fault family \""
                 + family

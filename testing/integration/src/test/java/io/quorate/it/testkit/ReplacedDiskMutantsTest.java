@@ -2,16 +2,13 @@
 
 package io.quorate.it.testkit;
 
-import io.quorate.sim.Backends;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.fault.Fault;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the simulator detects bugs that exclude a replica with a new disk. */
@@ -20,44 +17,29 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
 
-  /** Loses a disk twice while its messages are held, which a swarm does only rarely. */
   static final class LostDisks implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       return run(
-          Simulation.of(Backends.simulated("vsr")).nodes(5),
-          seed,
-          "at 1s clog n1 n2 for 3s",
-          "at 1s lose-disk n1",
-          "at 1s deafen n1 for 100ms",
-          "at 1100ms lose-disk n1",
-          "at 3s crash n2 for 10ms",
-          "at 3900ms crash n1 for 500ms");
+          Simulation.of(List.of("raft", "vsr", "paxos").get((int) (seed % 3))).faults("disk-twice"),
+          seed);
     }
   }
 
-  /** Wipes a replica during a store outage, while a peer that has missed switches returns. */
   static final class Switches implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      return run(
-          Simulation.of(Backends.simulated("raft")).switching().nodes(3),
-          seed,
-          "at 2s crash n1 for 3s",
-          "at 5s store-outage",
-          "at 5s crash n2",
-          "at 5s wipe n3 for 10ms");
+      return run(Simulation.of("raft").switching().faults("switch-missed"), seed);
     }
   }
 
-  private static @Nullable String run(Simulation simulation, long seed, String... faults) {
+  private static @Nullable String run(Simulation simulation, long seed) {
     return simulation
         .features("none")
-        .faults("none")
         .level(1)
         .seed(seed)
-        .time(Duration.ofSeconds(6))
-        .run(Stream.of(faults).map(Fault::parse).toList())
+        .time(Duration.ofSeconds(10))
+        .run()
         .failure();
   }
 
@@ -74,6 +56,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         SourceMutant.named("let an empty S3 replica follow a peer without reading its bucket")
             .replace(DRIVER, "|| directory.predates(seal)", "|| true");
     return List.of(
+        scenario(
+            SourceMutant.named("discard unapplied entries without a snapshot")
+                .replace(DRIVER, "replica.lastSlot() == 0", "replica.appliedSlot() == 0"),
+            "recoveringReplicaKeepsItsEntriesUntilItHasASnapshot",
+            "deleted the old log"),
         scenario(
             SourceMutant.named("treat an S3 replica without a snapshot as empty")
                 .replace(DRIVER, "directory.storedEpoch(log)", "0"),
@@ -92,8 +79,8 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                 .replace(DRIVER, "owner.resumeStoredBackend();", ""),
             "emptyS3ReplicasThatAnOutdatedPeerKeptFromStartingReturnToTheirBucket",
             "starts generation 2"),
-        new MutantCase(anyStamp, new MutantCase.Worlds(LostDisks.class, 1, 100), "lost no data"),
-        new MutantCase(anyPeer, new MutantCase.Worlds(Switches.class, 42, 200), "lost no data"),
+        new MutantCase(anyStamp, new MutantCase.Worlds(LostDisks.class, 3, 100), "lost no data"),
+        new MutantCase(anyPeer, new MutantCase.Worlds(Switches.class, 2, 100), "lost no data"),
         scenario(
             anyStamp, "lateHandshakeOfALostReplacementDoesNotTakeTheNameBack", "directory records"),
         scenario(

@@ -59,7 +59,7 @@ public final class FaultScheduleGenerator {
    * than the group can afford to lose, counting the disks that other faults have damaged
    * permanently.
    */
-  public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
+  public static final List<String> REPAIRED = List.of("log-rot", "disk-lost", "disk-twice");
 
   /** The fault families that apply only to protocols that support membership changes. */
   public static final List<String> CHANGING = List.of("members", "move");
@@ -75,6 +75,12 @@ public final class FaultScheduleGenerator {
    * BackendSwitchFaultInjector}.
    */
   public static final String SWITCH_STEP = "switch-step";
+
+  /** The fault family of {@link MissedSwitchInjector}, which has no schedule either. */
+  public static final String SWITCH_MISSED = "switch-missed";
+
+  /** The fault families that apply only to runs with backend switches. */
+  public static final List<String> SWITCHING = List.of(SWITCH_STEP, SWITCH_MISSED);
 
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
 
@@ -97,8 +103,11 @@ public final class FaultScheduleGenerator {
   public static List<Fault> generate(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
-    if (family.equals(SWITCH_STEP)) {
+    if (SWITCHING.contains(family)) {
       return List.of();
+    }
+    if (family.equals("disk-twice")) {
+      return RepeatedDiskLossGenerator.generate(random, nodes, meanGapNanos, untilNanos);
     }
     if (family.equals(UPGRADE)) {
       return RolloutGenerator.generate(random, nodes, meanGapNanos, untilNanos);
