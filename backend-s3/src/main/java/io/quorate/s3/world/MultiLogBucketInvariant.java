@@ -47,6 +47,9 @@ final class MultiLogBucketInvariant implements BucketInvariant {
 
   @Override
   public void onSent(SimRequest request) {
+    if (!covers(request.key())) {
+      return;
+    }
     S3BucketInvariant log = invariantFor(request.key());
     log.onSent(request);
     if (request.mutates() && request.key().equals(log.keys().root())) {
@@ -60,6 +63,9 @@ final class MultiLogBucketInvariant implements BucketInvariant {
   @Override
   public void onExecuted(Execution execution) {
     String key = execution.request().key();
+    if (!covers(key)) {
+      return;
+    }
     S3BucketInvariant log = invariantFor(key);
     byte[] before = execution.before();
     byte[] after = execution.after();
@@ -109,7 +115,11 @@ final class MultiLogBucketInvariant implements BucketInvariant {
 
   @Override
   public String describe(String key, byte[] bytes) {
-    return invariantFor(key).describe(key, bytes);
+    return covers(key) ? invariantFor(key).describe(key, bytes) : bytes.length + " bytes";
+  }
+
+  private boolean covers(String key) {
+    return newestByPrefix.containsKey(prefixOf(key));
   }
 
   private S3BucketInvariant invariantFor(String key) {

@@ -12,6 +12,7 @@ import io.quorate.cli.support.Subcommand;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import io.quorate.sim.AnnotatedTrace;
+import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
@@ -141,7 +142,8 @@ public final class SimCommand extends Subcommand {
       names = "--operator",
       description =
           "Simulate an operator who makes mistakes, such as wiping disks, reusing names and"
-              + " starting old machines after a recovery. Add --faults to inject faults too.")
+              + " starting old machines after a recovery. Add --faults to inject faults too."
+              + " Without this option, a tenth of the seeds have an operator.")
   private boolean operator;
 
   @Option(
@@ -256,8 +258,8 @@ public final class SimCommand extends Subcommand {
 
   private static String withOperator(@Nullable String names) {
     return "none".equals(names)
-        ? "operator"
-        : Objects.requireNonNullElse(names, "random") + ",operator";
+        ? "operator,switch"
+        : Objects.requireNonNullElse(names, "random") + ",operator,switch";
   }
 
   private SimResult run(SimulationTask task) {
@@ -333,7 +335,7 @@ public final class SimCommand extends Subcommand {
   private List<Simulation> selectSimulations() {
     String name = backend.strip().toLowerCase(Locale.ROOT);
     if (name.equals(ALL)) {
-      return backends.values().stream().map(each -> Simulation.of(each).alike()).toList();
+      return backends.values().stream().map(each -> simulationOf(each).alike()).toList();
     }
     SimBackend found = backends.get(name);
     if (found == null) {
@@ -345,7 +347,14 @@ public final class SimCommand extends Subcommand {
               + ", "
               + ALL);
     }
-    return List.of(Simulation.of(found));
+    return List.of(simulationOf(found));
+  }
+
+  /** Seeds select the operator only for a backend that is loaded by its name. */
+  private static Simulation simulationOf(SimBackend backend) {
+    return Backends.names().contains(backend.name())
+        ? Simulation.of(backend.name())
+        : Simulation.of(backend);
   }
 
   private static String read(Path file) {
@@ -444,7 +453,7 @@ public final class SimCommand extends Subcommand {
       ArrayDeque<Future<SimResult>> running = new ArrayDeque<>();
       long next = 0;
       while (next < runCount || !running.isEmpty()) {
-        while (next < runCount && running.size() < 2L * jobs) {
+        while (next < runCount && running.size() < 16L * jobs) {
           Simulation each = simulations.get((int) (next % simulations.size()));
           long seed = seeds.first() + next / simulations.size();
           SimulationTask task = createTask(capture ? each.capture() : each, script, seed);

@@ -4,6 +4,7 @@ package io.quorate.sim;
 
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.operator.OperatorRun;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +55,17 @@ final class FeatureExtensions implements SimulationExtension {
         yield NONE;
       }
       case LEADER_TASKS -> new LeaderTaskExtension(run);
-      case OPERATOR -> throw new IllegalStateException("OperatorPlans runs this plan");
+      case OPERATOR -> new OperatorExtension(run.plan(), (OperatorRun) run.workload());
       case MINORITY -> new ProgressCheck(run);
       case PROXY -> ProxyExtension.attach(run);
       case ROLLBACK -> RollbackRun.attach(run);
-      case SWITCH -> BackendSwitchExtension.attach(run);
+      case SWITCH -> run.cluster().isOperated() ? NONE : BackendSwitchExtension.attach(run);
     };
+  }
+
+  @Override
+  public void drive(Runnable endFaults) {
+    extensions.forEach(extension -> extension.drive(endFaults));
   }
 
   @Override

@@ -27,7 +27,7 @@ final class PreferredLeaderExtension implements SimulationExtension {
   PreferredLeaderExtension(Context run) {
     cluster = run.cluster();
     SimRandom random = cluster.world().random("preferred");
-    List<NodeId> preferred = new ArrayList<>(cluster.members());
+    List<NodeId> preferred = new ArrayList<>(cluster.machines());
     Collections.rotate(preferred, random.below(preferred.size()));
     // With an empty list, the members are ranked by a hash.
     preference =
@@ -46,7 +46,7 @@ final class PreferredLeaderExtension implements SimulationExtension {
     if (leader == null) {
       return "there is no leader";
     }
-    Configuration members = cluster.oracle().configurationOf(leader.id());
+    Configuration members = cluster.oracle().configurationOf(leader.machine());
     for (SimNode node : cluster.nodes()) {
       boolean votes = members == null ? node.isFounder() : members.staysVoter(node.id());
       if (votes && node.isLive() && preference.prefers(cluster.group(), node.id(), leader.id())) {

@@ -115,6 +115,7 @@ final class RecoveryCheck {
   private boolean hasPendingMembershipChange() {
     Configuration members = cluster.oracle().members();
     return cluster.bucket() == null
+        && !cluster.isOperated()
         && members != null
         && members.members().stream().allMatch(member -> cluster.node(member.node()).isLive())
         && !MembershipChangeRules.steps(members).getLast().equals(members);
@@ -161,7 +162,7 @@ final class RecoveryCheck {
       if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
         continue; // The replica was removed or has not been added yet.
       }
-      Configuration known = cluster.oracle().configurationOf(leader.id());
+      Configuration known = cluster.oracle().configurationOf(leader.machine());
       if (cluster.bucket() != null && (known == null || !known.has(node.id()))) {
         return leader.id()
             + " does not list "

@@ -51,7 +51,7 @@ final class SharedMachinesExtension implements SimulationExtension {
     second =
         new SimCluster(
             own,
-            ClusterOptions.calm(first.members().size()),
+            ClusterOptions.calm(first.machines().size()),
             backend.ordinarily(),
             workload::stateMachine);
     second.settings().allowFeatureLevel(run.plan().level());

@@ -34,7 +34,7 @@ enum SimFeature {
   /** The group switches between all four backends. */
   SWITCH("switch", 0.15, Scope.ALL_BACKENDS),
   /** An operator changes, moves and recovers the group, and makes mistakes. */
-  OPERATOR("operator", 0, Scope.ALL_BACKENDS),
+  OPERATOR("operator", 0.1, Scope.OWN_STATE_MACHINE),
   /** Before everything heals, a quorum must serve the clients while the rest is broken. */
   MINORITY("minority", 0.5, Scope.SWARM),
   /** A caller of the plain services sends its calls through any replica. */

@@ -9,6 +9,7 @@ import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.fault.FaultInjector;
+import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.SimulatedCrash;
@@ -40,6 +41,7 @@ final class SimRun {
   private final FaultInjector injector;
   private final SimulationExtension extension;
   private final String reproduceCommand;
+  private boolean faultsEnded;
 
   SimRun(
       SimBackend backend,
@@ -54,7 +56,13 @@ final class SimRun {
     world = new World(plan.seed(), eventsMax(plan), new TraceLog(capture));
     workload = workloadFactory.create(world, plan.workload());
     cluster =
-        new SimCluster(world, plan.cluster(), configureBackend(backend), workload::stateMachine);
+        new SimCluster(
+            world,
+            plan.has(SimFeature.OPERATOR)
+                ? plan.cluster().withNodes(0).withSessionLimits(SessionLimits.DEFAULT)
+                : plan.cluster(),
+            configureBackend(backend),
+            workload::stateMachine);
     cluster.settings().allowFeatureLevel(plan.level());
     extensionFactory.prepare(plan, cluster);
     workload.connect(cluster);
@@ -101,12 +109,12 @@ final class SimRun {
       cluster.start();
       workload.start();
       injector.plan(plan.faults());
+      extension.drive(this::endFaults);
       world.runUntil(plan.timeNanos());
       // Skip the liveness check after a failure, so that the failure is the last event in the
       // trace.
       if (world.failure() == null) {
-        injector.stop();
-        extension.stop();
+        endFaults();
         extension.beforeRecovery();
       }
       if (world.failure() == null) {
@@ -128,6 +136,14 @@ final class SimRun {
     return buildResult();
   }
 
+  private void endFaults() {
+    if (!faultsEnded) {
+      faultsEnded = true;
+      injector.stop();
+      extension.stop();
+    }
+  }
+
   private SimResult buildResult() {
     return new SimResult(
         given,
@@ -140,7 +156,7 @@ final class SimRun {
             world.events(),
             cluster.network().sent(),
             cluster.network().lost(),
-            injector.injected(),
+            injector.injected() + world.coverage().count(OperatorRun.STEPS),
             workload.called(),
             workload.completed(),
             workload.applied(),

@@ -13,6 +13,7 @@ import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.ValueFormatters;
+import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.SimWorkload;
@@ -49,6 +50,8 @@ public final class Simulation {
     boolean audit;
     boolean switching;
     boolean maySwitch;
+    boolean operable; // whether the operator, which loads all plugins, would run this backend
+
     int nodes; // 0 for a random size
     int level = -1; // -1 if the seed selects it
     @Nullable FeatureSelection features;
@@ -65,6 +68,7 @@ public final class Simulation {
       copy.audit = audit;
       copy.switching = switching;
       copy.maySwitch = maySwitch;
+      copy.operable = operable;
       copy.nodes = nodes;
       copy.level = level;
       copy.features = features;
@@ -84,7 +88,7 @@ public final class Simulation {
    * of faults for 20 seconds.
    */
   public static Simulation of(Backends backend) {
-    return of(backend.simulated());
+    return of(backend.simulated().name());
   }
 
   /**
@@ -93,7 +97,8 @@ public final class Simulation {
    * @throws IllegalStateException if the backend is not on the class path
    */
   public static Simulation of(String backend) {
-    return of(Backends.simulated(backend));
+    boolean operable = BUILT_IN.contains(backend) && Backends.names().containsAll(BUILT_IN);
+    return of(Backends.simulated(backend)).with(copy -> copy.operable = operable);
   }
 
   /**
@@ -286,10 +291,12 @@ public final class Simulation {
     }
     List<SimFeature> features = selection.select(options.seed, this::isEligible);
     boolean operated = features.contains(SimFeature.OPERATOR);
+    if (operated) {
+      features.removeAll(OperatorExtension.EXCLUDED_FEATURES);
+      features.addAll(selection.required());
+    }
     StorageModel model =
-        operated || features.contains(SimFeature.SWITCH)
-            ? StorageModel.SWITCHING
-            : options.storageModel;
+        features.contains(SimFeature.SWITCH) ? StorageModel.SWITCHING : options.storageModel;
     SimPlan plan =
         RandomSimulationPlanGenerator.generate(
             options.seed,
@@ -310,9 +317,7 @@ public final class Simulation {
       plan = plan.withLevel(RandomSimulationPlanGenerator.randomLevel(options.seed));
     }
     if (operated) {
-      plan =
-          withSwitches(
-              OperatorPlans.from(plan, options.faults, selection.required(), options.nodes));
+      plan = OperatorExtension.addSteps(withSwitches(plan), options.faults, options.nodes);
       check(plan);
       return plan;
     }
@@ -327,6 +332,9 @@ public final class Simulation {
   }
 
   private boolean isEligible(SimFeature feature) {
+    if (feature == SimFeature.OPERATOR) {
+      return maySelectOperator();
+    }
     boolean swarm = List.of(options.faults.split(",")).contains("swarm");
     return switch (feature.scope()) {
       case ALWAYS -> true;
@@ -334,6 +342,20 @@ public final class Simulation {
       case OWN_STATE_MACHINE -> swarm && options.workloadFactory == null;
       case ALL_BACKENDS -> swarm && options.maySwitch;
     };
+  }
+
+  /** Returns true unless an option asks for something that the operator would change or omit. */
+  private boolean maySelectOperator() {
+    return canOperate()
+        && options.operable
+        && options.faults.equals("swarm")
+        && options.nodes == 0
+        && !options.switching
+        && Rule.option().isEmpty()
+        && (options.level < 0 || options.level == ControlState.LEVEL_MAX)
+        && (options.features == null
+            || options.features.required().stream()
+                .noneMatch(OperatorExtension.EXCLUDED_FEATURES::contains));
   }
 
   private boolean canOperate() {
@@ -356,10 +378,10 @@ public final class Simulation {
             "the operator cannot be combined with an audit or your own state machine. Remove one of"
                 + " them");
       }
-      OperatorPlans.check(withSwitches(plan));
+      OperatorExtension.check(plan);
     }
     boolean switching = operated || withSwitches(plan).has(SimFeature.SWITCH);
-    if (plan.has(SimFeature.SWITCH) && !BUILT_IN.contains(backend.name())) {
+    if (plan.has(SimFeature.SWITCH) && !operated && !BUILT_IN.contains(backend.name())) {
       throw new IllegalArgumentException(
           "the feature \"switch\" cannot start from "
               + backend.name()
@@ -395,7 +417,13 @@ public final class Simulation {
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
     if (plan.has(SimFeature.OPERATOR)) {
-      return OperatorPlans.run(backend, plan, options.capture, reproduce());
+      return workloadFactory((world, unused) ->
+              new OperatorRun(
+                  plan.cluster().nodes(),
+                  plan.faults(),
+                  plan.timeNanos(),
+                  plan.has(SimFeature.SWITCH)))
+          .run(plan, FeatureExtensions.FACTORY);
     }
     return run(withSwitches(plan), FeatureExtensions.FACTORY);
   }
@@ -411,7 +439,7 @@ public final class Simulation {
 
   /** Runs the given fault schedule instead of a random one. */
   public SimResult run(List<Fault> schedule) {
-    return run(plan().withFaults(schedule));
+    return run(with(copy -> copy.operable = false).plan().withFaults(schedule));
   }
 
   /**

@@ -46,6 +46,13 @@ interface SimulationExtension extends AutoCloseable {
     }
   }
 
+  /**
+   * Runs the fault phase, for an extension that blocks in virtual time.
+   *
+   * @param endFaults must be called at the end of that phase, if this method has not returned
+   */
+  default void drive(Runnable endFaults) {}
+
   /** Called at the end of the fault phase. */
   default void stop() {}
 

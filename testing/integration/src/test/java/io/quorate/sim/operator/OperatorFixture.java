@@ -8,8 +8,10 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Backend;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.List;
@@ -19,14 +21,25 @@ import org.junit.jupiter.api.AfterEach;
 abstract class OperatorFixture {
   final Fleet fleet =
       new Fleet(
-          new World(1, 1_000_000, new TraceLog(false)),
-          Backends.simulated("raft"),
-          ClusterOptions.calm(0));
+          new SimCluster(
+              new World(1, 1_000_000, new TraceLog(false)),
+              ClusterOptions.calm(0),
+              Backends.simulated("raft"),
+              name -> new WriteList(() -> {})));
   final SimRandom random = fleet.world().random("test");
   final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
   final AdminClient admin =
       new AdminClient(
-          fleet, inventory, new HistoryChecker(fleet, inventory, FaultTimes.NONE), random);
+          fleet,
+          inventory,
+          new HistoryChecker(fleet, inventory, FaultTimes.NONE, new LoadProfile()),
+          random);
+
+  OperatorFixture() {
+    fleet
+        .provisioner()
+        .setOperator(new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)));
+  }
 
   @AfterEach
   void stopThreads() {

@@ -30,7 +30,7 @@ final class OperatorRunTest {
     return Simulation.of(backend)
         .seed(seed)
         .time(Duration.ofSeconds(10))
-        .features("operator")
+        .features("operator,switch")
         .faults("none");
   }
 
@@ -57,12 +57,12 @@ final class OperatorRunTest {
         simulation.run(
             SimScript.parse(
                 """
-                time 12s
-                features operator,sleep,submit,watch
+                time 20s
+                features operator,sleep,watch
                 at 1s operate move by 1
                 at 2s operate reuse-ips by 2
                 at 2s isolate leader for 1s
-                at 7s fail-sync n1+n2+n3
+                at 1s fail-sync n1+n2+n3
                 at 10s operate idle by 3
                 """));
 
@@ -91,8 +91,8 @@ final class OperatorRunTest {
   void rejectsWhatTheOperatorCannotRun() {
     Simulation simulation = withFaults(1);
 
-    assertThatThrownBy(simulation.faults("disk-lost")::plan).hasMessageContaining("disk-lost");
-    assertThatThrownBy(simulation.features("operator,bursts")::plan).hasMessageContaining("bursts");
+    assertThatThrownBy(simulation.faults("upgrade")::plan).hasMessageContaining("upgrade");
+    assertThatThrownBy(simulation.features("operator,proxy")::plan).hasMessageContaining("proxy");
     assertThatThrownBy(simulation.level(0)::plan).hasMessageContaining("level 0");
     assertThatThrownBy(() -> SimScript.parse("at 1s operate wipe"))
         .hasMessageContaining("features operator");

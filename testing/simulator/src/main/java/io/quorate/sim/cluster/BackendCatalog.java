@@ -6,7 +6,9 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.sim.objectstore.BucketInvariant;
+import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.world.SimRandom;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +32,7 @@ public final class BackendCatalog {
   private final Map<String, SimBackend> backends = new TreeMap<>();
   private final RemoteLogPlugin remote;
   private final BucketInvariant bucketInvariant;
-  private int prefixesUsed;
+  private final Map<BackendSpec, BucketInvariant> defaultLogs = new HashMap<>();
 
   BackendCatalog(SimCluster cluster, List<SimPlugin> plugins, LongConsumer onRetire) {
     this.cluster = cluster;
@@ -66,7 +68,24 @@ public final class BackendCatalog {
   /** Returns a backend's default settings. Those for an object store have an unused prefix. */
   public BackendSpec newDefaultSpec(String name) {
     var spec = new BackendSpec(name, "");
-    return usesObjectStore(spec) ? new BackendSpec(name, "p" + ++prefixesUsed + "/") : spec;
+    if (usesObjectStore(spec)) {
+      spec = new BackendSpec(name, "p" + (defaultLogs.size() + 1) + "/");
+      BucketInvariant invariant = remote.invariant(List.of(prefix(spec)), epoch -> {});
+      defaultLogs.put(spec, invariant);
+      Objects.requireNonNull(cluster.objectStore()).watch(invariant);
+    }
+    return spec;
+  }
+
+  /** Returns the invariants for a result of {@link #newDefaultSpec}. */
+  List<ProtocolInvariant> defaultInvariants(BackendSpec spec) {
+    if (usesObjectStore(spec)) {
+      return List.of(Objects.requireNonNull(defaultLogs.get(spec)));
+    }
+    // A name can pass to a machine with another clock, so leases are measured in true time.
+    return template(spec).create() instanceof ConfigurableBackendFactory<?> configurable
+        ? configurable.withDefaults(0, node -> cluster.world().now()).invariants().get()
+        : template(spec).invariants().get();
   }
 
   /** Returns true if the backend keeps its log in the object store. */
@@ -107,7 +126,7 @@ public final class BackendCatalog {
         : null;
   }
 
-  private SimBackend template(BackendSpec spec) {
+  SimBackend template(BackendSpec spec) {
     return Objects.requireNonNull(backends.get(spec.name()));
   }
 

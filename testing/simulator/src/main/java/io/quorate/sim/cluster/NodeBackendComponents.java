@@ -24,7 +24,6 @@ import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
-import io.quorate.sim.oracle.ForwardingBackend;
 import io.quorate.sim.oracle.InstrumentedBackend;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.outside.Receiver;
@@ -46,7 +45,7 @@ final class NodeBackendComponents {
   private final SimDisk disk;
   private @Nullable PeerConnector connector;
   private ApplyOptions applyOptions = ApplyOptions.DEFAULT;
-  private int generation;
+  private @Nullable SimBackendGeneration opened;
   private @Nullable SimTransport transport;
   private @Nullable SimObjectStore store;
   private @Nullable ReplicaCore core;
@@ -73,20 +72,17 @@ final class NodeBackendComponents {
       String agreement,
       ReplicaObserver observer) {
     CrashSwitch crashSwitch = process.crashSwitch();
-    generation = next.number();
-    SimRandom own = process.randomOf(generation);
+    opened = next;
+    SimRandom own = process.randomOf(next.number());
     // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
     // violate them, and safety relies on its peers rejecting it.
     List<ProtocolInvariant> rules =
         node.isRolledBack() && !next.usesObjectStore() ? List.of() : next.invariants();
-    boolean observed = !cluster.isOperated(); // The oracle follows a single history.
     Backend backend =
-        observed
-            ? new InstrumentedBackend(
-                next.backend(),
-                new CoreObserver(world, next.oracle(), id, rules),
-                made -> core = made)
-            : new UnobservedBackend(next.backend());
+        new InstrumentedBackend(
+            next.backend(),
+            new CoreObserver(world, next.oracle(), node.machine(), rules),
+            made -> core = made);
     members = initial.membership();
     SimTransport ownTransport =
         new SimTransport(
@@ -107,7 +103,7 @@ final class NodeBackendComponents {
                 .addresses()
                 .atStart(id, initial.contacts(), initial.directory().members().configuration()));
     PeerConnections.of(ownTransport).useRoutes(connector);
-    if (observed && next.usesObjectStore()) {
+    if (!cluster.isOperated() && next.usesObjectStore()) {
       ownTransport.knowsOnly(initial.contacts());
     }
     if (node.isUp()) { // The process is switching its backend.
@@ -123,11 +119,7 @@ final class NodeBackendComponents {
                 disk,
                 crashSwitch,
                 own.child("disk"),
-                (write, discarded) -> {
-                  if (observed) {
-                    next.oracle().onDurable(id, write, discarded);
-                  }
-                }),
+                (write, discarded) -> next.oracle().onDurable(node.machine(), write, discarded)),
             new SimSnapshotStore(disk, crashSwitch),
             objects,
             initial.membership(),
@@ -218,7 +210,12 @@ final class NodeBackendComponents {
   }
 
   int generation() {
-    return generation;
+    return opened == null ? 0 : opened.number();
+  }
+
+  /** Returns the backend that was started last, with its checks. */
+  SimBackendGeneration opened() {
+    return Objects.requireNonNull(opened);
   }
 
   @Nullable SimTransport transport() {
@@ -232,17 +229,5 @@ final class NodeBackendComponents {
   /** Returns the membership of the last backend that was started, even if it has stopped. */
   @Nullable Membership members() {
     return members;
-  }
-
-  private final class UnobservedBackend extends ForwardingBackend {
-    UnobservedBackend(Backend backend) {
-      super(backend);
-    }
-
-    @Override
-    public ReplicaCore core(Seat seat) {
-      core = backend.core(seat);
-      return core;
-    }
   }
 }

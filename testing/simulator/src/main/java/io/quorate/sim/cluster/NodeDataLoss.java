@@ -58,7 +58,7 @@ final class NodeDataLoss {
   }
 
   void recoverOnceAside() {
-    if (!rolledBack || dead) {
+    if (!rolledBack || dead || cluster.isOperated()) {
       return;
     }
     Membership known = node.membership();
@@ -87,6 +87,13 @@ final class NodeDataLoss {
   void loseDisk() {
     node.crash();
     world.coverage().hit("node.disk lost");
+    rolledBack = false;
+    dead = false;
+    if (cluster.isOperated()) {
+      disk.putBack(new SimDisk().copy());
+      cluster.operator().recoverLostDisk(node);
+      return;
+    }
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
       disk.configure(cluster.switches());
@@ -97,7 +104,5 @@ final class NodeDataLoss {
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-    rolledBack = false;
-    dead = false;
   }
 }

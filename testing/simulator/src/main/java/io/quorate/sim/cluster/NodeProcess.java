@@ -95,6 +95,10 @@ final class NodeProcess {
     staysHalted |= withoutRestart;
   }
 
+  void forbidHalt() {
+    mayHalt = false;
+  }
+
   void start() {
     if (replica != null || !poweredOn || node.isDead() || node.isGone()) {
       return;
@@ -109,7 +113,7 @@ final class NodeProcess {
     // The label determines the random stream, so changing it would invalidate recorded seeds.
     SimRandom own = random.child("incarnation/" + runNumber);
     SimActorHost ownHost = scheduler.newHost();
-    StateMachine machine = cluster.newStateMachine(id);
+    StateMachine machine = cluster.newStateMachine(node.machine());
     stateMachine = machine;
     codeVersion = cluster.deployments().versionOf(id);
     world.tell(
@@ -244,7 +248,10 @@ final class NodeProcess {
 
   /** Returns true if the fault schedule allows the replica to halt. */
   boolean mayHalt(String reason) {
-    return mayHalt || cluster.settings().toleratesHalt(node.id(), reason);
+    return mayHalt
+        || reason.contains(SimLogStore.SYNC_FAILED)
+        || reason.contains(SimLogStore.READ_FAILED)
+        || cluster.settings().toleratesHalt(node.id(), reason);
   }
 
   private void clearVolatileState() {

@@ -3,13 +3,10 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.InitialMembership;
@@ -20,9 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The environment of a machine that knows nothing but its disk and its configuration file. */
 final class OperatedEnvironment extends SwitchingReplicaEnvironment implements ReplicaObserver {
+  private final OperatedLogs logs;
+
   OperatedEnvironment(
-      SimCluster cluster, SimNode node, SimNode.ProcessContext process, BackendCatalog catalog) {
+      SimCluster cluster,
+      SimNode node,
+      SimNode.ProcessContext process,
+      BackendCatalog catalog,
+      OperatedLogs logs) {
     super(cluster, node, process, catalog);
+    this.logs = logs;
   }
 
   @Override
@@ -39,7 +43,7 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
   public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
     node.disk().setLogBackend(spec.name());
     int generation = members.directory().generation();
-    var opened = new SimBackendGeneration(generation, backend(spec), List.of(), cluster.oracle());
+    SimBackendGeneration opened = logs.open(node, generation, spec);
     return node.backend()
         .open(process, opened, members, objects, announce(generation, spec), observer());
   }
@@ -66,19 +70,6 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
             node.id(),
             saved.isEmpty() ? new byte[0] : saved.getLast().configuration(),
             node.lifecycle().members().membership().configuration());
-  }
-
-  @Override
-  public void onRole(RoleChange change) {
-    if (change.role() == Role.LEADER) {
-      cluster.world().coverage().hit("leader.elected");
-    }
-    trace(TraceKind.ROLE, change);
-  }
-
-  @Override
-  public void onTrace(Trace note) {
-    trace(TraceKind.NOTE, note);
   }
 
   @Override

@@ -4,11 +4,13 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -26,6 +28,7 @@ import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -63,7 +66,9 @@ public final class SimCluster {
   private final TreeSet<NodeId> expendable = new TreeSet<>();
   private Consumer<NodeId> responseDelayListener = node -> {};
   private CommandObserver commandObserver = (attempt, sink) -> sink;
+  private final TreeMap<String, GatewayDirectory> clientDirectories = new TreeMap<>();
   private @Nullable Receiver receiver;
+  private @Nullable ClusterOperator operator;
   private boolean hasMembershipChanges;
   private long clockStepNanos;
   private final TreeMap<NodeId, SimDisk> disks = new TreeMap<>();
@@ -162,8 +167,17 @@ public final class SimCluster {
   }
 
   /** Returns true if the cluster started without machines, and an operator provides them. */
-  boolean isOperated() {
+  public boolean isOperated() {
     return members.isEmpty();
+  }
+
+  void setOperator(ClusterOperator newOperator) {
+    operator = newOperator;
+  }
+
+  /** Returns the operator of a cluster that {@link #isOperated}. */
+  ClusterOperator operator() {
+    return Objects.requireNonNull(operator);
   }
 
   /** Returns the simulated network. */
@@ -205,6 +219,11 @@ public final class SimCluster {
   /** Returns the oracle of the backend that was active in the given epoch. */
   public Oracle oracleOf(long epoch) {
     return oracle.forEpoch(epoch);
+  }
+
+  /** Returns the oracle of the log that a running replica has in the given epoch. */
+  public Oracle oracleOf(SimNode node, long epoch) {
+    return isOperated() ? node.backend().opened().oracle() : oracleOf(epoch);
   }
 
   /** Returns the number of backend switches that led to the current {@link #backend}. */
@@ -257,7 +276,7 @@ public final class SimCluster {
   private SimNode runningAs(NodeId name) {
     List<SimNode> on = nodes().stream().filter(node -> node.process().isPoweredOn()).toList();
     for (SimNode node : on) {
-      if (node.id().equals(name)) {
+      if (node.id().equals(name) || node.machine().equals(name)) {
         return node;
       }
     }
@@ -307,8 +326,8 @@ public final class SimCluster {
     SimNode found = null;
     long epoch = -1;
     for (SimNode node : nodes.values()) {
-      ReplicaStatus status = node.status();
-      if (status != null && node.isLeader() && status.epoch() > epoch) {
+      ReplicaStatus status = node.isLive() ? node.status() : null;
+      if (status != null && status.role() == Role.LEADER && status.epoch() > epoch) {
         found = node;
         epoch = status.epoch();
       }
@@ -322,6 +341,9 @@ public final class SimCluster {
    * @return false if that would leave no quorum of intact copies
    */
   public boolean expend(NodeId id) {
+    if (operator != null) {
+      return operator.tryAllowDamage(node(id), /* repairable= */ false);
+    }
     if (expendable.contains(id)) {
       return true;
     }
@@ -344,6 +366,9 @@ public final class SimCluster {
    * copies may be damaged or at risk, so that a committed entry always survives.
    */
   public boolean mayDamage(NodeId id, long slot) {
+    if (operator != null) {
+      return operator.tryAllowDamage(node(id), /* repairable= */ true);
+    }
     TreeSet<NodeId> without = new TreeSet<>(expendable);
     without.add(id);
     for (SimNode node : nodes()) {
@@ -424,7 +449,13 @@ public final class SimCluster {
     directories = factory;
   }
 
+  /** Returns the history that the client of this name expects of the replicas. */
+  public GroupHistory historyOfClient(String name) {
+    return Objects.requireNonNull(clientDirectories.get(name)).history();
+  }
+
   LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {
+    clientDirectories.put(name, directory);
     SimClock clock = newClock(name);
     SimActorHost host = new SimActorHost(world, clock, new ClientMachine(name));
     return LogClient.start(

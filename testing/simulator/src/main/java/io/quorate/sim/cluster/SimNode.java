@@ -324,8 +324,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   public boolean isKnownToAll() {
     Membership known = backend.members();
     return known != null
-        && cluster.nodes().stream()
-            .allMatch(node -> node == this || node.hasRecordedStartupOf(known));
+        && (cluster.isOperated() ? cluster.operator().members() : cluster.nodes())
+            .stream().allMatch(node -> node == this || node.hasRecordedStartupOf(known));
   }
 
   private boolean hasRecordedStartupOf(Membership peer) {

@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the machines of a cluster that starts with none. Several machines may have the same
- * replica name or address, and may run different histories, so the oracle does not observe them.
+ * replica name or address, and may run different histories.
  */
 public final class SimProvisioner implements AutoCloseable {
   private final SimCluster cluster;
   private final BackendCatalog catalog;
+  private final OperatedLogs logs;
   private final Map<NodeId, OperatedEnvironment> processes = new TreeMap<>();
 
   /** Attaches to a cluster without machines. One plugin must be a {@link RemoteLogPlugin}. */
   public SimProvisioner(SimCluster cluster, List<SimPlugin> plugins) {
     this.cluster = cluster;
     catalog = new BackendCatalog(cluster, plugins, epoch -> {});
+    logs = new OperatedLogs(cluster, catalog);
     cluster.enableSwitching(
         this::newEnvironment,
         generation -> new BackendSpec(cluster.protocol(), ""),
@@ -32,12 +34,22 @@ public final class SimProvisioner implements AutoCloseable {
   }
 
   private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
-    var process = new OperatedEnvironment(cluster, node, context, catalog);
+    var process = new OperatedEnvironment(cluster, node, context, catalog, logs);
     OperatedEnvironment previous = processes.put(node.machine(), process);
     if (previous != null) {
       previous.close();
     }
     return process;
+  }
+
+  /** Sets the operator. Call this before any machine starts. */
+  public void setOperator(ClusterOperator operator) {
+    cluster.setOperator(operator);
+  }
+
+  /** Makes faults and checks apply to the log of a running member. */
+  public void activateLogOf(SimNode member) {
+    cluster.activate(member.backend().opened());
   }
 
   /** Returns the backends that the machines can run. */
@@ -47,7 +59,12 @@ public final class SimProvisioner implements AutoCloseable {
 
   /** Returns a new machine with an empty disk, which is powered off. */
   public SimNode provision(NodeId name, String address) {
-    SimNode node = cluster.add(NodeId.of(name + "-" + (cluster.nodes().size() + 1)), name);
+    SimNode node =
+        cluster.add(
+            cluster.machines().contains(name)
+                ? NodeId.of(name + "-" + (cluster.nodes().size() + 1))
+                : name,
+            name);
     relocate(node, address);
     return node;
   }
@@ -86,7 +103,18 @@ public final class SimProvisioner implements AutoCloseable {
 
   /** Returns true if an injected disk fault may have halted the replica, which then restarts. */
   public static boolean mayHalt(SimNode node) {
-    return node.process().mayHalt(String.valueOf(node.haltReason())) && !node.isAside();
+    return node.isRolledBack()
+        || (node.process().mayHalt(String.valueOf(node.haltReason())) && !node.isAside());
+  }
+
+  /** Returns true if a fault has replaced the machine's disk with an older or empty one. */
+  public static boolean isRolledBack(SimNode node) {
+    return node.isRolledBack();
+  }
+
+  /** Makes any further halt of a repaired machine a failure. */
+  public static void onRepaired(SimNode node) {
+    node.process().forbidHalt();
   }
 
   /** Returns the life cycle of a machine that is up. */

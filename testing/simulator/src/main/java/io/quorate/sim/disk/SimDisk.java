@@ -625,7 +625,7 @@ public final class SimDisk {
     }
     if (readFails) {
       readFails = false;
-      throw new StorageFault("simulated: checksum mismatch while reading the log");
+      throw new StorageFault(SimLogStore.READ_FAILED);
     }
   }
 

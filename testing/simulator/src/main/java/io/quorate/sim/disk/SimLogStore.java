@@ -32,6 +32,9 @@ public final class SimLogStore implements LogStore {
   /** The message of the exception that is thrown when a sync fails. */
   public static final String SYNC_FAILED = "simulated: sync failed";
 
+  /** The message of an injected read failure. */
+  public static final String READ_FAILED = "simulated: checksum mismatch while reading the log";
+
   /** The minimum free space needed to append an entry. */
   private static final long MIN_FREE_BYTES = 1_000;
 

@@ -34,9 +34,9 @@ final class DiskStallInjector {
    * already stalled, only resets the count.
    */
   void stall(SimNode node, int messages) {
-    if (messagesLeft.put(node.id().value(), messages) == null) {
+    if (messagesLeft.put(node.machine().value(), messages) == null) {
       world.tell(
-          TraceKind.FAULT, "world", null, "election storm stalls the disk of " + node.id(), 0);
+          TraceKind.FAULT, "world", null, "election storm stalls the disk of " + node.machine(), 0);
       extend(node, world.now() + STALL_NANOS_MAX);
     }
   }
@@ -50,8 +50,8 @@ final class DiskStallInjector {
   }
 
   private void extend(SimNode node, long untilNanos) {
-    if (messagesLeft.getOrDefault(node.id().value(), 0) <= 0 || world.now() >= untilNanos) {
-      messagesLeft.remove(node.id().value());
+    if (messagesLeft.getOrDefault(node.machine().value(), 0) <= 0 || world.now() >= untilNanos) {
+      messagesLeft.remove(node.machine().value());
       return;
     }
     node.disk().stallUntil(world.now() + STEP_NANOS + 1);

@@ -114,7 +114,9 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     }
     holdsLaterEpoch = random.chance(0.7);
     messagesToSkip =
-        holdsLaterEpoch && random.chance(0.7) ? 0 : random.below(cluster.members().size());
+        holdsLaterEpoch && random.chance(0.7)
+            ? 0
+            : random.below(Math.max(1, cluster.members().size()));
   }
 
   /** Cancels the long message delay planned for this round, unless it has already started. */
@@ -223,7 +225,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       disruptions.healAll();
     } else if (event == ReleaseCondition.RECEIVER_CAMPAIGNS) {
       SimNode leader = cluster.leader();
-      if (leader != null && !leader.id().equals(hold.to)) {
+      if (leader != null && !leader.machine().equals(hold.to)) {
         disruptions.cutLinkFromLeader(leader, cluster.node(hold.to));
       }
     } else if (event == ReleaseCondition.SENDER_RECOVERS) {

@@ -25,7 +25,7 @@ final class ElectionStateTracker {
     for (SimNode node : cluster.nodes()) {
       ReplicaStatus status = node.status();
       if (status != null) {
-        views.put(node.id(), new ElectionState(status.epoch(), status.leader() != null));
+        views.put(node.machine(), new ElectionState(status.epoch(), status.leader() != null));
       }
     }
   }

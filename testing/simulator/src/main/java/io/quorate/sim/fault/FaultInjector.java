@@ -11,6 +11,7 @@ import io.quorate.sim.net.Link;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.StoreFaults;
+import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.world.SimRandom;
@@ -55,7 +56,8 @@ public final class FaultInjector {
     }
     for (Fault fault : schedule) {
       Trigger trigger = fault.when();
-      if (!fault.isFor(cluster.protocol())) {
+      if (!fault.isFor(cluster.protocol())
+          || (fault.kind() == FaultKind.OPERATE && cluster.isOperated())) {
         continue;
       }
       if (trigger == null) {
@@ -153,7 +155,11 @@ public final class FaultInjector {
       case RESET -> forEachTarget(fault.place(), node -> breakConnections(fault, node));
       case OTHER_GROUP -> {
         ForeignGroupInjector other =
-            new ForeignGroupInjector(cluster.members(), new SimRandom(fault.amount()));
+            new ForeignGroupInjector(
+                cluster.isOperated()
+                    ? cluster.nodes().stream().map(SimNode::id).distinct().toList()
+                    : cluster.members(),
+                new SimRandom(fault.amount()));
         forEachTarget(fault.place(), node -> other.connectTo(node, world));
       }
       case WRITE -> scriptedClient.write(Long.parseLong(fault.place()));
@@ -171,7 +177,7 @@ public final class FaultInjector {
         cluster.network().link(targetName(fault.other()), targetName(fault.place())).heal();
       }
       case STORE_RECONNECT ->
-          forEachTarget(fault.place(), node -> requireBucket(fault).faults().mend(node.id()));
+          forEachTarget(fault.place(), node -> requireBucket(fault).faults().mend(node.machine()));
       case STORE_LOSE_ANSWER -> requireBucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case OPERATE ->
@@ -208,7 +214,7 @@ public final class FaultInjector {
    * disk, because the replica may have to recover before it can vote in the next backend.
    */
   private void wipe(Fault fault, SimNode node) {
-    if (node.isReserved()) {
+    if (node.isReserved() || cluster.isOperated()) {
       if (!tryAllowDiskDamage(node)) {
         skipDiskDamage(node);
         return;
@@ -270,7 +276,7 @@ public final class FaultInjector {
     @Override
     public void restart(SimNode node) {
       FaultKind kind = reserveDisk(node) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
-      inject(new Fault(kind, world.now(), node.id().value(), "-", 0, 1_000_000));
+      inject(new Fault(kind, world.now(), node.machine().value(), "-", 0, 1_000_000));
     }
   }
 
@@ -279,7 +285,7 @@ public final class FaultInjector {
    * damage.
    */
   private boolean tryAllowDiskDamage(SimNode node) {
-    return hasMajorityQuorums() && cluster.expend(node.id());
+    return hasMajorityQuorums() && cluster.expend(node.machine());
   }
 
   /**
@@ -490,14 +496,8 @@ public final class FaultInjector {
         node -> {
           switch (fault.kind()) {
             case STALL_DISK -> node.disk().stallUntil(world.now() + fault.forNanos());
-            case FAIL_SYNC -> {
-              node.expectHalt();
-              node.disk().failNextSync();
-            }
-            case FAIL_READ -> {
-              node.expectHalt();
-              node.disk().failNextRead();
-            }
+            case FAIL_SYNC -> node.disk().failNextSync();
+            case FAIL_READ -> node.disk().failNextRead();
             case FILL_DISK -> { // A full disk must not halt the replica.
               node.disk().setFull(true);
               scheduleEnd(fault, () -> node.disk().setFull(false));
@@ -553,6 +553,7 @@ public final class FaultInjector {
       return;
     }
     int copiedGeneration = node.generation();
+    Oracle copiedLog = cluster.oracle();
     SimDisk.Copy copy = (fault.amount() == 1 ? new SimDisk() : node.disk()).copy();
     node.crash();
     node.start();
@@ -563,6 +564,10 @@ public final class FaultInjector {
               cluster.bucket() == null
                   ? node.isKnownToAll() && node.generation() == cluster.switches()
                   : copiedGeneration == cluster.switches();
+          if (cluster.isOperated()) {
+            survivable =
+                survivable && copiedLog.equals(cluster.oracle()) && tryAllowDiskDamage(node);
+          }
           if (node.isDead() || !survivable) {
             world.coverage().hit("fault.spared a disk");
             return;
@@ -580,7 +585,7 @@ public final class FaultInjector {
   private void corruptEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
-    if (!hasMajorityQuorums() || !cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
+    if (!hasMajorityQuorums() || !cluster.mayDamage(node.machine(), slot) || !disk.isWhole(slot)) {
       world.coverage().hit("fault.spared an entry");
       currentFault.addSkipReason(node.id() + " is skipped: too few intact copies would remain");
       return;

@@ -128,7 +128,7 @@ final class LeaderDisruptor {
   }
 
   private Link link(SimNode from, SimNode to) {
-    return cluster.network().link(from.id().value(), to.id().value());
+    return cluster.network().link(from.machine().value(), to.machine().value());
   }
 
   List<SimNode> peersOf(SimNode node) {

@@ -86,7 +86,7 @@ public final class MinorityOutage {
 
   private void inject(SimNode node, Defect defect) {
     String name = defect.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    defects.add(node.id() + " " + name);
+    defects.add(node.machine() + " " + name);
     world.coverage().hit("minority." + name);
     world.tell(TraceKind.FAULT, "world", null, "minority: " + defects.getLast(), 0);
     switch (defect) {
@@ -98,7 +98,7 @@ public final class MinorityOutage {
       case SOME_LINKS_CUT -> cutLinks(node, 0.4, 0.4);
       case DISK_FULL -> node.disk().setFull(true);
       case DISK_HUNG -> keep(() -> node.disk().stallUntil(world.now() + STALL_NANOS));
-      case STORE_CUT -> Objects.requireNonNull(cluster.bucket()).faults().cut(node.id());
+      case STORE_CUT -> Objects.requireNonNull(cluster.bucket()).faults().cut(node.machine());
     }
   }
 

@@ -74,7 +74,8 @@ public enum OperatorStep {
   }
 
   /** Returns a random mix of steps for a group that starts with the given number of members. */
-  public static List<Fault> generate(SimRandom random, int nodes, long timeNanos) {
+  public static List<Fault> generate(
+      SimRandom random, int nodes, long timeNanos, boolean switches) {
     List<OperatorStep> mix = new ArrayList<>();
     for (OperatorStep step : values()) {
       boolean optional = step.procedure || step == IDLE || step == REUSE_IPS;
@@ -84,7 +85,9 @@ public enum OperatorStep {
     while (nodes + first.size() < 3 && random.chance(0.85)) {
       first.add(GROW);
     }
-    if (random.chance(0.4)) {
+    if (!switches) {
+      mix.removeIf(SWITCH::equals);
+    } else if (random.chance(0.4)) {
       first.add(SWITCH);
     }
     List<Fault> steps = new ArrayList<>();

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -120,8 +121,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   /** Waits until a new write is acknowledged and the given members have applied it. */
   void awaitCaughtUp(List<SimNode> members) {
     String before = checker.acknowledged();
-    checker.stayQuietUntil(0);
-    checker.write();
+    checker.requestWrite();
     await("a write", () -> checker.hasHistoryBegun() && !checker.acknowledged().equals(before));
     String written = checker.acknowledged();
     await(
@@ -132,6 +132,26 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                     member.isUp()
                         && !hasRole(member, Role.RECOVERING)
                         && writes(member).startsWith(written)));
+    members.stream()
+        .filter(member -> status(member).backend().equals(inventory.backend))
+        .findFirst()
+        .ifPresent(fleet.provisioner()::activateLogOf);
+  }
+
+  /** Waits until the members have recovered, and would not start over after a power failure. */
+  void awaitRecovered(List<SimNode> members) {
+    for (SimNode member : members) {
+      StateMachine process;
+      do {
+        awaitCaughtUp(List.of(member));
+        process = member.stateMachine();
+        long slot = report(member).protocol().lastSlot();
+        awaitCaughtUp(List.of(member));
+        await(
+            member + " to sync",
+            () -> member.isUp() && report(member).protocol().durableSlot() > slot);
+      } while (!Objects.equals(process, member.stateMachine()));
+    }
   }
 
   private List<SimNode> leaders() {
@@ -277,6 +297,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                           && now.phase() == BackendSwitchStatus.Phase.ACTIVE);
         });
     inventory.backend = target;
+    fleet.provisioner().activateLogOf(checked.getFirst());
     fleet.world().coverage().hit("operator.switched to " + target.name());
   }
 

@@ -40,33 +40,17 @@ final class ApplicationClient {
       return;
     }
     submitting = true;
-    world.coverage().hit(OperatorRun.WRITES);
-    String write = "c" + world.coverage().count(OperatorRun.WRITES) + ",";
     var unused =
-        log.submit(write.getBytes(StandardCharsets.UTF_8))
+        checker
+            .submit(name, log::submit)
             .whenComplete((receipt, failure) -> {
               submitting = false;
               if (failure == null) {
-                onResult(write, new String(receipt.result(), StandardCharsets.UTF_8));
+                acknowledged = WriteList.stateIn(receipt.result());
               } else {
                 problem = failure.toString();
               }
             });
-  }
-
-  private void onResult(String write, String state) {
-    world.coverage().hit("operator.client writes");
-    if (!state.endsWith(write) || state.indexOf(write) != state.lastIndexOf(write)) {
-      world.fail(
-          "a command was not applied exactly once: "
-              + name
-              + " sent "
-              + write
-              + " and got "
-              + state);
-    }
-    acknowledged = state;
-    checker.onAcknowledged(name, state);
   }
 
   /** Checks the events that have arrived. A watch that has failed is opened again. */
@@ -104,16 +88,12 @@ final class ApplicationClient {
   }
 
   /** Describes why this client has not seen a later state than the given one, or returns null. */
-  @Nullable String describeLag(String state, boolean submits) {
-    if (submits && (!acknowledged.startsWith(state) || acknowledged.equals(state))) {
+  @Nullable String describeLag(String state) {
+    if (!acknowledged.startsWith(state) || acknowledged.equals(state)) {
       return name + " cannot submit: " + problem;
     }
     return watch == null || watched.startsWith(state)
         ? null
         : "the watch of " + name + " is silent";
-  }
-
-  void abort() {
-    log.abort();
   }
 }

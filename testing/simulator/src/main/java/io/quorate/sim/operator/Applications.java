@@ -2,8 +2,10 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
@@ -13,12 +15,15 @@ import io.quorate.sim.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a remote client, and the {@code node.log()} of each member. They live through all steps,
- * except that the remote one restarts after a recovery, as the manual requires.
+ * Runs remote clients, and the {@code node.log()} of each member. They live through all steps.
+ * Remote clients restart only if a restore discards their history, or in the end if they cannot
+ * find the group.
  */
 final class Applications {
   private static final long POLL_NANOS = 300 * Fleet.MILLI;
@@ -27,31 +32,61 @@ final class Applications {
   private final Fleet fleet;
   private final Inventory inventory;
   private final HistoryChecker checker;
-  private final OperatorRun.Load load;
   private final SimRandom random;
   private final Map<ReplicaLifecycle, ApplicationClient> embedded = new HashMap<>();
+  private final Map<String, LogClient> remoteLogs = new TreeMap<>();
   private @Nullable ApplicationClient remote;
   private ConfigFile remoteFile;
-  private int remotes;
+  private int history;
+  private int restarts;
+  private boolean watches;
+  private boolean stopped;
 
-  Applications(Fleet fleet, Inventory inventory, HistoryChecker checker, OperatorRun.Load load) {
+  /** The state that the clients must get beyond. */
+  private String expected = "";
+
+  Applications(Fleet fleet, Inventory inventory, HistoryChecker checker) {
     this.fleet = fleet;
     this.inventory = inventory;
     this.checker = checker;
-    this.load = load;
     random = fleet.world().random("applications");
     remoteFile = inventory.currentFile();
-    if (load.submits() || load.watches()) {
-      fleet.world().after(POLL_NANOS, this::tick);
-    }
+    history = inventory.history;
+  }
+
+  void enableWatches() {
+    watches = true;
+  }
+
+  void start() {
+    fleet.world().after(POLL_NANOS, this::tick);
+  }
+
+  void stop() {
+    stopped = true;
+    checker.stayQuietUntil(Long.MAX_VALUE);
+  }
+
+  /** Returns a remote client. A restart gives it another name, and thus other random nonces. */
+  Supplier<LogClient> addRemote(String name, ClientOptions options) {
+    return () ->
+        remoteLogs.computeIfAbsent(
+            restarts == 0 ? name : name + "-" + restarts,
+            unique -> SimClients.remote(fleet.cluster(), unique, options, remoteFile.members()));
   }
 
   private void tick() {
-    if (checker.hasHistoryBegun() && remoteFile.history() != inventory.history) {
-      restartRemote();
+    if (checker.hasHistoryBegun() && history != inventory.history) {
+      if (checker.descendsFrom(history)) {
+        fleet.world().coverage().hit("operator.client outlives a recovery");
+      } else {
+        restartRemotes();
+      }
+      history = inventory.history;
     }
-    if (remote != null) {
-      poll(remote);
+    poll(remote());
+    if (stopped && !hasRemoteProgressed()) {
+      remote().submit();
     }
     for (SimNode member : inventory.intact()) {
       if (member.isLive()) {
@@ -63,7 +98,7 @@ final class Applications {
 
   private void poll(ApplicationClient client) {
     client.pollWatch();
-    if (load.submits() && !checker.isQuiet() && random.chance(0.3)) {
+    if (!checker.isQuiet() && random.chance(0.3)) {
       client.submit();
     }
   }
@@ -77,45 +112,68 @@ final class Applications {
                 SimClients.embedded(fleet.cluster(), member, ClientOptions.DEFAULT)));
   }
 
-  private void restartRemote() {
-    if (remote != null) {
-      remote.abort();
+  private ApplicationClient remote() {
+    if (remote == null) {
+      remote = wrap("c1", addRemote("c1", ClientOptions.DEFAULT).get());
     }
+    return remote;
+  }
+
+  private void restartRemotes() {
+    remoteLogs.values().forEach(LogClient::abort);
+    remoteLogs.clear();
+    remote = null;
     remoteFile = inventory.currentFile();
-    String name = "c" + ++remotes;
-    remote =
-        wrap(
-            name,
-            SimClients.remote(fleet.cluster(), name, ClientOptions.DEFAULT, remoteFile.members()));
+    restarts++;
   }
 
   private ApplicationClient wrap(String name, LogClient log) {
-    return new ApplicationClient(fleet.world(), checker, name, log, load.watches());
+    return new ApplicationClient(fleet.world(), checker, name, log, watches);
+  }
+
+  void expectProgress() {
+    expected = checker.acknowledged();
+  }
+
+  boolean hasRemoteProgressed() {
+    return remote().describeLag(expected) == null;
   }
 
   /** Checks that every client finds the healthy group, once the other machines are off. */
   void checkProgress() {
-    if (remote == null) {
-      return;
+    if (!remoteLogs.keySet().stream().allMatch(this::canFindGroup)) {
+      restartRemotes();
     }
-    fleet.machines(machine -> !inventory.intact().contains(machine)).forEach(fleet::stop);
-    if (inventory.intact().stream()
-        .map(Replicas::address)
-        .noneMatch(address -> remoteFile.members().containsValue(address))) {
-      restartRemote(); // It may have had no chance to learn any of the current addresses.
-    }
-    String state = checker.acknowledged();
+    expectProgress();
     World world = fleet.world();
-    if (!world.runUntil(() -> describeLag(state) == null, world.now() + TIMEOUT_NANOS)) {
-      world.fail("a client makes no progress although the group is healthy: " + describeLag(state));
+    if (!world.runUntil(() -> describeLag() == null, world.now() + TIMEOUT_NANOS)) {
+      world.fail("a client makes no progress although the group is healthy: " + describeLag());
     }
   }
 
-  private @Nullable String describeLag(String state) {
+  /** Returns true if the manual promises that a running client finds the current members. */
+  private boolean canFindGroup(String client) {
+    Map<NodeId, String> configured = remoteFile.members();
+    Map<NodeId, String> current = inventory.currentFile().members();
+    GroupHistory own = fleet.cluster().historyOfClient(client);
+    // The client has followed a group that was created by mistake, or a sibling history.
+    if (inventory.intact().stream()
+        .filter(SimNode::isUp)
+        .allMatch(member ->
+            own.relationTo(SimProvisioner.lifecycleOf(member).gateway().history())
+                == GroupHistory.Relation.UNRELATED)) {
+      return 2 * configured.entrySet().stream().filter(current.entrySet()::contains).count()
+          > configured.size();
+    }
+    // It may have had no chance to learn any of the current addresses.
+    return current.values().stream().anyMatch(configured::containsValue);
+  }
+
+  private @Nullable String describeLag() {
     return Stream.concat(
-            Stream.of(remote),
+            Stream.of(remote()),
             inventory.intact().stream().filter(SimNode::isLive).map(this::clientOf))
-        .map(client -> client.describeLag(state, load.submits()))
+        .map(client -> client.describeLag(expected))
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);

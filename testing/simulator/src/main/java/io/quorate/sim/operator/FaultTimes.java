@@ -18,7 +18,8 @@ record FaultTimes(List<Fault> faults, long endNanos) {
     return fromNanos <= endNanos
         && faults.stream()
             .filter(fault ->
-                List.of("crash", "pause", "partition", "flap").contains(fault.kind().family()))
+                List.of("crash", "pause", "partition", "flap", "election")
+                    .contains(fault.kind().family()))
             .anyMatch(fault ->
                 fault.atNanos() <= toNanos
                     && (fault.endNanos() >= fromNanos

@@ -6,9 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.cluster.BackendCatalog;
-import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.NodeLocation;
-import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimPlugin;
@@ -40,16 +38,20 @@ final class Fleet implements AutoCloseable {
   private final Set<SimNode> partitioned = new HashSet<>();
   private final List<Link> cut = new ArrayList<>();
 
-  Fleet(World world, SimBackend first, ClusterOptions options) {
+  Fleet(SimCluster cluster) {
     List<SimPlugin> plugins = new ArrayList<>();
     ServiceLoader.load(SimPlugin.class, Fleet.class.getClassLoader()).forEach(plugins::add);
-    cluster = new SimCluster(world, options.withNodes(0), first, name -> new WriteList());
+    this.cluster = cluster;
     cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
     provisioner = new SimProvisioner(cluster, plugins);
   }
 
   SimCluster cluster() {
     return cluster;
+  }
+
+  SimProvisioner provisioner() {
+    return provisioner;
   }
 
   World world() {

@@ -8,6 +8,7 @@ import static io.quorate.sim.operator.Replicas.report;
 import static io.quorate.sim.operator.Replicas.status;
 import static io.quorate.sim.operator.Replicas.writes;
 
+import io.quorate.api.Receipt;
 import io.quorate.api.Role;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
@@ -17,12 +18,15 @@ import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.net.PeerConnections;
+import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Writes to every leader, and checks the invariants. The first write of each history is a marker
@@ -48,9 +52,12 @@ final class HistoryChecker {
 
   private final Map<SimNode, Integer> connectedGenerations = new HashMap<>();
   private final Map<SimNode, Integer> skippedGenerations = new HashMap<>();
+  private final LoadProfile profile;
   private long quietUntilNanos;
+  private boolean awaitsWrite;
 
-  HistoryChecker(Fleet fleet, Inventory inventory, FaultTimes faults) {
+  HistoryChecker(Fleet fleet, Inventory inventory, FaultTimes faults, LoadProfile profile) {
+    this.profile = profile;
     this.faults = faults;
     this.fleet = fleet;
     this.inventory = inventory;
@@ -73,7 +80,43 @@ final class HistoryChecker {
   }
 
   boolean isQuiet() {
-    return world.now() < quietUntilNanos;
+    return !awaitsWrite && (profile.isQuiet() || world.now() < quietUntilNanos);
+  }
+
+  /** Ends any quiet period until the current history acknowledges a write. */
+  void requestWrite() {
+    quietUntilNanos = 0;
+    awaitsWrite = true;
+    write();
+  }
+
+  /** Submits a command through a client, and checks that it is applied exactly once. */
+  CompletableFuture<Receipt> submit(
+      String client, Function<byte[], CompletableFuture<Receipt>> via) {
+    world.coverage().hit(OperatorRun.WRITES);
+    String write = "c" + world.coverage().count(OperatorRun.WRITES) + ",";
+    CompletableFuture<Receipt> result = via.apply(write.getBytes(StandardCharsets.UTF_8));
+    var unused =
+        result.thenAccept(receipt -> {
+          String state = WriteList.stateIn(receipt.result());
+          world.coverage().hit("operator.client writes");
+          if (!state.endsWith(write) || state.indexOf(write) != state.lastIndexOf(write)) {
+            world.fail(
+                "a command was not applied exactly once: "
+                    + client
+                    + " sent "
+                    + write
+                    + " and got "
+                    + state);
+          }
+          onAcknowledged(client, state);
+        });
+    return result;
+  }
+
+  /** Returns true if the current history is the given one, or descends from it. */
+  boolean descendsFrom(int history) {
+    return acknowledged.contains(marker(history));
   }
 
   private void onConnected(SimNode dialer, SimNode acceptor) {
@@ -132,7 +175,7 @@ final class HistoryChecker {
   }
 
   /** Sends one write to each replica that considers itself a leader. */
-  void write() {
+  private void write() {
     for (SimNode leader : fleet.machines(machine -> hasRole(machine, Role.LEADER))) {
       world.coverage().hit(OperatorRun.WRITES);
       boolean first =
@@ -140,9 +183,7 @@ final class HistoryChecker {
       String write =
           first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
       byte[] command = write.getBytes(StandardCharsets.UTF_8);
-      var sink =
-          new ResultSink(
-              state -> onAcknowledged(leader, new String(state, StandardCharsets.UTF_8)));
+      var sink = new ResultSink(state -> onAcknowledged(leader, WriteList.stateIn(state)));
       leader.ask(gateway -> {
         gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
         gateway.flush();
@@ -170,12 +211,13 @@ final class HistoryChecker {
   }
 
   /** Checks that a result of the current history agrees with all earlier ones. */
-  void onAcknowledged(String source, String state) {
+  private void onAcknowledged(String source, String state) {
     world.coverage().hit(OperatorRun.ACKNOWLEDGED);
     if (historyOf(state) != inventory.history) {
       return;
     }
     if (!hasHistoryBegun() || state.startsWith(acknowledged)) {
+      awaitsWrite &= state.equals(acknowledged);
       acknowledged = state;
     } else if (!acknowledged.startsWith(state)) {
       world.fail(
@@ -239,7 +281,7 @@ final class HistoryChecker {
       return dials(leader, member) || (credibleCaller && dials(member, leader));
     }
     // A caller proves nothing, because it could be a test system that was restored from a backup.
-    return acknowledged.contains(marker(history)) && dials(leader, member);
+    return descendsFrom(history) && dials(leader, member);
   }
 
   private static boolean dials(SimNode from, SimNode to) {

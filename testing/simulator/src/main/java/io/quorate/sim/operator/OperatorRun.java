@@ -2,86 +2,169 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.sim.cluster.ClusterOptions;
-import io.quorate.sim.cluster.ExceptionFormatter;
-import io.quorate.sim.cluster.SimBackend;
+import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.Fault;
-import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.fault.FaultKind;
-import io.quorate.sim.fault.ScriptedClient;
-import io.quorate.sim.world.World;
-import java.util.ArrayList;
+import io.quorate.sim.workload.LoadProfile;
+import io.quorate.sim.workload.SimWorkload;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Runs a plan with the {@code operator} feature. */
-public final class OperatorRun {
+/** The workload of a run with the {@code operator} feature. Its checks allow several histories. */
+public final class OperatorRun implements SimWorkload, AutoCloseable {
   /** The sizes of new groups, with their frequencies. */
   public static final List<Integer> GROUP_SIZES = List.of(1, 1, 3, 3, 3, 5);
 
-  /** The coverage counter of the writes that were sent. */
-  public static final String WRITES = "writes sent";
-
-  /** The coverage counter of the writes that were acknowledged. */
-  public static final String ACKNOWLEDGED = "writes acknowledged";
-
-  /** The coverage counter of the operator's actions. */
+  /** The coverage counter of the operator's steps. */
   public static final String STEPS = "operator steps";
 
-  private final Fleet fleet;
-  private final FaultInjector injector;
+  static final String WRITES = "writes sent";
+  static final String ACKNOWLEDGED = "writes acknowledged";
+
+  private record Parts(
+      Fleet fleet, HistoryChecker checker, RandomOperator operator, Applications applications) {}
+
   private final int nodes;
-
-  /** What the long-lived clients do. */
-  public record Load(boolean submits, boolean watches) {}
-
-  /** Creates a cluster without machines. The first group gets {@code options.nodes()} members. */
-  public OperatorRun(World world, SimBackend first, ClusterOptions options) {
-    fleet = new Fleet(world, first, options);
-    injector = new FaultInjector(world, fleet.cluster(), new ScriptedClient() {});
-    nodes = options.nodes();
-  }
-
-  /** Returns the cluster. */
-  public SimCluster cluster() {
-    return fleet.cluster();
-  }
-
-  /** Returns the number of injected faults. */
-  public long injected() {
-    return injector.injected();
-  }
+  private final FaultTimes schedule;
+  private final boolean switches;
+  private final LoadProfile profile = new LoadProfile();
+  private @Nullable Parts parts;
 
   /**
-   * Runs a group that starts on the first backend, and may move to any other on the class path.
+   * Creates the workload for a cluster without machines.
    *
+   * @param nodes the size of the first group
    * @param schedule the operator's steps, and the faults that are injected meanwhile
    * @param timeNanos the time at which the faults end
+   * @param switches whether a backup may be restored to another backend
    */
-  public void run(List<Fault> schedule, long timeNanos, Load load) {
-    String backend = cluster().protocol();
-    List<Fault> steps = new ArrayList<>();
-    List<Fault> faults = new ArrayList<>();
-    for (Fault fault : schedule) {
-      if (fault.isFor(backend) && fault.atNanos() <= timeNanos) {
-        (fault.kind() == FaultKind.OPERATE ? steps : faults).add(fault);
-      }
-    }
-    steps.sort(Comparator.comparingLong(Fault::atNanos));
-    injector.plan(faults);
+  public OperatorRun(int nodes, List<Fault> schedule, long timeNanos, boolean switches) {
+    this.nodes = nodes;
+    this.schedule = new FaultTimes(schedule, timeNanos);
+    this.switches = switches;
+  }
+
+  @Override
+  public StateMachine stateMachine(NodeId node) {
+    return new WriteList(() -> profile.onApply(node));
+  }
+
+  @Override
+  public void connect(SimCluster cluster) {
+    var fleet = new Fleet(cluster);
+    var inventory = new Inventory(fleet.backends().newDefaultSpec(cluster.protocol()));
+    var checker = new HistoryChecker(fleet, inventory, schedule, profile);
+    var operator = new RandomOperator(fleet, inventory, checker, switches);
+    operator.provisionGroup(nodes);
+    parts = new Parts(fleet, checker, operator, new Applications(fleet, inventory, checker));
+  }
+
+  private Parts parts() {
+    return Objects.requireNonNull(parts);
+  }
+
+  /** Takes all steps, which may outlast the faults. Only the intact members remain afterwards. */
+  public void takeSteps(Runnable endFaults) {
+    Fleet fleet = parts().fleet;
     fleet
         .world()
         .at(
-            timeNanos,
+            schedule.endNanos(),
             () -> {
-              injector.stop();
+              endFaults.run();
               fleet.applyPartition();
             });
-    try (fleet) {
-      new RandomOperator(fleet, backend, new FaultTimes(faults, timeNanos)).run(nodes, steps, load);
-    } catch (RuntimeException e) {
-      fleet.world().fail(ExceptionFormatter.describe(e)); // Has no effect if a check has failed.
-    }
+    parts()
+        .operator
+        .run(
+            schedule.faults().stream()
+                .filter(step ->
+                    step.kind() == FaultKind.OPERATE && step.isFor(fleet.cluster().protocol()))
+                .filter(step -> step.atNanos() <= schedule.endNanos())
+                .sorted(Comparator.comparingLong(Fault::atNanos))
+                .toList());
+    parts().applications.checkProgress();
+  }
+
+  @Override
+  public LoadProfile profile() {
+    return profile;
+  }
+
+  @Override
+  public Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
+    return parts().applications.addRemote(name, options);
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submit(
+      int client, Function<byte[], CompletableFuture<Receipt>> via) {
+    return parts().checker.submit("c" + client, via);
+  }
+
+  @Override
+  public void addWatch() {
+    parts().applications.enableWatches();
+  }
+
+  @Override
+  public void start() {
+    parts().applications.start();
+  }
+
+  @Override
+  public void stop() {
+    parts().applications.stop();
+  }
+
+  @Override
+  public void startLivenessCheck() {
+    parts().applications.expectProgress();
+  }
+
+  @Override
+  public boolean hasRecovered() {
+    return parts().applications.hasRemoteProgressed();
+  }
+
+  @Override
+  public long stateIndex(SimNode node) {
+    return node.isUp() ? Replicas.writes(node).length() : -1;
+  }
+
+  @Override
+  public long stateDigest(SimNode node) {
+    return Replicas.writes(node).hashCode();
+  }
+
+  @Override
+  public long called() {
+    return parts().fleet.world().coverage().count(WRITES);
+  }
+
+  @Override
+  public long completed() {
+    return parts().fleet.world().coverage().count(ACKNOWLEDGED);
+  }
+
+  @Override
+  public long applied() {
+    return completed();
+  }
+
+  @Override
+  public void close() {
+    parts().fleet.close();
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.OperatorStep;
+import io.quorate.sim.operator.DiskDamage.Tolerance;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import java.io.IOException;
@@ -43,41 +44,55 @@ final class RandomOperator {
   private final HistoryChecker checker;
   private final AdminClient admin;
   private final RecoveryTools tools;
+  private final DiskDamage damage;
+  private final boolean switches;
   private final List<RecoveryTools.Backup> backups = new ArrayList<>();
 
-  RandomOperator(Fleet fleet, String backend, FaultTimes faults) {
+  RandomOperator(Fleet fleet, Inventory inventory, HistoryChecker checker, boolean switches) {
     this.fleet = fleet;
     random = fleet.world().random("operator");
-    inventory = new Inventory(fleet.backends().newDefaultSpec(backend));
-    checker = new HistoryChecker(fleet, inventory, faults);
+    this.inventory = inventory;
+    this.checker = checker;
+    this.switches = switches;
     admin = new AdminClient(fleet, inventory, checker, random);
     tools = new RecoveryTools(fleet, random);
+    damage = new DiskDamage(fleet, inventory, tools);
+    fleet.provisioner().setOperator(damage);
   }
 
   /**
-   * Creates a group and takes the steps in turn. A step waits until the previous one is complete.
+   * Starts the group and takes the steps in turn. A step waits until the previous one is complete.
    */
-  void run(int nodes, List<Fault> steps, OperatorRun.Load load) {
-    var applications = new Applications(fleet, inventory, checker, load);
-    provisionGroup(nodes).forEach(fleet::start);
+  void run(List<Fault> steps) {
+    inventory.intact().forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
     backUp();
+    damage.tolerate(Tolerance.ANY);
     for (Fault step : steps) {
+      fleet.world().coverage().hit(OperatorRun.STEPS);
       admin.sleep(step.atNanos() - fleet.world().now());
       random = new SimRandom(step.amount()).child("step");
       take(OperatorStep.named(step.place()));
+      damage.tolerate(Tolerance.ANY);
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
     admin.sleep(checker.faults().endNanos() - fleet.world().now());
     repair();
     reconnect();
     admin.awaitCaughtUp(inventory.intact());
-    applications.checkProgress();
+    for (SimNode old : fleet.machines(machine -> !inventory.intact().contains(machine))) {
+      fleet.stop(old);
+      old.retire();
+      old.disk().deleteLog();
+    }
   }
 
   private void take(OperatorStep step) {
     if (step.isProcedure()) {
       repair();
+    }
+    if (step == OperatorStep.GROW || step == OperatorStep.BACK_UP || step == OperatorStep.SWITCH) {
+      damage.tolerate(Tolerance.REPAIRABLE);
     }
     switch (step) {
       case POWER_OFF -> powerOff();
@@ -212,6 +227,7 @@ final class RandomOperator {
 
   /** Restarts any number of members with empty disks and the files that they had. */
   private void wipe() {
+    repairDamage();
     List<SimNode> victims = some(inventory.intact());
     trace("wipes", victims);
     // The disks may be lost in an outage that stops the other members too.
@@ -227,6 +243,7 @@ final class RandomOperator {
 
   /** Brings back the members that run without their data, in one of the documented ways. */
   private void repair() {
+    repairDamage();
     if (inventory.substitutes.isEmpty()) {
       return;
     }
@@ -245,6 +262,28 @@ final class RandomOperator {
       recoverLostDisks(substitutes);
     } else if (!force()) {
       restore();
+    }
+  }
+
+  /** Waits for a member with a damaged disk to repair itself, or replaces the disk. */
+  private void repairDamage() {
+    damage.tolerate(Tolerance.NONE);
+    SimNode member = damage.take();
+    if (member == null) {
+      return;
+    }
+    if (DiskDamage.needsNewDisk(member)) {
+      trace("replaces the damaged disk of", member);
+      fleet.stop(member);
+      if (usesObjectStore()) {
+        fleet.start(replaceDisk(member));
+      } else {
+        inventory.substitutes.put(member.id(), member);
+        recoverLostDisks(List.of(member));
+      }
+    } else {
+      admin.awaitRecovered(List.of(member));
+      SimProvisioner.onRepaired(member);
     }
   }
 
@@ -274,18 +313,14 @@ final class RandomOperator {
       trace(
           "recovers the lost disk of",
           machine + " with a clock error of " + clockErrorSeconds + " s");
-      try {
-        tools.recoverLostDisk(machine, clockErrorSeconds);
-      } catch (Backend.CannotRecover e) {
-        fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
-      }
+      damage.recoverLostDisk(machine, clockErrorSeconds);
     }
     inventory.substitutes.clear();
     if (random.coin()) {
       powerOff();
     }
     machines.forEach(fleet::start);
-    admin.awaitCaughtUp(machines);
+    admin.awaitRecovered(machines);
   }
 
   private void growSometimes() {
@@ -410,7 +445,7 @@ final class RandomOperator {
         fleet
             .backends()
             .newDefaultSpec(
-                random.chance(0.7)
+                random.chance(0.7) || !switches
                     ? inventory.backend.name()
                     : random.pick(fleet.backends().names()));
     List<SimNode> machines = provisionGroup(random.pick(OperatorRun.GROUP_SIZES));
@@ -456,7 +491,7 @@ final class RandomOperator {
         SECOND - fleet.world().now() % SECOND); // The recovery commands wait for the next second.
   }
 
-  private List<SimNode> provisionGroup(int size) {
+  List<SimNode> provisionGroup(int size) {
     inventory.beginHistory();
     for (NodeId name : NAMES.subList(0, size)) {
       inventory.members.put(name, fleet.provision(name, addressFor(name), inventory.currentFile()));
@@ -477,7 +512,6 @@ final class RandomOperator {
   }
 
   private void trace(String step, Object target) {
-    fleet.world().coverage().hit(OperatorRun.STEPS);
     fleet.world().coverage().hit("operator." + step);
     fleet.world().tell(TraceKind.FAULT, "operator", null, step + " " + target, 0);
   }

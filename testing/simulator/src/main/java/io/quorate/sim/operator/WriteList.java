@@ -13,12 +13,22 @@ import java.nio.charset.StandardCharsets;
  * A state machine that appends each command to a text, and returns and publishes the whole text.
  */
 final class WriteList implements StateMachine {
+  private final Runnable onApply;
   private String writes = "";
+
+  WriteList(Runnable onApply) {
+    this.onApply = onApply;
+  }
 
   /** Returns true if a state has exactly one more write than the previous one. */
   static boolean follows(String previous, String state) {
     return state.startsWith(previous)
         && state.substring(previous.length()).matches("[^,\\]]+[,\\]]");
+  }
+
+  /** Returns the state that a result reports. */
+  static String stateIn(byte[] result) {
+    return new String(result, StandardCharsets.UTF_8).strip();
   }
 
   @Override
@@ -28,6 +38,7 @@ final class WriteList implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
+    onApply.run();
     writes += new String(command, StandardCharsets.UTF_8);
     context.publish(query(command));
     return query(command);

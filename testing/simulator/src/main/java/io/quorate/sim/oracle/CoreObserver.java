@@ -37,6 +37,7 @@ public final class CoreObserver {
   private final World world;
   private Oracle oracle;
   private final NodeId node;
+  private final NodeId name;
   private final List<ProtocolInvariant> invariants;
   private final List<RoleChange> roles = new ArrayList<>();
   private final TreeMap<Long, Entry> proposed = new TreeMap<>();
@@ -51,11 +52,12 @@ public final class CoreObserver {
   private @Nullable Configuration configured;
   private @Nullable ReplicaStatus lastStatus;
 
-  /** Creates an observer for a newly started replica. */
+  /** Creates an observer for the replica that has just started on a machine. */
   public CoreObserver(World world, Oracle oracle, NodeId node, List<ProtocolInvariant> invariants) {
     this.world = world;
     this.oracle = oracle;
     this.node = node;
+    this.name = oracle.nameOf(node);
     this.invariants = invariants;
   }
 
@@ -104,7 +106,7 @@ public final class CoreObserver {
   }
 
   private void onStepDown() {
-    if (members.isVoter(node) && !members.staysVoter(node)) {
+    if (members.isVoter(name) && !members.staysVoter(name)) {
       world.coverage().hit("members.leader leaves");
     }
     if (isJoining(members)) {
@@ -115,7 +117,7 @@ public final class CoreObserver {
   void beforeStep(Event event) {
     stepped = true;
     for (ProtocolInvariant invariant : invariants) {
-      invariant.onEvent(node, event);
+      invariant.onEvent(name, event);
     }
     switch (event) {
       case Event.Applied done -> {
@@ -233,7 +235,7 @@ public final class CoreObserver {
   void onNotCommitted(long fromSlot) {
     for (Entry entry : proposed.tailMap(fromSlot, true).values()) {
       oracle.onNotCommitted(node, entry);
-      invariants.forEach(invariant -> invariant.onDenied(node, entry));
+      invariants.forEach(invariant -> invariant.onDenied(name, entry));
     }
     proposed.tailMap(fromSlot, true).clear();
   }
@@ -261,7 +263,7 @@ public final class CoreObserver {
       oracle.onCommit(node, committedBefore, epoch, core.log());
       Entry entry = oracle.entry(committedBefore);
       if (entry != null) {
-        invariants.forEach(invariant -> invariant.onCommitted(node, entry));
+        invariants.forEach(invariant -> invariant.onCommitted(name, entry));
       }
     }
     // Report the new configuration last, because the commits above used the previous one.

@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ public final class Oracle {
   private final Traits traits;
   private List<? extends ProtocolInvariant> describers = List.of();
   private final SortedMap<NodeId, SimDisk> disks;
-  private final List<Entry> committed = new ArrayList<>();
+  private final List<@Nullable Entry> committed = new ArrayList<>();
   private final List<Long> commitEpochs = new ArrayList<>();
   private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
   private final Map<Long, Long> digests = new HashMap<>();
@@ -67,6 +68,12 @@ public final class Oracle {
   private @Nullable Configuration committedMembers;
   private @Nullable SealListener sealListener;
   private @Nullable Successor successor;
+
+  /** Whether slots may commit unobserved, which leaves nulls in {@link #committed}. */
+  private boolean partial;
+
+  /** Returns the name of the replica on a machine. */
+  private UnaryOperator<NodeId> names = machine -> machine;
 
   /** Decides whether a committed seal command ends the log. */
   public interface SealListener {
@@ -86,6 +93,24 @@ public final class Oracle {
     this.world = world;
     this.traits = traits;
     this.disks = disks;
+  }
+
+  /**
+   * Returns an oracle for another log on the same machines. That log may start at any slot, and
+   * machines that the oracle does not observe may extend it.
+   *
+   * @param replicaNames returns the name of the replica on a machine
+   */
+  public Oracle forOtherLog(Traits otherTraits, UnaryOperator<NodeId> replicaNames) {
+    Oracle other = new Oracle(world, otherTraits, disks);
+    other.partial = true;
+    other.names = replicaNames;
+    other.comparesSnapshots = comparesSnapshots;
+    return other;
+  }
+
+  NodeId nameOf(NodeId machine) {
+    return names.apply(machine);
   }
 
   /**
@@ -115,7 +140,7 @@ public final class Oracle {
    */
   public Oracle seal(Traits nextTraits, Configuration members) {
     Oracle next = new Oracle(world, nextTraits, disks);
-    next.inherit(committed, committedIndex);
+    next.inherit(committed.stream().map(Objects::requireNonNull).toList(), committedIndex);
     next.committedMembers = nextTraits.sharedStore() ? null : members;
     next.comparesSnapshots = comparesSnapshots;
     next.newLeaderListener = newLeaderListener;
@@ -210,24 +235,21 @@ public final class Oracle {
 
   /** Returns the consensus time of the last committed entry, or 0 if there is none. */
   public long lastTimeNanos() {
-    return committed.isEmpty() ? 0 : committed.getLast().timeNanos();
+    Entry last = entry(lastSlot());
+    return last == null ? 0 : last.timeNanos();
   }
 
   /**
    * Returns the last committed slot whose entry is from an earlier epoch, or 0 if there is none.
    */
   public long lastSlotBefore(long epoch) {
-    int low = 0;
-    int high = committed.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (committed.get(middle).epoch() < epoch) {
-        low = middle + 1;
-      } else {
-        high = middle;
+    for (long slot = lastSlot(); slot > 0; slot--) {
+      Entry entry = entry(slot);
+      if (entry != null && entry.epoch() < epoch) {
+        return slot;
       }
     }
-    return low;
+    return 0;
   }
 
   /** Returns the leader of each epoch. */
@@ -248,7 +270,7 @@ public final class Oracle {
     }
     Entry known = entry(slot);
     if (entry == null) {
-      if (known == null || disk.base().slot() < slot) {
+      if ((known == null && !partial) || disk.base().slot() < slot) {
         world.fail(node + " committed slot " + slot + ", but does not hold an entry at that slot");
       }
       return;
@@ -267,6 +289,14 @@ public final class Oracle {
       }
       return;
     }
+    if (partial && slot <= committed.size()) {
+      committed.set((int) slot - 1, entry);
+      return;
+    }
+    while (partial && committed.size() + 1 < slot) {
+      committed.add(null);
+      commitEpochs.add(Long.MAX_VALUE);
+    }
     if (slot != committed.size() + 1) {
       world.fail(
           node
@@ -280,7 +310,13 @@ public final class Oracle {
       world.fail(node + " committed " + entry + ", which was reported to clients as not committed");
       return;
     }
-    checkDurable(node, entry);
+    // Only the leader is sure to have the configuration in which the entry was committed.
+    if (!partial || (node.equals(leaders.get(epoch)) && configurations.containsKey(node))) {
+      checkDurable(node, entry);
+      if (partial && committedMembers == null && traits.quorumOfDisks()) {
+        committedMembers = configurations.get(node);
+      }
+    }
     long in = Math.max(epoch, entry.epoch());
     checkNewerLeaders(node, entry, in);
     committed.add(entry);
@@ -337,7 +373,7 @@ public final class Oracle {
     Configuration members = configurations.get(node);
     int quorum = traits.committedOnDisks();
     if (quorum == 0 && members != null && !members.members().isEmpty()) {
-      if (!members.quorumHolds(voter -> disk(voter).holds(entry.slot(), entry.hash()))) {
+      if (!members.quorumHolds(voter -> holds(voter, entry))) {
         world.fail(
             Violation.Kind.NOT_DURABLE,
             node
@@ -360,6 +396,15 @@ public final class Oracle {
               + " of "
               + disks.size());
     }
+  }
+
+  private boolean holds(NodeId replica, Entry entry) {
+    for (NodeId machine : disks.keySet()) {
+      if (nameOf(machine).equals(replica) && disk(machine).holds(entry.slot(), entry.hash())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void checkNewerLeaders(NodeId node, Entry entry, long commitEpoch) {
@@ -402,7 +447,7 @@ public final class Oracle {
         null,
         new RoleChangeEvent(change, describers),
         change.epoch());
-    if (!node.equals(change.leader()) || change.role() != Role.LEADER) {
+    if (!nameOf(node).equals(change.leader()) || change.role() != Role.LEADER) {
       return;
     }
     world.coverage().hit("leader.elected");
@@ -481,6 +526,9 @@ public final class Oracle {
     }
     ChainHash hash = snapshot.hash();
     Entry known = entry(snapshot.slot());
+    if (partial && (known == null || known.epoch() != snapshot.epoch())) {
+      return; // The snapshot may come from the previous or the next log.
+    }
     if (known == null || !known.hash().equals(hash)) {
       world.fail(node + " has " + snapshot + ", which does not match the committed log");
     }

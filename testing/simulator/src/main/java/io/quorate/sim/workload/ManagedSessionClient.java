@@ -2,17 +2,18 @@
 
 package io.quorate.sim.workload;
 
-import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.Overloaded;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,11 @@ public final class ManagedSessionClient {
   private final World world;
   private final SimWorkload workload;
   private final int number;
-  private final ReplicatedLog log;
+  private final Supplier<LogClient> log;
+
+  /** Whether there is only one history, so that all indexes are comparable. */
+  private final boolean checksOrder;
+
   private final Duration timeout;
 
   /** The log index of each acknowledged call, by the call's number. */
@@ -46,7 +51,8 @@ public final class ManagedSessionClient {
     this.world = cluster.world();
     this.workload = workload;
     this.number = number;
-    this.log = cluster.client("c" + number, options);
+    this.checksOrder = !cluster.isOperated();
+    this.log = workload.addClient(cluster, "c" + number, options);
     this.timeout = timeout;
   }
 
@@ -64,11 +70,11 @@ public final class ManagedSessionClient {
             timeout.toNanos() + TIMEOUT_SLACK_NANOS,
             () -> world.fail("log.submit of c" + number + " did not complete within its timeout"));
     workload
-        .submit(number, command -> log.submit(command, timeout))
+        .submit(number, command -> log.get().submit(command, timeout))
         .whenComplete((receipt, failure) -> {
           inFlight--;
           overdue.cancel();
-          if (receipt != null) {
+          if (receipt != null && checksOrder) {
             checkOrder(call, receipt.index());
           } else if (failure instanceof Overloaded && world.now() == startNanos) {
             world.coverage().hit("submit.shed");

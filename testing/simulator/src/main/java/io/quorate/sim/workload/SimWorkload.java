@@ -5,12 +5,15 @@ package io.quorate.sim.workload;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.ScriptedClient;
 import io.quorate.sim.world.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of a run: its state machine, its clients and the checks of their responses. */
@@ -39,6 +42,12 @@ public interface SimWorkload extends ScriptedClient {
    */
   CompletableFuture<Receipt> submit(int client, Function<byte[], CompletableFuture<Receipt>> via);
 
+  /** Creates an additional client. The supplier returns another one after it was restarted. */
+  default Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
+    LogClient client = cluster.client(name, options);
+    return () -> client;
+  }
+
   /** Adds a client that watches and checks all events. Call this before {@link #start}. */
   void addWatch();
 
@@ -55,19 +64,25 @@ public interface SimWorkload extends ScriptedClient {
   boolean hasRecovered();
 
   /** Returns the number of pending calls. */
-  int inFlight();
+  default int inFlight() {
+    return 0;
+  }
 
   /**
    * Describes work still pending after all faults are healed, excluding client calls. Returns null
    * if there is none.
    */
-  @Nullable String describePendingWork();
+  default @Nullable String describePendingWork() {
+    return null;
+  }
 
   /**
    * Describes a timer that is overdue at the given consensus time, or returns null if there is
    * none.
    */
-  @Nullable String describeOverdueTimer(long timeNanos);
+  default @Nullable String describeOverdueTimer(long timeNanos) {
+    return null;
+  }
 
   /**
    * Returns the index of the last command that changed a replica's state, or -1 if it is not live.
@@ -78,10 +93,12 @@ public interface SimWorkload extends ScriptedClient {
   long stateDigest(SimNode node);
 
   /** Checks the whole history, and fails the run on a violation. */
-  void checkAll();
+  default void checkAll() {}
 
   /** Returns true if a check reached its limits without a verdict. */
-  boolean undecided();
+  default boolean undecided() {
+    return false;
+  }
 
   /** Returns the number of operations invoked. */
   long called();

@@ -1,0 +1,101 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.core.port.Backend;
+import io.quorate.sim.cluster.ClusterOperator;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits permanent disk faults to one member, and to times at which the group can spare it. The
+ * operator repairs that member before a step that relies on it.
+ */
+final class DiskDamage implements ClusterOperator {
+  /** The damage that the current step tolerates. */
+  enum Tolerance {
+    NONE,
+    REPAIRABLE,
+    ANY
+  }
+
+  private final Fleet fleet;
+  private final Inventory inventory;
+  private final RecoveryTools tools;
+  private Tolerance tolerance = Tolerance.NONE;
+  private @Nullable SimNode damaged;
+
+  DiskDamage(Fleet fleet, Inventory inventory, RecoveryTools tools) {
+    this.fleet = fleet;
+    this.inventory = inventory;
+    this.tools = tools;
+  }
+
+  void tolerate(Tolerance wanted) {
+    boolean redundant =
+        inventory.voters().size() >= 3 || fleet.backends().usesObjectStore(inventory.backend);
+    tolerance = redundant && inventory.substitutes.isEmpty() ? wanted : Tolerance.NONE;
+  }
+
+  /** Returns the damaged member, if any, which the caller must repair. */
+  @Nullable SimNode take() {
+    SimNode member = damaged;
+    damaged = null;
+    return member;
+  }
+
+  /** Returns true if a disk has damage that its replica cannot repair, or has not noticed. */
+  static boolean needsNewDisk(SimNode member) {
+    member.disk().heal();
+    return SimProvisioner.isRolledBack(member)
+        || Replicas.snapshots(member).list().size() < member.disk().snapshotSlots().size()
+        || !member.disk().damaged().isEmpty();
+  }
+
+  @Override
+  public List<SimNode> members() {
+    return inventory.intact();
+  }
+
+  @Override
+  public int history() {
+    return inventory.history;
+  }
+
+  @Override
+  public boolean tryAllowDamage(SimNode machine, boolean repairable) {
+    if (tolerance == Tolerance.NONE
+        || (tolerance == Tolerance.REPAIRABLE && !repairable)
+        || !members().contains(machine)
+        || (damaged != null && damaged != machine)) {
+      return false;
+    }
+    if (!repairable) {
+      // A member that has missed a switch is no replacement for a lost disk yet.
+      if (members().stream()
+          .anyMatch(member -> !inventory.backend.name().equals(member.disk().logBackend()))) {
+        return false;
+      }
+      fleet.setFile(machine, inventory.currentFile()); // The step "wipe" covers outdated files.
+    }
+    fleet.world().coverage().hit("operator.has a damaged disk");
+    damaged = machine;
+    return true;
+  }
+
+  @Override
+  public void recoverLostDisk(SimNode machine) {
+    recoverLostDisk(machine, 0);
+  }
+
+  void recoverLostDisk(SimNode machine, long clockErrorSeconds) {
+    machine.disk().heal();
+    try {
+      tools.recoverLostDisk(machine, clockErrorSeconds);
+    } catch (Backend.CannotRecover e) {
+      fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
+    }
+  }
+}
