@@ -63,6 +63,8 @@ final class OperatorRunTest {
                 at 2s operate reuse-ips by 2
                 at 2s isolate leader for 1s
                 at 1s fail-sync n1+n2+n3
+                at 1100ms fail-sync n1+n2+n3
+                at 1300ms fail-sync n1+n2+n3
                 at 10s operate idle by 3
                 """));
 

@@ -35,12 +35,12 @@ final class OperatedLogs {
   }
 
   /**
-   * Returns the backend and the checks for a starting replica. A machine that is not a member may
-   * run any history, so it gets an oracle of its own.
+   * Returns the backend and the checks for a starting replica. A machine that is not an intact
+   * member may run any history, so it gets an oracle of its own.
    */
   SimBackendGeneration open(SimNode machine, int generation, BackendSpec spec) {
     ClusterOperator operator = cluster.operator();
-    if (!operator.members().contains(machine)) {
+    if (!operator.members().contains(machine) || machine.isRolledBack()) {
       return new SimBackendGeneration(
           generation, catalog.backend(spec), List.of(), newOracle(spec));
     }

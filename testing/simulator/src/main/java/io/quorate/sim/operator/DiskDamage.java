@@ -2,11 +2,14 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.core.port.Backend;
 import io.quorate.sim.cluster.ClusterOperator;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,11 +94,33 @@ final class DiskDamage implements ClusterOperator {
   }
 
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) {
+    stopOldHistories();
     machine.disk().heal();
     try {
       tools.recoverLostDisk(machine, clockErrorSeconds);
     } catch (Backend.CannotRecover e) {
       fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
+    }
+  }
+
+  /**
+   * An empty directory follows any history that has a leader, or a member's name or address. The
+   * manual therefore requires old machines to be off. One harmless machine stays on.
+   */
+  private void stopOldHistories() {
+    Map<NodeId, String> current = inventory.currentFile().members();
+    List<SimNode> old =
+        fleet.machines(machine ->
+            SimProvisioner.isPoweredOn(machine)
+                && !inventory.members.containsValue(machine)
+                && fleet.file(machine).history() < inventory.history);
+    for (SimNode machine : old) {
+      if (machine != old.getLast()
+          || Replicas.hasRole(machine, Role.LEADER)
+          || current.containsKey(machine.id())
+          || current.containsValue(Replicas.address(machine))) {
+        fleet.stop(machine);
+      }
     }
   }
 }

@@ -212,6 +212,9 @@ final class RandomOperator {
   }
 
   private void bootOldMachines() {
+    if (inventory.history > 1) {
+      repairDamage();
+    }
     for (SimNode old :
         fleet.machines(machine -> !inventory.members.containsValue(machine)).reversed()) {
       if (fleet
