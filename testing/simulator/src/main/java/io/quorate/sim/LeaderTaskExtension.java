@@ -3,6 +3,7 @@
 package io.quorate.sim;
 
 import io.quorate.api.Lead;
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -15,9 +16,9 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,14 @@ final class LeaderTaskExtension implements SimulationExtension {
   /** Runs that were already due may overtake the role change, for example after a pause. */
   private static final int LATE_RUNS_MAX = 2;
 
+  /** Different histories can have the same epoch. */
+  private record Term(NodeId machine, long epoch) {}
+
   private final SimCluster cluster;
   private final SimWorkload workload;
   private final World world;
-  private final Map<Long, Lead> leads = new TreeMap<>();
-  private final Map<Long, Integer> lateRuns = new TreeMap<>();
+  private final Map<Term, Lead> leads = new HashMap<>();
+  private final Map<Term, Integer> lateRuns = new HashMap<>();
   private boolean stopped;
 
   LeaderTaskExtension(Context run) {
@@ -50,11 +54,11 @@ final class LeaderTaskExtension implements SimulationExtension {
   private void begin(SimNode node, Lead lead) {
     long epoch = lead.epoch();
     world.coverage().hit("leader task.begun");
-    world.tell(TraceKind.NOTE, node.id().value(), null, "begins its leader task", epoch);
-    Oracle oracle = cluster.oracleOf(epoch);
+    world.tell(TraceKind.NOTE, node.machine().value(), null, "begins its leader task", epoch);
+    Oracle oracle = cluster.oracleOf(node, epoch);
     if (!leads(node, epoch)) {
       fail("began without leadership", node, epoch);
-    } else if (leads.put(epoch, lead) != null) {
+    } else if (leads.put(new Term(node.machine(), epoch), lead) != null) {
       fail("began twice", node, epoch);
     } else if (Objects.requireNonNull(node.report()).appliedSlot() < oracle.lastSlotBefore(epoch)) {
       fail("began before earlier entries were applied", node, epoch);
@@ -65,7 +69,7 @@ final class LeaderTaskExtension implements SimulationExtension {
   private void runOnce(SimNode node, Lead lead) {
     long epoch = lead.epoch();
     if (!(node.isLive() && leads(node, epoch))
-        && lateRuns.merge(epoch, 1, Integer::sum) > LATE_RUNS_MAX) {
+        && lateRuns.merge(new Term(node.machine(), epoch), 1, Integer::sum) > LATE_RUNS_MAX) {
       fail("keeps running without leadership", node, epoch);
     }
     if (!stopped && !workload.profile().isQuiet()) {
@@ -86,7 +90,7 @@ final class LeaderTaskExtension implements SimulationExtension {
   }
 
   private void fail(String what, SimNode node, long epoch) {
-    world.fail("a leader task " + what + " (" + node.id() + ", epoch " + epoch + ")");
+    world.fail("a leader task " + what + " (" + node.machine() + ", epoch " + epoch + ")");
   }
 
   @Override
@@ -100,7 +104,8 @@ final class LeaderTaskExtension implements SimulationExtension {
     if (leader == null) {
       return null; // The recovery check reports this.
     }
-    Lead lead = leads.get(Objects.requireNonNull(leader.status()).epoch());
+    Lead lead =
+        leads.get(new Term(leader.machine(), Objects.requireNonNull(leader.status()).epoch()));
     return lead == null || lead.isOver() ? leader.id() + " does not run its leader task" : null;
   }
 }

@@ -20,10 +20,6 @@ record OperatorExtension(SimPlan plan, OperatorRun run) implements SimulationExt
   private static final List<String> EXCLUDED_FAMILIES =
       List.of("members", "move", "switch-step", "upgrade", "call");
 
-  /** The features that need the key-value state machine. */
-  static final List<SimFeature> EXCLUDED_FEATURES =
-      List.of(SimFeature.PROXY, SimFeature.REWORDED, SimFeature.LEADER_TASKS);
-
   /**
    * Adds operator steps to a random plan.
    *
@@ -44,8 +40,7 @@ record OperatorExtension(SimPlan plan, OperatorRun run) implements SimulationExt
 
   /** Throws {@link IllegalArgumentException} if a plan has parts that an operator run lacks. */
   static void check(SimPlan plan) {
-    EXCLUDED_FEATURES.forEach(
-        feature -> reject(plan.has(feature), "the feature \"" + feature.word() + '"'));
+    reject(plan.has(SimFeature.PROXY), "the feature \"proxy\"");
     plan.faults().forEach(fault -> check(fault.kind().family()));
     reject(
         plan.cluster().nodes() > Collections.max(OperatorRun.GROUP_SIZES),

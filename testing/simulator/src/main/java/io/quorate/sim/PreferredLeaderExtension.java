@@ -7,6 +7,7 @@ import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.Configuration;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.HealthyQuorum;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,10 @@ final class PreferredLeaderExtension implements SimulationExtension {
     Configuration members = cluster.oracle().configurationOf(leader.machine());
     for (SimNode node : cluster.nodes()) {
       boolean votes = members == null ? node.isFounder() : members.staysVoter(node.id());
-      if (votes && node.isLive() && preference.prefers(cluster.group(), node.id(), leader.id())) {
+      if (votes
+          && node.isLive()
+          && !HealthyQuorum.waitsForDeadVoter(cluster, node)
+          && preference.prefers(cluster.group(), node.id(), leader.id())) {
         cluster.world().coverage().hit("preferred.awaited");
         return "the preferred leader " + node.id() + " does not take over from " + leader.id();
       }

@@ -7,7 +7,6 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceKind;
-import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 
@@ -30,14 +29,18 @@ final class RewordedResultsExtension implements SimulationExtension {
     world = cluster.world();
     random = world.random("reworded");
     node = random.pick(cluster.nodes());
-    reworded = random.coin();
-    if (!(run.workload() instanceof KvWorkload workload)) {
-      throw new IllegalArgumentException(
-          "the feature \"reworded\" needs the simulator's own state machine. Remove it");
-    }
-    if (cluster.members().size() >= 3) {
-      workload.rewordResults(id -> reworded && id.equals(node.id()));
+    reworded = random.coin() || cluster.isOperated();
+    // An operator may leave one S3 replica alone, whose successors would need "admin accept".
+    boolean applies =
+        cluster.machines().size() >= 3
+            && !(cluster.isOperated()
+                && (cluster.bucket() != null || run.plan().has(SimFeature.SWITCH)));
+    run.workload().rewordResults(id -> applies && reworded && id.equals(node.machine()));
+    if (applies) {
       cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
+    }
+    // With an operator, the code stays: no majority may be left to confirm a changed replay.
+    if (applies && !cluster.isOperated()) {
       // A replica halts if its peers do not confirm a changed replay in time, and is restarted.
       cluster
           .settings()

@@ -291,9 +291,8 @@ public final class Simulation {
     }
     List<SimFeature> features = selection.select(options.seed, this::isEligible);
     boolean operated = features.contains(SimFeature.OPERATOR);
-    if (operated) {
-      features.removeAll(OperatorExtension.EXCLUDED_FEATURES);
-      features.addAll(selection.required());
+    if (operated && !selection.required().contains(SimFeature.PROXY)) {
+      features.remove(SimFeature.PROXY);
     }
     StorageModel model =
         features.contains(SimFeature.SWITCH) ? StorageModel.SWITCHING : options.storageModel;
@@ -353,9 +352,7 @@ public final class Simulation {
         && !options.switching
         && Rule.option().isEmpty()
         && (options.level < 0 || options.level == ControlState.LEVEL_MAX)
-        && (options.features == null
-            || options.features.required().stream()
-                .noneMatch(OperatorExtension.EXCLUDED_FEATURES::contains));
+        && (options.features == null || !options.features.required().contains(SimFeature.PROXY));
   }
 
   private boolean canOperate() {

@@ -25,7 +25,7 @@ abstract class OperatorFixture {
               new World(1, 1_000_000, new TraceLog(false)),
               ClusterOptions.calm(0),
               Backends.simulated("raft"),
-              name -> new WriteList(() -> {})));
+              name -> new WriteList(() -> {}, false)));
   final SimRandom random = fleet.world().random("test");
   final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
   final AdminClient admin =

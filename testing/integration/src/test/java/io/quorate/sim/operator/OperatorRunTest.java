@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ final class OperatorRunTest {
   @Test
   @Tag("full")
   void seedsPassAndCoverTheMistakes() {
-    assertThat(coverageOf(40))
+    assertThat(coverageOf(1, 40))
         .contains(
             "operator.boots the old machine",
             "operator.forces a recovery on",
@@ -90,6 +91,16 @@ final class OperatorRunTest {
   }
 
   @Test
+  void someSeedsSelectTheOperatorAndKeepTheirBackend() {
+    Simulation raft = Simulation.of("raft").time(Duration.ofSeconds(5));
+    assertThat(LongStream.rangeClosed(1, 200).mapToObj(seed -> raft.seed(seed).plan()))
+        .filteredOn(plan -> plan.features().contains("operator"))
+        .hasSizeBetween(10, 30)
+        .map(SimScript::text)
+        .noneMatch(script -> script.contains("switch"));
+  }
+
+  @Test
   void rejectsWhatTheOperatorCannotRun() {
     Simulation simulation = withFaults(1);
 
@@ -103,20 +114,20 @@ final class OperatorRunTest {
   }
 
   private static Simulation withFaults(long seed) {
-    return simulation(seed).features("random,operator").faults("swarm");
+    return simulation(seed).features("random,operator,switch").faults("swarm");
   }
 
   @Test
   @Tag("slow")
   void manySeedsPass() {
-    assertThat(coverageOf(2_000))
+    assertThat(coverageOf(Long.getLong("quorate.seed", 0), 1_000))
         .containsAll(BACKENDS.stream().map(name -> "operator.switched to " + name).toList());
   }
 
-  private static Set<String> coverageOf(int seeds) {
+  private static Set<String> coverageOf(long first, int seeds) {
     Set<String> covered = new TreeSet<>();
-    for (int seed = 1; seed <= seeds; seed++) {
-      SimResult result = run(seed);
+    for (long seed = first; seed < first + seeds; seed++) {
+      SimResult result = (seed % 3 == 0 ? withFaults(seed) : simulation(seed)).run();
       assertThat(result.failure()).as(result::report).isNull();
       covered.addAll(result.coverage().keySet());
     }

@@ -47,6 +47,15 @@ public enum OperatorStep {
 
   private static final long MILLI = 1_000_000;
 
+  /** Sequences in which an old or empty machine meets the group. Single steps rarely form them. */
+  private static final List<List<OperatorStep>> INCIDENTS =
+      List.of(
+          List.of(WIPE, RECONNECT),
+          List.of(PARTITION, FORCE, RECONNECT),
+          List.of(POWER_OFF, REBUILD, RECONNECT),
+          List.of(SWITCH, WIPE, RECONNECT),
+          List.of(SWITCH, RESTORE));
+
   private final boolean procedure;
   private final long typicalMillis;
 
@@ -85,14 +94,18 @@ public enum OperatorStep {
     while (nodes + first.size() < 3 && random.chance(0.85)) {
       first.add(GROW);
     }
-    if (!switches) {
-      mix.removeIf(SWITCH::equals);
-    } else if (random.chance(0.4)) {
+    if (random.chance(0.4)) {
       first.add(SWITCH);
     }
     List<Fault> steps = new ArrayList<>();
     for (long at = 0; at < timeNanos; ) {
+      if (first.isEmpty() && random.chance(steps.size() < 4 ? 0.4 : 0.1)) {
+        first.addAll(random.pick(INCIDENTS));
+      }
       OperatorStep step = first.isEmpty() ? random.pick(mix) : first.removeFirst();
+      if (step == SWITCH && !switches) {
+        continue;
+      }
       steps.add(new Fault(FaultKind.OPERATE, at, step.word(), "-", random.below(1_000_000), 0));
       at += (step.typicalMillis + random.logBetween(5, 1_000)) * MILLI;
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   private final FaultTimes schedule;
   private final boolean switches;
   private final LoadProfile profile = new LoadProfile();
+  private Predicate<NodeId> rewords = machine -> false;
   private @Nullable Parts parts;
 
   /**
@@ -57,7 +59,12 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    return new WriteList(() -> profile.onApply(node));
+    return new WriteList(() -> profile.onApply(node), rewords.test(node));
+  }
+
+  @Override
+  public void rewordResults(Predicate<NodeId> atStart) {
+    rewords = atStart;
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -231,7 +232,9 @@ final class RandomOperator {
   /** Restarts any number of members with empty disks and the files that they had. */
   private void wipe() {
     repairDamage();
-    List<SimNode> victims = some(inventory.intact());
+    // A machine whose file lists only itself creates a second group.
+    List<SimNode> victims =
+        some(preferring(inventory.intact(), member -> fleet.file(member).members().size() == 1));
     trace("wipes", victims);
     // The disks may be lost in an outage that stops the other members too.
     (random.chance(0.3) ? inventory.intact() : victims).forEach(fleet::stop);
@@ -424,7 +427,7 @@ final class RandomOperator {
     if (usesObjectStore() || survivors.isEmpty()) {
       return false;
     }
-    SimNode survivor = random.pick(survivors);
+    SimNode survivor = random.pick(preferring(survivors, fleet::isPartitioned));
     trace("forces a recovery on", survivor);
     stopReachable(fleet.isPartitioned(survivor));
     try {
@@ -437,7 +440,9 @@ final class RandomOperator {
     inventory.members.put(survivor.id(), survivor);
     fleet.start(survivor);
     admin.awaitCaughtUp(inventory.intact());
-    growSometimes();
+    if (!fleet.isPartitioned(survivor) || random.chance(0.3)) {
+      growSometimes(); // The new members usually take the addresses of the old majority.
+    }
     return true;
   }
 
@@ -505,6 +510,12 @@ final class RandomOperator {
 
   private boolean usesObjectStore() {
     return fleet.backends().usesObjectStore(inventory.backend);
+  }
+
+  /** Usually returns the machines that match, if there are any, and otherwise all of them. */
+  private List<SimNode> preferring(List<SimNode> machines, Predicate<SimNode> preferred) {
+    List<SimNode> matching = machines.stream().filter(preferred).toList();
+    return !matching.isEmpty() && random.chance(0.7) ? matching : machines;
   }
 
   /** Returns either one of the machines or about half of them. */

@@ -14,9 +14,11 @@ import java.nio.charset.StandardCharsets;
  */
 final class WriteList implements StateMachine {
   private final Runnable onApply;
+  private final boolean reworded;
   private String writes = "";
 
-  WriteList(Runnable onApply) {
+  WriteList(Runnable onApply, boolean reworded) {
+    this.reworded = reworded;
     this.onApply = onApply;
   }
 
@@ -41,7 +43,7 @@ final class WriteList implements StateMachine {
     onApply.run();
     writes += new String(command, StandardCharsets.UTF_8);
     context.publish(query(command));
-    return query(command);
+    return (reworded ? writes + " " : writes).getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -114,7 +114,7 @@ public final class KvWorkload implements SimWorkload {
     return profile;
   }
 
-  /** Sets which replicas start with code that returns other results for the same state. */
+  @Override
   public void rewordResults(Predicate<NodeId> atStart) {
     rewordsResults = atStart;
   }

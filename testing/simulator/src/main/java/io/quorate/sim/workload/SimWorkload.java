@@ -13,6 +13,7 @@ import io.quorate.sim.fault.ScriptedClient;
 import io.quorate.sim.world.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,12 @@ public interface SimWorkload extends ScriptedClient {
   default Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
     LogClient client = cluster.client(name, options);
     return () -> client;
+  }
+
+  /** Sets which machines start with code that returns other results for the same state. */
+  default void rewordResults(Predicate<NodeId> atStart) {
+    throw new IllegalArgumentException(
+        "the feature \"reworded\" needs the simulator's own state machine. Remove it");
   }
 
   /** Adds a client that watches and checks all events. Call this before {@link #start}. */
