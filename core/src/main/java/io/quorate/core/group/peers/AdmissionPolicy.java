@@ -227,6 +227,13 @@ record AdmissionPolicy(
         && !theirs.leads();
   }
 
+  /** The earliest releases send no address and do not report that they lead, so they are exempt. */
+  private boolean isUnlistedAfterLostDisk() {
+    return stored.memberState().isJoinSlotUnknown()
+        && !latest.has(peer)
+        && !theirs.address().isEmpty();
+  }
+
   private Verdict checkOwnDirectory() {
     DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
     LocalDirectory own = ours.directory();
@@ -237,9 +244,9 @@ record AdmissionPolicy(
         && own.isWaiting()
         && !dialed
         && !theirs.leads()
-        && !theirs.history().ancestors().isEmpty()) {
+        && (!theirs.history().ancestors().isEmpty() || isUnlistedAfterLostDisk())) {
       // This directory would adopt the history for good, and the caller may be left over from
-      // another recovery.
+      // before or from another recovery.
       return new Rejected(self + " must first reach a configured member, or hear from the leader");
     }
     if (loss == null && catchingUp && knowsEarlierHolder()) {

@@ -179,7 +179,9 @@ public final class Membership {
       Entry configuration, long lineage, boolean newHistory) {
     Configuration only = Configuration.decode(configuration.body());
     MembershipRecord changed =
-        record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
+        record
+            .with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage))
+            .withoutPeers();
     // Neither the rest of the log nor an admission will ever arrive.
     if (isCatchingUp(configuration.slot()) || record.directory().isWaiting()) {
       changed =

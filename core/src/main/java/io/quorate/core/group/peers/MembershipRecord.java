@@ -76,16 +76,20 @@ record MembershipRecord(
         memberState, directory, starts, changed, history, exclusion, ignored);
   }
 
+  MembershipRecord withoutPeers() {
+    return new MembershipRecord(
+        memberState, directory, starts, new TreeMap<>(), history, exclusion, ignored);
+  }
+
   /** Returns a copy with the new membership, without the records of removed peers. */
   MembershipRecord with(MembershipState changed) {
     SortedMap<NodeId, PeerRecord> known = new TreeMap<>(peers);
     if (changed.slot() > memberState.slot()) {
-      boolean recovered = changed.lineage() != memberState.lineage();
+
       known
           .keySet()
           .removeIf(name ->
-              recovered
-                  || isFormerHolder(name, changed)
+              isFormerHolder(name, changed)
                   || (memberState.slot() > 0
                       && peer(name).directory().isKnown()
                       && isFormerHolder(name, memberState)));

@@ -104,7 +104,12 @@ record MembershipState(
    */
   MembershipState afterForcedRecovery(long at, Configuration singleMember, long newLineage) {
     return new MembershipState(
-        at, singleMember, Status.MEMBER, joinSlot, expectedAfter, newLineage);
+        at,
+        singleMember,
+        Status.MEMBER,
+        Math.min(joinSlot, at),
+        Math.min(expectedAfter, at),
+        newLineage);
   }
 
   /**
@@ -165,7 +170,10 @@ record MembershipState(
     if (isJoinSlotUnknown()) {
       return NonMemberOutcome.AHEAD;
     }
-    return admission.slot() > joinSlot ? NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;
+    // A peer that knew only an earlier holder of the name may have reported too low a join slot.
+    return admission.slot() > Math.max(joinSlot, expectedAfter)
+        ? NonMemberOutcome.REMOVED
+        : NonMemberOutcome.AHEAD;
   }
 
   /**

@@ -77,4 +77,13 @@ abstract class OperatorFixture {
     admin.awaitCaughtUp(List.of(machine));
     return machine;
   }
+
+  void force(SimNode survivor) throws Backend.CannotRecover {
+    inventory.intact().forEach(fleet::stop);
+    new RecoveryTools(fleet, random).forceMembers(survivor, inventory.backend);
+    inventory.beginHistory();
+    inventory.members.put(survivor.id(), survivor);
+    fleet.start(survivor);
+    admin.awaitCaughtUp(inventory.intact());
+  }
 }

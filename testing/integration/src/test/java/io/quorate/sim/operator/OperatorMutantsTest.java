@@ -132,7 +132,28 @@ final class OperatorMutantsTest implements MutantSuite {
                     "false"),
             WrongHolderTest.class,
             "newMemberHoldsItsNameFromTheSlotOfItsAddition",
-            "the announced slot"));
+            "the announced slot"),
+        MutantCase.story(
+            SourceMutant.named("let any caller claim a recovering directory")
+                .replace(ADMISSION, "|| isUnlistedAfterLostDisk()", ""),
+            WrongHolderTest.class,
+            "recoveringReplicaRejectsAnUnlistedCallerOfAnOldHistory",
+            "joins the old history"),
+        MutantCase.story(
+            SourceMutant.named("keep the records of peers in a forced recovery")
+                .replace(Membership.class, ".withoutPeers()", ""),
+            WrongHolderTest.class,
+            "survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers",
+            "no progress"),
+        MutantCase.story(
+            SourceMutant.named("believe the removal of an earlier holder")
+                .replace(
+                    "io.quorate.core.group.peers.MembershipState",
+                    "Math.max(joinSlot, expectedAfter)",
+                    "joinSlot"),
+            WrongHolderTest.class,
+            "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
+            "was removed"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

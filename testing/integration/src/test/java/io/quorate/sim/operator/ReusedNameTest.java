@@ -208,12 +208,7 @@ final class ReusedNameTest extends OperatorFixture {
   void supersededMemberJoinsWithAnEmptyDirectory() throws Backend.CannotRecover {
     SimNode survivor = create("raft");
     SimNode old = add("n2", "b");
-    inventory.intact().forEach(fleet::stop);
-    new RecoveryTools(fleet, random).forceMembers(survivor, inventory.backend);
-    inventory.beginHistory();
-    inventory.members.put(survivor.id(), survivor);
-    fleet.start(survivor);
-    admin.awaitCaughtUp(inventory.intact());
+    force(survivor);
     fleet.start(old);
     assertStops(old, StopReason.SUPERSEDED);
 

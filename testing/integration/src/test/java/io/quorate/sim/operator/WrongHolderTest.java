@@ -5,17 +5,23 @@ package io.quorate.sim.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The wrong machine reaches a replica that does not know the right holder of its name yet. */
@@ -140,6 +146,62 @@ final class WrongHolderTest extends OperatorFixture {
     assertThat(added.membership().admittedDirectory(added.id()).slot())
         .as("the announced slot")
         .isEqualTo(leader.membership().configurationSlot());
+  }
+
+  @Test
+  void recoveringReplicaRejectsAnUnlistedCallerOfAnOldHistory() throws Backend.CannotRecover {
+    SimNode lost = create("vsr");
+    SimNode old = add("n5", "e");
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+
+    startApart(recovering, old);
+
+    assertThat(haveConnected(old, recovering)).as("joins the old history").isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers() throws Backend.CannotRecover {
+    create("raft");
+    add("n2", "b");
+    SimNode survivor = add("n3", "c");
+    survivor.disk().stallUntil(fleet.world().now() + 10 * Fleet.SECOND);
+    admin.sleep(Fleet.SECOND);
+    admin.add(joining("n4", "d"), true);
+    assertThat(survivor.membership().configurationSlot())
+        .isGreaterThan(survivor.disk().lastSlot() + 1);
+
+    force(survivor);
+
+    assertThatCode(() -> add("n2", "b")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain() {
+    List<NodeId> all = Stream.of("n1", "n2", "n3", "n4").map(NodeId::of).toList();
+    NodeId name = all.getLast();
+    List<Membership> peers = all.stream().limit(3).map(each -> started(each, all)).toList();
+    // n1 is adding n4 again, n2 has missed its removal, and n3 has seen only that.
+    peers.get(0).onCommitted(10, Configuration.ofVoters(all.subList(0, 3)));
+    peers.get(0).setLatestConfiguration(Configuration.ofVoters(all));
+    peers.get(2).onCommitted(10, Configuration.ofVoters(all.subList(0, 3)));
+    Membership added = started(name, List.of());
+
+    for (int i = 0; i < peers.size(); i++) {
+      assertThat(added.admit(all.get(i), peers.get(i).handshake(name), true, true)).isNull();
+    }
+  }
+
+  private Membership started(NodeId name, List<NodeId> members) {
+    Membership replica = Membership.read(new SimDisk().members(), name, members, random.nextLong());
+    replica.recordStartup(
+        () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 20, 0, 0, List.of()));
+    return replica;
   }
 
   private void startApart(SimNode... machines) {
