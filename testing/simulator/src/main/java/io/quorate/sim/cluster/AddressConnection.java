@@ -2,24 +2,16 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.client.ReplicaConnector.Identity;
-import io.quorate.core.client.SessionGateway;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A client's connection to an address. Like TCP, it stays with one process until that stops or
  * hangs.
  */
-final class AddressConnection implements ReplicaConnector.Connection, SessionGateway {
+final class AddressConnection extends SimGateway implements ReplicaConnector.Connection {
   private static final long FAILURE_DELAY_NANOS = 1_000_000;
 
   /** The interval plus the timeout of gRPC's keep-alive pings. */
@@ -41,7 +33,7 @@ final class AddressConnection implements ReplicaConnector.Connection, SessionGat
   private @Nullable Target pinged;
   private boolean closed;
 
-  private record Target(SimCluster cluster, SimNode node, int runNumber, Gateway gateway) {}
+  private record Target(SimCluster cluster, SimNode node, int runNumber, SimGateway gateway) {}
 
   AddressConnection(SimConnector owner, String address, ExpectedHistory expected) {
     this.owner = owner;
@@ -115,84 +107,32 @@ final class AddressConnection implements ReplicaConnector.Connection, SessionGat
   }
 
   @Override
-  public void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
-    byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
-    new Call(
-            sink,
-            tag,
-            (to, call) ->
-                to.submit(
-                    openedIn,
-                    nonce,
-                    kind,
-                    session,
-                    sequence,
-                    acknowledgedBelow,
-                    copy,
-                    0,
-                    copy.length,
-                    call,
-                    tag))
-        .start();
+  void send(Request request, ReplySink sink, long tag) {
+    Call call = new Call(sink, tag, request);
+    pending.add(call);
+    if (closed) {
+      call.refused(tag, Refusal.of(RefusalCode.CLOSED, "the connection is closed"));
+    } else if (expected.ready().isDone()) {
+      call.send();
+    }
   }
-
-  @Override
-  public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
-    new Call(sink, tag, (to, call) -> to.read(consistency, query, call, tag)).start();
-  }
-
-  @Override
-  public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-    Call asking = new Call(sink, tag, (to, call) -> to.ask(subject, question, call, tag));
-    asking.listsMembers = subject == Subject.MEMBERS;
-    asking.start();
-  }
-
-  @Override
-  public void admin(AdminCommand command, ReplySink sink, long tag) {
-    new Call(sink, tag, (to, call) -> to.admin(command, call, tag)).start();
-  }
-
-  @Override
-  public void flush() {}
 
   /** A call, which waits until the client knows which history to expect. */
   private final class Call implements ReplySink {
     private final ReplySink sink;
     private final long tag;
-    private final BiConsumer<Gateway, ReplySink> request;
-    private boolean listsMembers;
+    private final Request request;
 
-    Call(ReplySink sink, long tag, BiConsumer<Gateway, ReplySink> request) {
+    Call(ReplySink sink, long tag, Request request) {
       this.sink = sink;
       this.tag = tag;
       this.request = request;
     }
 
-    void start() {
-      pending.add(this);
-      if (closed) {
-        refused(tag, Refusal.of(RefusalCode.CLOSED, "the connection is closed"));
-      } else if (expected.ready().isDone()) {
-        send();
-      }
-    }
-
     void send() {
       Target to = connect();
       if (to != null) {
-        request.accept(to.gateway, this);
+        to.gateway.send(request, this, tag);
       } else {
         Refusal down = Refusal.of(RefusalCode.NOT_READY, "no machine has the address " + address);
         owner.cluster().world().after(FAILURE_DELAY_NANOS, () -> refused(tag, down));
@@ -202,7 +142,7 @@ final class AddressConnection implements ReplicaConnector.Connection, SessionGat
     @Override
     public void done(long unused, long index, long epoch, byte[] result) {
       deliver(() -> {
-        if (listsMembers) {
+        if (request.subject() == Subject.MEMBERS) {
           GroupView.decode(result)
               .configuration()
               .members()

@@ -3,22 +3,14 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ClientHistoryCheck;
 import io.quorate.core.client.GatewayDirectory;
-import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaDoor;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.world.World;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,7 +53,7 @@ final class SimConnections implements GatewayDirectory {
   }
 
   /** Opens a connection whose calls only a replica of the expected history serves. */
-  Gateway open(SimNode node, Supplier<@Nullable GroupHistory> expected) {
+  SimGateway open(SimNode node, Supplier<@Nullable GroupHistory> expected) {
     return new Connection(node, expected);
   }
 
@@ -70,12 +62,7 @@ final class SimConnections implements GatewayDirectory {
     closed = true;
   }
 
-  /** A call to a replica. The response is sent to the given sink with the given tag. */
-  private interface RemoteCall {
-    void invoke(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
-  }
-
-  private final class Connection implements SessionGateway {
+  private final class Connection extends SimGateway {
     private final SimNode node;
     private final Supplier<@Nullable GroupHistory> expected;
     private int connectedTo;
@@ -87,97 +74,40 @@ final class SimConnections implements GatewayDirectory {
     }
 
     @Override
-    public void submit(
-        GroupIdentity openedIn,
-        @Nullable Nonce nonce,
-        CommandKind kind,
-        long session,
-        long sequence,
-        long acknowledgedBelow,
-        byte[] payload,
-        int offset,
-        int payloadBytes,
-        ReplySink sink,
-        long tag) {
-      byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
-      var attempt = new CommandObserver.Attempt(client, node.id(), kind, sequence, copy);
-      sendRequest(
-          64L + payloadBytes,
-          (handler, serverSink, serverTag) -> {
-            Refusal denied = cluster.settings().checkWriteAccess(client, node.id());
-            if (denied != null) {
-              serverSink.refused(serverTag, denied);
-              return;
-            }
-            handler.submit(
-                openedIn,
-                nonce,
-                kind,
-                session,
-                sequence,
-                acknowledgedBelow,
-                copy,
-                0,
-                copy.length,
-                serverSink,
-                serverTag);
-          },
-          cluster.commandObserver().onSend(attempt, sink),
-          tag);
-    }
-
-    @Override
-    public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
-      sendRequest(
-          32L + query.length,
-          (handler, serverSink, serverTag) ->
-              handler.read(consistency, query, serverSink, serverTag),
-          sink,
-          tag);
-    }
-
-    @Override
-    public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-      sendRequest(
-          32L + question.length,
-          (handler, serverSink, serverTag) -> handler.ask(subject, question, serverSink, serverTag),
-          sink,
-          tag);
-    }
-
-    @Override
-    public void admin(AdminCommand command, ReplySink sink, long tag) {
-      sendRequest(
-          32,
-          (handler, serverSink, serverTag) -> handler.admin(command, serverSink, serverTag),
-          sink,
-          tag);
-    }
-
-    @Override
-    public void flush() {}
-
-    private void sendRequest(long sizeBytes, RemoteCall call, ReplySink sink, long tag) {
+    void send(Request request, ReplySink sink, long tag) {
+      ReplySink observed =
+          request.attempt() == null
+              ? sink
+              : cluster.commandObserver().onSend(request.attempt().apply(client, node.id()), sink);
       GroupHistory history = expected.get();
       network.carry(
           client,
           node.machine().value(),
-          sizeBytes,
-          () -> deliverRequest(history, call, sink, tag));
+          request.sizeBytes(),
+          () -> deliver(history, request, observed, tag));
     }
 
-    private void deliverRequest(
-        @Nullable GroupHistory history, RemoteCall call, ReplySink sink, long tag) {
+    private void deliver(
+        @Nullable GroupHistory history, Request request, ReplySink sink, long tag) {
       boolean delivered =
           node.dispatch(handler -> {
             ServerConnection server = server();
-            Refusal otherHistory =
+            long serverTag = server.register(sink, tag);
+            Refusal refusal =
                 ClientHistoryCheck.check(node.id(), handler.history(), history, handler);
-            if (otherHistory != null) {
-              server.refused(server.register(sink, tag), otherHistory);
+            if (refusal != null) {
+              server.refused(serverTag, refusal);
               return;
             }
-            call.invoke(handler, server, server.register(sink, tag));
+            Refusal denied =
+                request.attempt() == null
+                    ? null
+                    : cluster.settings().checkWriteAccess(client, node.id());
+            if (denied == null) {
+              request.call().invoke(handler, server, serverTag);
+            } else {
+              server.refused(serverTag, denied);
+            }
             handler.flush();
           });
       if (!delivered) {

@@ -4,7 +4,6 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.net.SimNetwork;
 import java.sql.Connection;
@@ -74,7 +73,7 @@ final class SimConnector implements ReplicaConnector {
         : running.get(balanced++ % running.size());
   }
 
-  Gateway open(SimNode node, ExpectedHistory expected) {
+  SimGateway open(SimNode node, ExpectedHistory expected) {
     return new SimConnections(cluster(), endpoint, List.of()).open(node, expected::current);
   }
 

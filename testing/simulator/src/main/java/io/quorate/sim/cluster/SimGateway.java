@@ -1,0 +1,75 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.SessionGateway;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.session.Nonce;
+import java.util.Arrays;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the calls of a client into requests for the simulated network. */
+abstract class SimGateway implements SessionGateway {
+  /** A call to a replica. The response is sent to the given sink with the given tag. */
+  interface RemoteCall {
+    void invoke(Gateway handler, ReplySink sink, long tag);
+  }
+
+  /** A call in transit. Only commands have an attempt, and only {@link #ask} has a subject. */
+  record Request(
+      long sizeBytes,
+      @Nullable BiFunction<String, NodeId, CommandObserver.Attempt> attempt,
+      @Nullable Subject subject,
+      RemoteCall call) {}
+
+  abstract void send(Request request, ReplySink sink, long tag);
+
+  @Override
+  public void submit(
+      GroupIdentity openedIn,
+      @Nullable Nonce nonce,
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acked,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
+      long tag) {
+    byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
+    RemoteCall call =
+        (to, reply, id) ->
+            to.submit(
+                openedIn, nonce, kind, session, sequence, acked, copy, 0, copy.length, reply, id);
+    BiFunction<String, NodeId, CommandObserver.Attempt> attempt =
+        (client, replica) -> new CommandObserver.Attempt(client, replica, kind, sequence, copy);
+    send(new Request(64L + payloadBytes, attempt, null, call), sink, tag);
+  }
+
+  @Override
+  public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
+    RemoteCall call = (to, reply, id) -> to.read(consistency, query, reply, id);
+    send(new Request(32L + query.length, null, null, call), sink, tag);
+  }
+
+  @Override
+  public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+    RemoteCall call = (to, reply, id) -> to.ask(subject, question, reply, id);
+    send(new Request(32L + question.length, null, subject, call), sink, tag);
+  }
+
+  @Override
+  public void admin(AdminCommand command, ReplySink sink, long tag) {
+    send(new Request(32, null, null, (to, reply, id) -> to.admin(command, reply, id)), sink, tag);
+  }
+
+  @Override
+  public void flush() {}
+}
