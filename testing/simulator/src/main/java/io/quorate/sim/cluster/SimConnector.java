@@ -4,11 +4,10 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.net.SimNetwork;
+import io.quorate.sim.objectstore.SimBucket;
 import java.sql.Connection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -127,25 +126,35 @@ final class SimConnector implements ReplicaConnector {
         });
   }
 
-  /** Returns true if the client has never had the address of the leader or of a follower. */
+  /**
+   * Returns true if the client has never had the address of a member that leads it to the leader.
+   */
   private boolean isStranded() {
     SimNode leader = helpsIfStranded ? cluster().leader() : null;
-    if (leader == null) {
+    if (leader == null || leader.isPaused()) {
       return false;
     }
     for (SimNode node : cluster().nodes()) {
-      ReplicaStatus status = node.status();
-      boolean follows =
-          node.isLive()
-              && status != null
-              && leader.id().equals(status.leader())
-              && !Objects.requireNonNull(node.report()).isStalled()
-              && !cluster().network().link(endpoint, node.machine().value()).isCut();
-      if ((follows || node.equals(leader)) && learned.contains(hostOf(node.location().address()))) {
+      if (learned.contains(hostOf(node.location().address()))
+          && (node.equals(leader) || canReferTo(leader, node))) {
         return false;
       }
     }
     cluster().world().coverage().hit("client.stranded");
     return true;
+  }
+
+  /** Decides from the injected faults, because a bug could make a replica misjudge its health. */
+  private boolean canReferTo(SimNode leader, SimNode member) {
+    SimBucket bucket = cluster().bucket();
+    boolean lostData =
+        cluster().expended().contains(member.id()) && (member.isAside() || !member.isLive());
+    return leader.canReach(member)
+        && !lostData
+        && !cluster().oracle().isRemoved(member.id())
+        && !cluster().network().link(endpoint, member.machine().value()).isCut()
+        && !member.disk().isFull()
+        && member.disk().stalledUntilNanos() <= cluster().world().now()
+        && (bucket == null || bucket.faults().isReachableFrom(member.machine()));
   }
 }
