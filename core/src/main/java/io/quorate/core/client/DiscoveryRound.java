@@ -301,7 +301,9 @@ final class DiscoveryRound {
   private void conclude(MemberRoute route, Probe current, long nowNanos) {
     Match match = match(route, current);
     boolean misdirected = match == Match.OTHER_NAME || match == Match.OTHER_HISTORY;
-    if (route.isSuspected(nowNanos) && misdirected && isInUse(route, current)) {
+    // No call can fail on a former member, but the wrong replica may be the one that omitted it.
+    boolean suspected = route.isSuspected(nowNanos) || !table.members().contains(route.node);
+    if (suspected && misdirected && isInUse(route, current)) {
       route.reconnect(nowNanos);
     }
     route.clearSuspicion();

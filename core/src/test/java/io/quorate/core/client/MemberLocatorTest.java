@@ -229,6 +229,18 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void reconnectsToAMemberThatAStaleReplicaAtItsAddressOmits() {
+    run(3_000);
+    logged.remove(N3);
+    fail(N1);
+    listen("c", N2, OURS);
+
+    fail(N1);
+
+    assertThat(reconnected).contains("c");
+  }
+
+  @Test
   void keepsFewConnectionsToFormerMembers() {
     NodeId last = N3;
     for (int i = 0; i < 30; i++) {
