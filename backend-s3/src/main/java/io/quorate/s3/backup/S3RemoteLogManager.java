@@ -16,9 +16,11 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.log.HardState;
+import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -260,7 +262,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   private @Nullable RootManifest writeTombstone(
       UUID id, String successor, BlockingObjectStoreClient blockingStore) throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
-      StoredRoot root = lastRootOf(id, read(blockingStore, keys.root()), blockingStore);
+      StoredRoot root = lastRootOf(id, readExpectedRoot(blockingStore), blockingStore);
       if (root == null) {
         return null;
       }
@@ -274,6 +276,17 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     }
     throw new IOException(
         "cannot mark the old log as retired: too many concurrent updates to " + keys.root());
+  }
+
+  /** A store may briefly report the root as missing, and the log would then stay live forever. */
+  private @Nullable StoredRoot readExpectedRoot(BlockingObjectStoreClient blockingStore)
+      throws IOException {
+    StoredRoot root = read(blockingStore, keys.root());
+    if (root != null) {
+      return root;
+    }
+    storeProvider.waitStrategy().sleep(Duration.ofNanos(FatalErrorVerifier.CONFIRMATION_NANOS));
+    return read(blockingStore, keys.root());
   }
 
   /** Returns a log's current root or archived tombstone, or null if the log was never created. */

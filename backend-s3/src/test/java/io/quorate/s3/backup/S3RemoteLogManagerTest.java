@@ -25,15 +25,18 @@ import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.WaitStrategy;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -42,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests log creation and retirement with a crash or a competing replica before each request. */
-final class S3RemoteLogManagerTest {
+public final class S3RemoteLogManagerTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final ObjectKeys KEYS = new ObjectKeys("p", GROUP);
   private static final NodeId NODE = NodeId.of("a");
@@ -201,6 +204,17 @@ final class S3RemoteLogManagerTest {
   }
 
   @Test
+  public void retiresALogWhoseRootIsBrieflyMissing() throws IOException {
+    createAndUse(FIRST, 100);
+    byte[] root = Objects.requireNonNull(objects.get(KEYS.root()));
+    objects.delete(KEYS.root());
+
+    pausedAt(1, () -> objects.put(KEYS.root(), root)).retire(FIRST, "raft");
+
+    assertThat(objects.list(KEYS.snapshots())).as("the old snapshots").isEmpty();
+  }
+
+  @Test
   void neverModifiesTheLiveLogOfAnotherGroup() throws IOException {
     create(log, FIRST, 500);
 
@@ -331,6 +345,32 @@ final class S3RemoteLogManagerTest {
           @Override
           public void close() {}
         };
-    return new S3RemoteLogManager(() -> store, "p", GROUP, PART_BYTES, random);
+    return new S3RemoteLogManager(new WithoutPauses(store), "p", GROUP, PART_BYTES, random);
+  }
+
+  private record WithoutPauses(ObjectStore open)
+      implements S3RemoteLogManager.StoreProvider, WaitStrategy {
+    @Override
+    public WaitStrategy waitStrategy() {
+      return this;
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> future, Duration timeout) {
+      return future.join();
+    }
+
+    @Override
+    public void join(CompletableFuture<?> future) {
+      future.join();
+    }
+
+    @Override
+    public void sleep(Duration duration) {}
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.s3.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
+import io.quorate.s3.backup.S3RemoteLogManagerTest;
 import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
@@ -42,6 +43,15 @@ final class S3MutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            SourceMutant.named("do not retire a log whose root is briefly missing")
+                .replace(
+                    "io.quorate.s3.backup.S3RemoteLogManager",
+                    "readExpectedRoot(blockingStore)",
+                    "read(blockingStore, keys.root())"),
+            S3RemoteLogManagerTest.class,
+            "retiresALogWhoseRootIsBrieflyMissing",
+            "the old snapshots"),
         story(
             OutboxMutants.effectsRunBeforeCatchUp(),
             S3ScenariosTest.class,

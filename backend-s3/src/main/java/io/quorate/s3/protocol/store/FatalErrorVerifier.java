@@ -15,7 +15,8 @@ public final class FatalErrorVerifier {
       ". Restore the object from the bucket's version history and restart, or run"
           + " 'quorate admin rebuild'";
 
-  private static final long CONFIRMATION_NANOS = 5_000_000_000L;
+  /** How long a fault must persist. */
+  public static final long CONFIRMATION_NANOS = 5_000_000_000L;
 
   private @Nullable String suspectedFault;
   private long firstObservedNanos;
