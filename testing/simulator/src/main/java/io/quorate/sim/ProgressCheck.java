@@ -2,6 +2,8 @@
 
 package io.quorate.sim;
 
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.MinorityOutage;
@@ -27,6 +29,7 @@ final class ProgressCheck implements SimulationExtension {
   private static final long LOAD_NANOS = 500_000_000;
 
   private static final long POLL_NANOS = 50_000_000;
+  private static final long COMPARISON_NANOS = 65_000_000_000L;
 
   /** One write can succeed before a defect has its effect. */
   private static final int WRITES = 3;
@@ -87,6 +90,9 @@ final class ProgressCheck implements SimulationExtension {
         return true;
       }
       if (world.now() >= deadlineNanos) {
+        if (endsInDispute(outage)) {
+          return false;
+        }
         world.fail(
             Violation.Kind.NO_PROGRESS,
             "no progress within "
@@ -99,5 +105,28 @@ final class ProgressCheck implements SimulationExtension {
       world.runUntil(world.now() + POLL_NANOS);
     }
     return false;
+  }
+
+  /**
+   * Returns true if the healthy S3 replica is suspended once its comparison has timed out. If only
+   * a broken replica has other results, and does not deliver its state, either of them may be
+   * wrong.
+   */
+  private boolean endsInDispute(MinorityOutage outage) {
+    return cluster.bucket() != null
+        && plan.has(SimFeature.REWORDED)
+        && world.runUntil(
+            () ->
+                cluster.nodes().stream()
+                    .anyMatch(node -> !outage.broken().contains(node) && isDisputed(node)),
+            world.now() + COMPARISON_NANOS);
+  }
+
+  private static boolean isDisputed(SimNode node) {
+    ReplicaReport report = node.report();
+    return report != null
+        && StopReason.RESULTS_DISPUTED
+            .label()
+            .equals(report.protocol().details().get(StopReason.DETAIL));
   }
 }
