@@ -302,6 +302,10 @@ public final class SimCluster {
     return nodes.size() == members.size() ? members : List.copyOf(nodes.keySet());
   }
 
+  boolean hasMachine(NodeId id) {
+    return nodes.containsKey(id);
+  }
+
   /** Returns the IDs of the initial members. */
   public List<NodeId> members() {
     return members;

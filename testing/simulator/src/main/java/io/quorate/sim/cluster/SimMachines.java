@@ -49,7 +49,7 @@ public final class SimMachines {
   /** Returns the replicas of all groups on a machine. */
   public List<SimNode> replicasOn(NodeId machine) {
     return groups.stream()
-        .filter(group -> group.machines().contains(machine))
+        .filter(group -> group.hasMachine(machine))
         .map(group -> group.node(machine))
         .toList();
   }
@@ -128,7 +128,7 @@ public final class SimMachines {
 
   private static boolean carriesHeartbeat(SimCluster group, NodeId from, NodeId to) {
     Link link = group.network().link(from.value(), to.value());
-    return group.machines().contains(from)
+    return group.hasMachine(from)
         && group.node(from).isUp()
         && !group.node(from).isPaused()
         && !link.isCut()
@@ -137,7 +137,7 @@ public final class SimMachines {
 
   /** Lets a live process report which of its replicas have stopped or started. */
   private static void reconnect(SimCluster group, NodeId machine, NodeId peer) {
-    if (!group.machines().containsAll(List.of(machine, peer))) {
+    if (!group.hasMachine(machine) || !group.hasMachine(peer)) {
       return;
     }
     SimNode node = group.node(machine);
