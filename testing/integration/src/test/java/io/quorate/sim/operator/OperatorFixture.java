@@ -30,10 +30,7 @@ abstract class OperatorFixture {
   final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
   final AdminClient admin =
       new AdminClient(
-          fleet,
-          inventory,
-          new HistoryChecker(fleet, inventory, FaultTimes.NONE, new LoadProfile()),
-          random);
+          fleet, inventory, new HistoryChecker(fleet, inventory, 0, new LoadProfile()), random);
 
   OperatorFixture() {
     fleet

@@ -60,7 +60,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   }
 
   private void await(String goal, long extraNanos, BooleanSupplier condition) {
-    long deadlineNanos = Math.max(fleet.world().now(), checker.faults().endNanos()) + TIMEOUT_NANOS;
+    long deadlineNanos = Math.max(fleet.world().now(), checker.faultsEndNanos()) + TIMEOUT_NANOS;
     for (long waited = -extraNanos; !condition.getAsBoolean(); waited += POLL_NANOS) {
       if (waited == ESCALATE_NANOS) {
         reconnect(inventory.voters());
@@ -85,7 +85,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     for (long startNanos = fleet.world().now();
         !attempt.getAsBoolean();
         startNanos = fleet.world().now()) {
-      if (startNanos > checker.faults().endNanos()) {
+      if (startNanos > checker.faultsEndNanos()) {
         fleet.world().fail(goal + " has failed");
       }
       sleep(ESCALATE_NANOS);

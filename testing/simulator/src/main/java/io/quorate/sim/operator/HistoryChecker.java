@@ -24,9 +24,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes to every leader, and checks the invariants. The first write of each history is a marker
@@ -41,11 +41,14 @@ final class HistoryChecker {
 
   private static final int ACCIDENTAL = 0;
 
+  /** The leader of another history, and a member that should make it stop. */
+  private record Contact(SimNode rival, SimNode member) {}
+
   private final Fleet fleet;
   private final World world;
-  private final FaultTimes faults;
+  private final long faultsEndNanos;
   private final Inventory inventory;
-  private final Map<SimNode, Long> rivalSinceNanos = new LinkedHashMap<>();
+  private final Map<Contact, Long> rivalSinceNanos = new LinkedHashMap<>();
 
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
@@ -56,9 +59,9 @@ final class HistoryChecker {
   private long quietUntilNanos;
   private boolean awaitsWrite;
 
-  HistoryChecker(Fleet fleet, Inventory inventory, FaultTimes faults, LoadProfile profile) {
+  HistoryChecker(Fleet fleet, Inventory inventory, long faultsEndNanos, LoadProfile profile) {
     this.profile = profile;
-    this.faults = faults;
+    this.faultsEndNanos = faultsEndNanos;
     this.fleet = fleet;
     this.inventory = inventory;
     world = fleet.world();
@@ -70,8 +73,8 @@ final class HistoryChecker {
     world.after(WRITE_EVERY_NANOS, this::tick);
   }
 
-  FaultTimes faults() {
-    return faults;
+  long faultsEndNanos() {
+    return faultsEndNanos;
   }
 
   /** Suspends the periodic writes until the given time, so that the group can fall asleep. */
@@ -167,7 +170,7 @@ final class HistoryChecker {
         world.fail("the intact member " + member + " has stopped: " + member.haltReason());
       }
     }
-    rivalSinceNanos.keySet().removeIf(rival -> isQuiet() || !hasRole(rival, Role.LEADER));
+    rivalSinceNanos.keySet().removeIf(each -> isQuiet() || !hasRole(each.rival(), Role.LEADER));
     if (!isQuiet()) {
       write();
     }
@@ -247,19 +250,34 @@ final class HistoryChecker {
               + ", but is configured for history "
               + fleet.file(leader).history());
     }
-    Optional<SimNode> witness =
-        inventory.intact().stream()
-            .filter(member -> isCurrent(member) && mustYield(leader, history, member))
-            .findFirst();
-    if (witness.isEmpty() || faults.blocksHandshakes(world.now() - GRACE_NANOS, world.now())) {
-      rivalSinceNanos.remove(leader);
-    } else if (world.now() - rivalSinceNanos.merge(leader, world.now(), Math::min) > GRACE_NANOS) {
-      world.fail(
-          leader
-              + " keeps serving "
-              + (history == ACCIDENTAL ? "a second group" : "a superseded history")
-              + " although it can reach "
-              + witness.get());
+    for (SimNode member : inventory.intact()) {
+      var contact = new Contact(leader, member);
+      Long sinceNanos = rivalSinceNanos.get(contact);
+      if (!isCurrent(member) || !mustYield(leader, history, member)) {
+        rivalSinceNanos.remove(contact);
+      } else if (sinceNanos == null) {
+        rivalSinceNanos.put(contact, world.now());
+        watch(contact, member.membership(), leader.membership());
+      } else if (world.now() - sinceNanos > GRACE_NANOS) {
+        world.fail(
+            leader
+                + " keeps serving "
+                + (history == ACCIDENTAL ? "a second group" : "a superseded history")
+                + " although it can reach "
+                + member);
+      }
+    }
+  }
+
+  /** Restarts the grace period if either of the two restarts or pauses, or their link is cut. */
+  private void watch(Contact contact, @Nullable Membership member, @Nullable Membership rival) {
+    if (rivalSinceNanos.containsKey(contact)
+        && contact.member().membership() == member
+        && contact.rival().membership() == rival
+        && (dials(contact.rival(), contact.member()) || dials(contact.member(), contact.rival()))) {
+      world.after(Fleet.MILLI, () -> watch(contact, member, rival));
+    } else {
+      rivalSinceNanos.remove(contact);
     }
   }
 

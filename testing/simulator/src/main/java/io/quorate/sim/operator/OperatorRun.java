@@ -37,7 +37,8 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
       Fleet fleet, HistoryChecker checker, RandomOperator operator, Applications applications) {}
 
   private final int nodes;
-  private final FaultTimes schedule;
+  private final List<Fault> schedule;
+  private final long faultsEndNanos;
   private final boolean switches;
   private final LoadProfile profile = new LoadProfile();
   private Predicate<NodeId> rewords = machine -> false;
@@ -53,7 +54,8 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
    */
   public OperatorRun(int nodes, List<Fault> schedule, long timeNanos, boolean switches) {
     this.nodes = nodes;
-    this.schedule = new FaultTimes(schedule, timeNanos);
+    this.schedule = schedule;
+    faultsEndNanos = timeNanos;
     this.switches = switches;
   }
 
@@ -71,7 +73,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   public void connect(SimCluster cluster) {
     var fleet = new Fleet(cluster);
     var inventory = new Inventory(fleet.backends().newDefaultSpec(cluster.protocol()));
-    var checker = new HistoryChecker(fleet, inventory, schedule, profile);
+    var checker = new HistoryChecker(fleet, inventory, faultsEndNanos, profile);
     var operator = new RandomOperator(fleet, inventory, checker, switches);
     operator.provisionGroup(nodes);
     parts = new Parts(fleet, checker, operator, new Applications(fleet, inventory, checker));
@@ -87,7 +89,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
     fleet
         .world()
         .at(
-            schedule.endNanos(),
+            faultsEndNanos,
             () -> {
               endFaults.run();
               fleet.applyPartition();
@@ -95,10 +97,10 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
     parts()
         .operator
         .run(
-            schedule.faults().stream()
+            schedule.stream()
                 .filter(step ->
                     step.kind() == FaultKind.OPERATE && step.isFor(fleet.cluster().protocol()))
-                .filter(step -> step.atNanos() <= schedule.endNanos())
+                .filter(step -> step.atNanos() <= faultsEndNanos)
                 .sorted(Comparator.comparingLong(Fault::atNanos))
                 .toList());
     parts().applications.checkProgress();

@@ -77,7 +77,7 @@ final class RandomOperator {
       damage.tolerate(Tolerance.ANY);
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
-    admin.sleep(checker.faults().endNanos() - fleet.world().now());
+    admin.sleep(checker.faultsEndNanos() - fleet.world().now());
     repair();
     reconnect();
     admin.awaitCaughtUp(inventory.intact());
