@@ -105,6 +105,19 @@ class BackendSwitchFaultsTest {
   }
 
   @Test
+  void replicaThatMissedTheSwitchCompletesAQuorumWithoutItsBucket() {
+    startGroup("s3", 3);
+    cluster.kill("n3");
+    switchTo(BackendSwitchOptions.to("raft"));
+    cluster.kill("n2");
+    Path unused = breakBucket();
+
+    cluster.start("n3");
+
+    incrementOnAll();
+  }
+
+  @Test
   void startOfTheNewBackendIsRetried() throws IOException {
     startGroup("raft", 1);
     CompletableFuture<Path> moved = new CompletableFuture<>();
