@@ -648,7 +648,8 @@ public final class SimCommand extends Subcommand {
               FaultScheduleGenerator.ALL,
               FaultScheduleGenerator.REPAIRED,
               FaultScheduleGenerator.CHANGING,
-              List.of(FaultScheduleGenerator.UPGRADE, FaultScheduleGenerator.SWITCH_STEP),
+              List.of(FaultScheduleGenerator.UPGRADE),
+              FaultScheduleGenerator.SWITCHING,
               FaultScheduleGenerator.STORE)
           .flatMap(List::stream)
           .iterator();

@@ -38,6 +38,9 @@ final class FeatureExtensions implements SimulationExtension {
         extensions.add(create(feature, run));
       }
     }
+    if (!extensions.isEmpty() && !run.cluster().isOperated()) {
+      extensions.add(new StallCheck(run));
+    }
   }
 
   private static SimulationExtension create(SimFeature feature, Context run) {

@@ -57,6 +57,14 @@ class FeatureMutantsTest implements MutantSuite {
     MutantCase.Worlds replicas = new MutantCase.Worlds(Replicas.class, 1, 30);
     return List.of(
         new MutantCase(
+            SourceMutant.named("take an idle follower for a stalled one")
+                .replace(
+                    "io.quorate.core.runtime.shared.ReplicationStallDetector",
+                    "applied < groupCommitSlot",
+                    "applied <= groupCommitSlot"),
+            new MutantCase.Worlds(Replicas.class, 3, 30),
+            "reports a stall"),
+        new MutantCase(
             SourceMutant.named("resume the same epoch after a store outage")
                 .replace(
                     "io.quorate.s3.protocol.LeaderState",

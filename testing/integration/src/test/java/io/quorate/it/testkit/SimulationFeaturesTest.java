@@ -102,6 +102,19 @@ class SimulationFeaturesTest {
 
   @Test
   @Tag("full")
+  void healthyGroupsReportNoStalledFollower() {
+    for (String backend : List.of("raft", "vsr", "paxos", "s3")) {
+      Simulation healthy =
+          Simulation.of(backend).nodes(3).faults("none").time(Duration.ofSeconds(12));
+
+      SimResult result = healthy.features("defaults,sleep,bursts,preferred,reworded").run();
+
+      assertThat(result.failure()).as(result::report).isNull();
+    }
+  }
+
+  @Test
+  @Tag("full")
   void theMinimizerDropsUnneededFeatures() {
     // Raft has no object store, so this fault fails the run.
     SimResult failed =
