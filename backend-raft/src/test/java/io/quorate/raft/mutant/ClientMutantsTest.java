@@ -58,6 +58,12 @@ final class ClientMutantsTest implements MutantSuite {
             RaftScenariosTest.class,
             "distantFollowerServesReads",
             "reads on the distant follower"),
+        MutantCase.story(
+            SourceMutant.named("keep leading with a quorum that cannot write")
+                .replace("io.quorate.core.quorum.LeaderCoordinator", " || blocked", ""),
+            RaftScenariosTest.class,
+            "leaderThatDependsOnABrokenDiskIsReplaced",
+            "a new leader"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

@@ -36,6 +36,10 @@ public final class FollowerTracker<F extends FollowerProgress>
   private final QuiescenceTracker quiescence;
   private final FullDiskTracker fullDisks;
   private final List<F> followers = new ArrayList<>();
+  private long blockedSinceNanos;
+
+  /** The sum of the slots of the followers that block commits, or -1 if none does. */
+  private long blockedAt = -1;
 
   FollowerTracker(
       LeaderOperations protocol,
@@ -155,13 +159,50 @@ public final class FollowerTracker<F extends FollowerProgress>
     return fullDisks.shouldTransferLeadership();
   }
 
+  /**
+   * Returns for how long followers with hung or full disks have kept this leader from committing,
+   * although another leader could commit if it heard the silent followers. Call this once per tick.
+   */
+  long blockedNanos(Now now) {
+    boolean anySilent = false;
+    long slots = 0;
+    for (F follower : followers) {
+      anySilent |= !isAlive(follower, now);
+      slots +=
+          isBlocking(follower, now) && !fullDisks.isFull(follower.node()) ? follower.match() : 0;
+    }
+    boolean blocked =
+        anySilent
+            && !isQuorum(voter -> isAlive(voter, now) && !isBlocking(find(voter), now))
+            && isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now));
+    if (!blocked || slots != blockedAt) {
+      blockedSinceNanos = now.monotonicNanos();
+    }
+    blockedAt = blocked ? slots : -1;
+    return now.monotonicNanos() - blockedSinceNanos;
+  }
+
+  /** A snapshot or a recovery may take any time, and a new leader would restart it. */
+  private boolean isBlocking(@Nullable F follower, Now now) {
+    return follower != null
+        && isAlive(follower, now)
+        && follower.snapshot() == null
+        && follower.countsTowardsQuorum()
+        && (fullDisks.isFull(follower.node())
+            || (follower.match() <= log.commit() && log.commit() < log.last()));
+  }
+
+  private boolean isQuorum(Predicate<NodeId> voters) {
+    return protocol.quorumReached(voter -> voters.test(voter) ? 1 : 0) == 1;
+  }
+
   private void recomputeDiskQuorum(Now now) {
     fullDisks.recompute(
         voter -> {
           F follower = find(voter);
           return follower != null && follower.countsTowardsQuorum() && isAlive(follower, now);
         },
-        holds -> protocol.quorumReached(voter -> holds.test(voter) ? 1 : 0) == 1);
+        this::isQuorum);
   }
 
   /**

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param <F> the protocol's record of a follower
  */
 public final class LeaderCoordinator<F extends FollowerProgress> {
+  /** How long a leader waits for a follower that it needs, plus the time to send at 1 MB/s. */
+  private static final long BLOCKED_NANOS_MAX = 10_000_000_000L;
+
+  private static final long BLOCKED_NANOS_PER_BYTE = 1_000;
+
   private final LeaderOperations protocol;
   private final ReplicaLog log;
   private final NodeId self;
@@ -228,7 +233,8 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
 
   /**
    * Aborts a leadership transfer that has timed out, and starts a new one if the leader's disk is
-   * stalled or full. Call this at the start of each tick.
+   * stalled or full, or if it depends on a follower with such a disk. Call this at the start of
+   * each tick.
    *
    * @return true if this call aborted a transfer that had been started because the leader's disk is
    *     full, stalled or damaged
@@ -236,7 +242,9 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     boolean failed = transfer.abortIfTimedOut(now, out);
     boolean othersHaveSpace = followers.checkDisks(diskFull, now);
-    if ((diskStalled || othersHaveSpace) && !transfer.isRunning()) {
+    boolean blocked =
+        followers.blockedNanos(now) > BLOCKED_NANOS_MAX + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
+    if ((diskStalled || othersHaveSpace || blocked) && !transfer.isRunning()) {
       transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
     }
     return failed;

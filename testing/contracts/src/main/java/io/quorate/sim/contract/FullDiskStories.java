@@ -11,7 +11,7 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.List;
 
-/** Disk-full scenarios. Each takes a group of three replicas that has just elected a leader. */
+/** Disk-full scenarios. Each takes a group that has just elected a leader. */
 public final class FullDiskStories {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LONG = Duration.ofSeconds(30);
@@ -131,5 +131,43 @@ public final class FullDiskStories {
   private static String healthOf(SimNode node) {
     ReplicaReport report = node.report();
     return report == null ? "" : report.health();
+  }
+
+  /** Two followers hear the leader, so they start no election, but it does not hear them. */
+  static void leaderDependsOnABrokenDisk(Scenario s, boolean full) {
+    s.await(s.client(1).put(1, 1));
+    SimNode old = s.leader();
+    s.cutOneWay(s.follower(1), old);
+    s.cutOneWay(s.follower(2), old);
+    if (full) {
+      s.follower(3).disk().setFull(true);
+    } else {
+      s.stallDisk(s.follower(3), Duration.ofSeconds(20));
+    }
+    s.client(1).put(1, 2);
+    s.untilAnotherLeads(Duration.ofSeconds(15), old);
+    s.await(s.client(2).put(1, 3));
+    s.heal();
+    s.check();
+  }
+
+  static void bareQuorumKeepsItsLeader(Scenario s) {
+    s.await(s.client(1).put(1, 1));
+    s.untilEqual();
+    s.crash(s.follower(1));
+    s.crash(s.follower(2));
+    int elections = s.cluster().oracle().leaders().size();
+    for (int i = 0; i < 8; i++) {
+      s.stallDisk(s.follower(3), Duration.ofSeconds(3));
+      s.await(s.client(1).put(1, i));
+    }
+    assertThat(s.cluster().oracle().leaders()).as("leaders with a slow disk").hasSize(elections);
+
+    s.stallDisk(s.follower(3), Duration.ofSeconds(15));
+    s.client(1).put(1, 10);
+    s.run(Duration.ofSeconds(15));
+    s.await(s.client(2).put(1, 11));
+    s.heal();
+    s.check();
   }
 }

@@ -114,4 +114,19 @@ public interface QuorumContract
       LostMemoryStories.aSecondRestartProvesNothing(s, fault);
     }
   }
+
+  @Test
+  @Tag("full")
+  default void leaderThatDependsOnABrokenDiskIsReplaced() {
+    for (boolean full : new boolean[] {false, true}) {
+      FullDiskStories.leaderDependsOnABrokenDisk(
+          Scenario.of(withDefaults()).nodes(5).seed(7).start(), full);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  default void bareQuorumKeepsItsLeaderAndOutlastsAHungDisk() {
+    FullDiskStories.bareQuorumKeepsItsLeader(Scenario.of(withDefaults()).nodes(5).seed(7).start());
+  }
 }
