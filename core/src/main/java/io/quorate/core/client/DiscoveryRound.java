@@ -280,7 +280,7 @@ final class DiscoveryRound {
       return;
     }
     // A replica of the wrong group must not confirm its history with the addresses that it reports.
-    if (!expected.needsConfirmation() || route.isSuspected(nowNanos) || route.equals(wanted)) {
+    if (!expected.needsConfirmation() || isSuspected(route, nowNanos) || route.equals(wanted)) {
       for (String address : route.candidates()) {
         boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));
         Connection connection = known ? null : table.tryConnect(address);
@@ -293,6 +293,11 @@ final class DiscoveryRound {
     }
   }
 
+  /** No call can fail on a former member, but a stale replica may have omitted it wrongly. */
+  private boolean isSuspected(MemberRoute route, long nowNanos) {
+    return route.isSuspected(nowNanos) || !table.members().contains(route.node);
+  }
+
   /** Returns false if this round or another one has replaced or closed the probe's connection. */
   private boolean isInUse(MemberRoute route, Probe probe) {
     return route.equals(table.route(route.node)) && route.connection().equals(probe.connection);
@@ -301,9 +306,7 @@ final class DiscoveryRound {
   private void conclude(MemberRoute route, Probe current, long nowNanos) {
     Match match = match(route, current);
     boolean misdirected = match == Match.OTHER_NAME || match == Match.OTHER_HISTORY;
-    // No call can fail on a former member, but the wrong replica may be the one that omitted it.
-    boolean suspected = route.isSuspected(nowNanos) || !table.members().contains(route.node);
-    if (suspected && misdirected && isInUse(route, current)) {
+    if (isSuspected(route, nowNanos) && misdirected && isInUse(route, current)) {
       route.reconnect(nowNanos);
     }
     route.clearSuspicion();

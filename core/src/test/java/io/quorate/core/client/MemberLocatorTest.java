@@ -241,6 +241,26 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void findsAMovedMemberThatTheLastKnownReplicaOmitted() {
+    NodeId added = NodeId.of("n4");
+    listeners.keySet().retainAll(Set.of("a")); // No majority ever confirms the history.
+    for (String address : List.of("x", "y")) {
+      logged.put(added, address);
+      fail(N1);
+    }
+    logged.remove(added);
+    fail(N1);
+    fail(N1);
+
+    listeners.clear();
+    logged.put(added, "y");
+    listen("y", added, OURS);
+    fail(N1);
+
+    assertThat(locator.addresses()).containsEntry(added, "y");
+  }
+
+  @Test
   void keepsFewConnectionsToFormerMembers() {
     NodeId last = N3;
     for (int i = 0; i < 30; i++) {
