@@ -169,6 +169,22 @@ final class ChannelPoolTest {
     Await.until("the reason is current", () -> problem.get().contains("no server is listening"));
   }
 
+  @Test
+  void aGroupWhoseCallEndsLateLearnsThatThePortHasClosed() throws IOException {
+    int port;
+    try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = closed.getLocalPort();
+    }
+    SharedConnector.Member late = join(port);
+    keepDialing(join(port), new AtomicReference<>());
+    Await.until("the process is down", late::isDownForAll);
+
+    var problem = new AtomicReference<>("");
+    var unused = late.retry(() -> keepDialing(late, problem), 0, true);
+
+    Await.until("the reason is current", () -> problem.get().contains("no server is listening"));
+  }
+
   private static void keepDialing(SharedConnector.Member member, AtomicReference<String> problem) {
     member.open(
         Duration.ofSeconds(30),

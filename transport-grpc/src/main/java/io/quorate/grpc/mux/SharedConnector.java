@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,6 @@ public final class SharedConnector {
   private CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
 
   private Duration timeout = Duration.ZERO;
-  private boolean problemChanged;
   private boolean redialScheduled;
   private int dials;
   private int handshakes;
@@ -166,7 +166,7 @@ public final class SharedConnector {
     if (own.complete(null)) {
       problem = null;
       backoff.reset();
-      resumeParked();
+      resumeParked(member -> true);
       advance();
       closeLaterIfUnused(current);
     }
@@ -187,10 +187,8 @@ public final class SharedConnector {
     requests.clear();
     EventLoops.shared().forEachInBatches(failed, request -> request.onFailure().accept(reason));
     // A new text counts once it repeats, or texts that vary would wake all groups on each attempt.
-    boolean settled = problemChanged && reason.equals(before);
-    problemChanged = before != null && !reason.equals(before);
-    if (settled || (before != null && before.kind() != reason.kind())) {
-      resumeParked(); // Each group must report the new reason.
+    if (before != null && (reason.equals(before) || reason.kind() != before.kind())) {
+      resumeParked(member -> !reason.equals(member.knownProblem)); // Each group must report it.
     }
     scheduleRedial();
   }
@@ -215,9 +213,9 @@ public final class SharedConnector {
             backoff.afterDisconnect(0));
   }
 
-  private void resumeParked() {
-    List<Runnable> retries = List.copyOf(parked.values());
-    parked.clear();
+  private void resumeParked(Predicate<Member> which) {
+    List<Member> resumed = parked.keySet().stream().filter(which).toList();
+    List<Runnable> retries = resumed.stream().map(parked::remove).toList();
     EventLoops.shared().forEachInBatches(retries, Runnable::run);
   }
 
@@ -261,6 +259,9 @@ public final class SharedConnector {
     private final Runnable onLeave;
     private final AtomicBoolean left = new AtomicBoolean();
 
+    /** Why this member's last request failed, or null if it got a connection. */
+    private @Nullable ConnectionFailureReason knownProblem;
+
     private Member(Runnable onLeave) {
       this.onLeave = onLeave;
     }
@@ -273,7 +274,8 @@ public final class SharedConnector {
       loop.execute(() -> {
         forgetRetry();
         timeout = connectTimeout;
-        requests.add(new Request(onOpened, onFailure));
+        knownProblem = null;
+        requests.add(new Request(onOpened, onFailure.andThen(reason -> knownProblem = reason)));
         if (!isDownForAll()) {
           advance();
         } else if (requests.size() == 1) {
