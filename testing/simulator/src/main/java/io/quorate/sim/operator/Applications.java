@@ -84,7 +84,7 @@ final class Applications {
       }
       history = inventory.history;
     }
-    poll(remote());
+    if (remote != null || checker.hasHistoryBegun()) { poll(remote()); }
     if (stopped && !hasRemoteProgressed()) {
       remote().submit();
     }
