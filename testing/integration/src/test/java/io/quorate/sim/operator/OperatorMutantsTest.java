@@ -54,17 +54,17 @@ final class OperatorMutantsTest implements MutantSuite {
         new MutantCase(
             SourceMutant.named("believe a caller that expected another replica")
                 .replace(ADMISSION, "!theirs.addressee().equals(self.value())", "false"),
-            new MutantCase.Worlds(MinimizedSeeds.class, 21, 100),
+            new MutantCase.Worlds(MinimizedSeeds.class, 14, 100),
             "the intact member"),
         detected(
             SourceMutant.named("let a switched directory override a file that names another log")
                 .replace(StartupPolicy.class, "if (location == Location.SAME)", "if (true)"),
-            1_744,
+            31,
             "but is configured for history"),
         detected(
             SourceMutant.named("let only a dialed member stop a second group")
                 .replace(HISTORY, "(atMemberAddress || knewThisAddress)", "atMemberAddress"),
-            7_000,
+            12,
             "keeps serving a second group"),
         detected(
             SourceMutant.named("believe a claim about an earlier holder of the name")
@@ -72,12 +72,12 @@ final class OperatorMutantsTest implements MutantSuite {
                     DETECTOR,
                     "own.id() == known.id() || witness.hasMet(replica)",
                     "own.id() == known.id() || witness.hasMet(replica) || !waiting"),
-            373,
+            8,
             "the intact member"),
         detected(
             SourceMutant.named("only reject a descendant")
                 .replace(HISTORY, "relation == Relation.ANCESTOR && dialed", "false"),
-            921,
+            1,
             "keeps serving a superseded history"),
         detected(
             SourceMutant.named("do not detect a second group across a backend switch")
@@ -86,7 +86,7 @@ final class OperatorMutantsTest implements MutantSuite {
                     "? histories().decide()",
                     "&& !histories().relation().name().equals(\"UNRELATED\") ?"
                         + " histories().decide()"),
-            11_198,
+            134,
             "keeps serving a second group"),
         MutantCase.story(
             SourceMutant.named("do not answer an old machine whose name is connected")

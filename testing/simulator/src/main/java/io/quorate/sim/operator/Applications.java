@@ -84,7 +84,9 @@ final class Applications {
       }
       history = inventory.history;
     }
-    if (remote != null || checker.hasHistoryBegun()) { poll(remote()); }
+    if (remote != null || checker.hasHistoryBegun()) {
+      poll(remote());
+    }
     if (stopped && !hasRemoteProgressed()) {
       remote().submit();
     }
