@@ -359,6 +359,7 @@ public final class Replica implements AutoCloseable {
           components.applyOptions().skipped());
     }
     components.storage().members().announceFeatureLevel(components.featureLevelMax());
+    shared.group.restore(durable);
     loop.restore(durable, components.clock().now());
     if (generation.wasLeader()) {
       loop.startEarlyElection(components.clock().now());

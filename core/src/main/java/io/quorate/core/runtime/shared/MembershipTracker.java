@@ -7,6 +7,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
@@ -14,6 +15,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -31,6 +33,12 @@ public final class MembershipTracker {
   private volatile Configuration latest;
 
   /**
+   * The stored and later member lists, while a restarted core may still report an earlier one.
+   * Empty otherwise. Guarded by this.
+   */
+  private final List<List<Member>> upToDate = new ArrayList<>();
+
+  /**
    * Creates the tracker.
    *
    * @param initialVoters the voters to use until a configuration is found in the log or the data
@@ -43,6 +51,23 @@ public final class MembershipTracker {
     this.transport = transport;
   }
 
+  /**
+   * Called before the core starts. Commit markers are not synced, so the core may return to a
+   * configuration before the stored one. Its addresses may lead to no peer from which to catch up.
+   */
+  public synchronized void restore(DurableState state) {
+    long slot = members.configurationSlot();
+    SnapshotRef snapshot = state.snapshot();
+    if (slot > (snapshot == null ? 0 : snapshot.slot())) {
+      upToDate.add(members.configuration().members());
+      for (Entry entry : state.configurations()) {
+        if (entry.slot() > slot) {
+          upToDate.add(Configuration.decode(entry.body()).members());
+        }
+      }
+    }
+  }
+
   /** Returns the latest configuration, committed or not. Never blocks. */
   public Configuration latest() {
     return latest;
@@ -53,6 +78,9 @@ public final class MembershipTracker {
     members.setLatestConfiguration(next);
     synchronized (this) {
       inForce = next;
+      if (upToDate.contains(next.members())) {
+        upToDate.clear();
+      }
     }
     if (!next.members().isEmpty()) {
       latest = next;
@@ -78,6 +106,9 @@ public final class MembershipTracker {
   private void onCommitted(long slot, byte[] configuration) {
     if (configuration.length > 0
         && members.onCommitted(slot, Configuration.decode(configuration))) {
+      synchronized (this) {
+        upToDate.clear();
+      }
       connect();
     }
   }
@@ -99,7 +130,11 @@ public final class MembershipTracker {
     }
     TreeMap<NodeId, Member> wanted = new TreeMap<>();
     members.configuration().members().forEach(member -> wanted.put(member.node(), member));
-    inForce.members().forEach(member -> wanted.put(member.node(), member));
+    for (Member member : inForce.members()) {
+      if (upToDate.isEmpty() || !wanted.containsKey(member.node())) {
+        wanted.put(member.node(), member);
+      }
+    }
     wanted.keySet().removeIf(skipped);
     transport.members(List.copyOf(wanted.values()));
   }

@@ -4,15 +4,21 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rare states in which the simulator's liveness checks must pass. */
+/** Rare states that random seeds found, in which the group must stay live. */
 @Tag("full")
-class LivenessScenariosTest {
+public class LivenessScenariosTest {
   @Test
   void aDeadVoterBlocksTheRecoveryOfThePreferredLeader() {
     assertPasses(
@@ -27,6 +33,33 @@ class LivenessScenariosTest {
         at 1100ms crash n4 for 100ms
         at 2s lose-disk n1 for 100ms
         """);
+  }
+
+  @Test
+  public void aRestartedReplicaKeepsTheNewAddressOfAPeer() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      s.cluster().expectChanges();
+      s.run(Duration.ofSeconds(1));
+      SimNode leader = s.leader();
+      SimNode moved = s.follower(1);
+      s.happens("move " + moved.id() + " for 100ms"); // The first configuration has no addresses.
+      s.run(Duration.ofSeconds(2));
+      long slot = leader.membership().configurationSlot();
+      s.happens("move " + moved.id() + " by 1s for 100ms");
+      s.until(
+          () -> leader.membership().configurationSlot() > slot,
+          Duration.ofSeconds(5),
+          "the move is applied");
+
+      s.cluster().nodes().forEach(s::crash); // The log does not record the commit yet.
+      s.restart(leader);
+      s.run(Duration.ofMillis(100));
+
+      assertThat(NodeLocation.of(leader).known())
+          .as("the addresses on " + backend)
+          .containsEntry(moved.id(), NodeLocation.of(moved).address());
+    }
   }
 
   private static void assertPasses(String backend, String script) {

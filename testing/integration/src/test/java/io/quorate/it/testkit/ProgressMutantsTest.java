@@ -70,6 +70,15 @@ class ProgressMutantsTest implements MutantSuite {
             "s3FollowerWaitsForSpaceToStoreASnapshot",
             "does not match the checksum"),
         MutantCase.story(
+            SourceMutant.named("return to outdated addresses after a restart")
+                .replace(
+                    "io.quorate.core.runtime.shared.MembershipTracker",
+                    "upToDate.isEmpty()",
+                    "true"),
+            LivenessScenariosTest.class,
+            "aRestartedReplicaKeepsTheNewAddressOfAPeer",
+            "the addresses on"),
+        MutantCase.story(
             SourceMutant.named("ignore calls that end before their attempt times out")
                 .replace(
                     "io.quorate.core.client.CallScheduler",
