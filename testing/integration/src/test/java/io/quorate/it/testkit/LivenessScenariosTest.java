@@ -31,7 +31,7 @@ public class LivenessScenariosTest {
         features defaults,sleep,preferred
         at 1s rot n4 by 1
         at 1100ms crash n4 for 100ms
-        at 2s lose-disk n1 for 100ms
+        at 2s lose-disk n5 for 100ms
         """);
   }
 
