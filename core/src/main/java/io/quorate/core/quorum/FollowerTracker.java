@@ -182,6 +182,11 @@ public final class FollowerTracker<F extends FollowerProgress>
     return now.monotonicNanos() - blockedSinceNanos;
   }
 
+  /** Returns true if every follower has acknowledged a heartbeat, and is still alive. */
+  boolean hearsAll(Now now) {
+    return followers.stream().allMatch(each -> each.round() > 0 && isAlive(each, now));
+  }
+
   /** A snapshot or a recovery may take any time, and a new leader would restart it. */
   private boolean isBlocking(@Nullable F follower, Now now) {
     return follower != null

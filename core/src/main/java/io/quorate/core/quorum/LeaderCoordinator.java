@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderCoordinator<F extends FollowerProgress> {
   /** How long a leader waits for a follower that it needs, plus the time to send at 1 MB/s. */
-  private static final long BLOCKED_NANOS_MAX = 10_000_000_000L;
+  private static final long BLOCKED_NANOS = 10_000_000_000L;
 
   private static final long BLOCKED_NANOS_PER_BYTE = 1_000;
+  private static final int DOUBLINGS_MAX = 13;
 
   private final LeaderOperations protocol;
   private final ReplicaLog log;
@@ -43,6 +44,13 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   private final ProposalThrottler throttler;
   private long uncommittedBytes;
   private @Nullable String stepDownReason;
+  private boolean blocked;
+
+  /**
+   * How many epochs this replica has ended while blocked. Each doubles the wait: if the silent
+   * followers are down, no leader can help, and elections use up the last space of a full disk.
+   */
+  private int blockedEpochs;
 
   /**
    * Creates an instance without followers. The constructor does not call the protocol.
@@ -242,12 +250,24 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     boolean failed = transfer.abortIfTimedOut(now, out);
     boolean othersHaveSpace = followers.checkDisks(diskFull, now);
-    boolean blocked =
-        followers.blockedNanos(now) > BLOCKED_NANOS_MAX + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
+    if (blockedEpochs > 0 && followers.hearsAll(now)) {
+      blockedEpochs = 0;
+    }
+    long waitNanos = BLOCKED_NANOS << Math.min(blockedEpochs, DOUBLINGS_MAX);
+    blocked = followers.blockedNanos(now) > waitNanos + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
     if ((diskStalled || othersHaveSpace || blocked) && !transfer.isRunning()) {
       transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
     }
     return failed;
+  }
+
+  /** Returns the count that this replica's next epoch starts with. */
+  int blockedEpochs() {
+    return blockedEpochs + (blocked ? 1 : 0);
+  }
+
+  void setBlockedEpochs(int count) {
+    blockedEpochs = count;
   }
 
   /** Returns true if a regular heartbeat is due. A leader that has resigned sends none. */

@@ -32,6 +32,7 @@ public final class RequestRouter {
   private final ForwardedReads reads;
   private @Nullable LeaderCoordinator<?> leader;
   private @Nullable Configuration announced;
+  private int blockedEpochs;
 
   /**
    * Creates a router for a replica that is not yet the leader.
@@ -60,6 +61,7 @@ public final class RequestRouter {
         Refusal.of(
             RefusalCode.NOT_READY, "this replica has just become the leader; retry the read"),
         out);
+    coordinator.setBlockedEpochs(blockedEpochs);
     leader = coordinator;
   }
 
@@ -69,6 +71,7 @@ public final class RequestRouter {
    */
   public void stepDown(Effects out) {
     if (leader != null) {
+      blockedEpochs = leader.blockedEpochs();
       leader.onStepDown(out);
       leader = null;
     }

@@ -151,6 +151,18 @@ public final class FullDiskStories {
     s.check();
   }
 
+  /** No leader can help here, and each election uses some of the space that is left. */
+  static void fullBareQuorumRarelyElects(Scenario s) {
+    s.await(s.client(1).put(1, 1));
+    s.follower(3).disk().setFull(true);
+    s.crash(s.follower(1));
+    s.crash(s.follower(2));
+    s.client(1).put(1, 2);
+    s.run(Duration.ofSeconds(90));
+    assertThat(s.cluster().oracle().leaders()).as("leaders with a full disk").hasSizeLessThan(7);
+    assertReadsSucceed(s);
+  }
+
   static void bareQuorumKeepsItsLeader(Scenario s) {
     s.await(s.client(1).put(1, 1));
     s.untilEqual();

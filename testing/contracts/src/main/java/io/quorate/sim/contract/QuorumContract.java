@@ -126,6 +126,13 @@ public interface QuorumContract
 
   @Test
   @Tag("full")
+  default void bareQuorumWithAFullDiskRarelyElects() {
+    FullDiskStories.fullBareQuorumRarelyElects(
+        Scenario.of(withDefaults()).nodes(5).seed(7).start());
+  }
+
+  @Test
+  @Tag("full")
   default void bareQuorumKeepsItsLeaderAndOutlastsAHungDisk() {
     FullDiskStories.bareQuorumKeepsItsLeader(Scenario.of(withDefaults()).nodes(5).seed(7).start());
   }
