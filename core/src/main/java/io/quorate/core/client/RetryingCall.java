@@ -296,7 +296,6 @@ final class RetryingCall<T> implements ReplySink {
 
   private void retry(long tag, Refusal refusal, long minDelayNanos) {
     RefusalAction action = RefusalAction.of(refusal);
-    boolean elsewhere = true;
     boolean otherAttemptOpen;
     long sent;
     long pause;
@@ -312,8 +311,9 @@ final class RetryingCall<T> implements ReplySink {
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
       pause = minDelayNanos + action.pauseNanos(backoff);
       NodeId node = target;
-      if (node != null && action.failsOver()) {
-        elsewhere = failOver(node, refusal.leader());
+      boolean elsewhere = node == null || (action.failsOver() && failOver(node, refusal.leader()));
+      if (elsewhere && action == RefusalAction.REDIRECT && backoff.trySkip()) {
+        pause = 0;
       }
     }
     boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
@@ -335,8 +335,7 @@ final class RetryingCall<T> implements ReplySink {
         && queue.onOverloaded(place, refusal, scheduler.nowNanos())) {
       return;
     }
-    boolean immediately = elsewhere && action == RefusalAction.REDIRECT;
-    scheduler.retryLater(this, immediately ? 0 : pause);
+    scheduler.retryLater(this, pause);
   }
 
   @Override

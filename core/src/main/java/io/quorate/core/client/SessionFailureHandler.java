@@ -139,7 +139,7 @@ final class SessionFailureHandler {
     }
     boolean known = current && scheduler.router().failOver(from.node, refusal.leader());
     boolean immediately = known && action == RefusalAction.REDIRECT;
-    resendAfter(from, immediately ? unused -> 0 : action::pauseNanos);
+    resendAfter(from, pause -> immediately && pause.trySkip() ? 0 : action.pauseNanos(pause));
   }
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {

@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
  * together. All results are in nanoseconds. Not thread-safe.
  */
 public final class Backoff {
+  private static final int SKIPS_MAX = 8;
   private static final int ELECTION_RETRIES = 12;
   private static final int ELECTION_CEILING_FACTOR = 4;
   private static final int SLOW_GROWTH_DIVISOR = 16;
@@ -21,6 +22,7 @@ public final class Backoff {
   private final RandomGenerator random;
   private long ceilingNanos;
   private int failures;
+  private int skips;
   private boolean growsSlowly;
 
   /** Creates a backoff with no recorded failures. */
@@ -85,9 +87,18 @@ public final class Backoff {
     growsSlowly = true;
   }
 
+  /**
+   * Returns true if a redirect may be followed without a delay. Only the first few after a reset
+   * may, because two replicas name each other during a leadership transfer.
+   */
+  public boolean trySkip() {
+    return skips++ < SKIPS_MAX;
+  }
+
   /** Resets the backoff to its minimum. */
   public void reset() {
     failures = 0;
+    skips = 0;
     growsSlowly = false;
     ceilingNanos = minNanos;
   }

@@ -74,6 +74,32 @@ class LogClientTest {
   }
 
   @Test
+  void callBacksOffIfTwoReplicasNameEachOther() {
+    assertBacksOffInARedirectLoop(client.submitIdempotent(bytes("a")));
+  }
+
+  @Test
+  void sessionBacksOffIfTwoReplicasNameEachOther() {
+    assertBacksOffInARedirectLoop(open(7).submit(bytes("a")));
+  }
+
+  private void assertBacksOffInARedirectLoop(CompletableFuture<Receipt> receipt) {
+    int requests = 0;
+    for (int millis = 0; millis < 1_000; millis++) {
+      NodeId other = NodeId.of(replicas.at("n1").received.isEmpty() ? "n1" : "n2");
+      for (ReceivedRequest request : replicas.takeAll()) {
+        request.reject(RefusalCode.NOT_LEADER, other);
+        requests++;
+      }
+      host.advance(1);
+    }
+    assertThat(requests).isLessThan(50);
+    host.advance(1_000);
+    replicas.takeAll().forEach(request -> request.reply("A"));
+    assertThat(receipt).isCompleted();
+  }
+
+  @Test
   void timerFailureFailsAllCalls() {
     Session session = open(7);
     CompletableFuture<Receipt> before = session.submit(bytes("a"));
