@@ -36,6 +36,7 @@ final class CallScheduler {
   private final RandomGenerator random;
   private final Runnable wake;
   private final ClientRouter router;
+  private final WatchPositions positions = new WatchPositions();
   private final CallQueue commands;
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
@@ -240,6 +241,10 @@ final class CallScheduler {
 
   ClientRouter router() {
     return router;
+  }
+
+  WatchPositions positions() {
+    return positions;
   }
 
   Backlog.Totals sessionTotals() {

@@ -52,7 +52,8 @@ final class ClientSession implements Session {
 
     @Override
     public void done(long sequence, long index, long epoch, byte[] result) {
-      onResponse(sequence, new Receipt(index, epoch, result), null);
+      onResponse(
+          sequence, scheduler.positions().onReceipt(new Receipt(index, epoch, result)), null);
     }
 
     @Override

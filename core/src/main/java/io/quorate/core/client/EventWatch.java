@@ -259,7 +259,7 @@ final class EventWatch implements Watch {
    */
   private boolean followHistory() {
     GroupHistory current = directory.history();
-    client.onHistorySeen(current);
+    client.calls().positions().onSeen(current);
     Relation relation = current.relationTo(history);
     if (relation.differs() && relation != Relation.DESCENDANT) {
       terminate(

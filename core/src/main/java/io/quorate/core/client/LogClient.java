@@ -9,7 +9,6 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Watch;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
@@ -50,20 +49,11 @@ public final class LogClient implements ReplicatedLog, Actor {
   private final CallScheduler calls;
   private final SessionManager sessions;
   private final ManagedSession managed;
+  private final Function<Receipt, byte[]> readResult;
+  private final Function<Receipt, Receipt> commandResult;
   private final Object lock = new Object();
   private final Set<EventWatch> watches = new HashSet<>();
   private boolean closed;
-
-  /** The directory's history as of the last turn, which is when it changes. */
-  private volatile GroupHistory currentHistory = GroupHistory.UNKNOWN;
-
-  /**
-   * The history from which the application has its watch positions. The client may move to a
-   * recreated group at any time, but the application only follows with a read or a watch.
-   */
-  private volatile GroupHistory seenHistory = GroupHistory.UNKNOWN;
-
-  private final Function<Receipt, byte[]> readResult = this::onReadResult;
   private volatile ActorHost.@Nullable Handle handle;
 
   private LogClient(
@@ -80,6 +70,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     this.timeoutNanos = calls.timeoutNanos();
     this.sessions = new SessionManager(calls, directory, clock, options, platform.retriesClose());
     this.managed = new ManagedSession(sessions, calls, clock, options);
+    this.readResult = calls.positions()::onRead;
+    this.commandResult = calls.positions()::onReceipt;
   }
 
   /** Starts a client on the {@linkplain ClientPlatform#DETERMINISTIC deterministic} platform. */
@@ -208,7 +200,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     return calls.callThrottled(
         RetryingCall.Request.of(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
         RetryingCall.Kind.COMMAND,
-        Function.identity(),
+        commandResult,
         nanos);
   }
 
@@ -220,7 +212,7 @@ public final class LogClient implements ReplicatedLog, Actor {
             gateway.submit(
                 CommandKind.UNDER_EPOCH, 0, epoch, 0, command, 0, command.length, sink, tag),
         RetryingCall.Kind.COMMAND_ONCE,
-        Function.identity(),
+        commandResult,
         timeoutNanos);
   }
 
@@ -284,11 +276,6 @@ public final class LogClient implements ReplicatedLog, Actor {
         nanos);
   }
 
-  private byte[] onReadResult(Receipt receipt) {
-    onHistorySeen(currentHistory);
-    return receipt.result();
-  }
-
   @Override
   public Watch watch(long fromIndex, int fromOrdinal) {
     if (fromIndex < 1 || fromOrdinal < 0) {
@@ -305,7 +292,9 @@ public final class LogClient implements ReplicatedLog, Actor {
             options,
             calls.newBackoff(),
             new Origin(fromIndex, fromOrdinal),
-            fromIndex == 1 && fromOrdinal == 0 ? directory.history() : seenHistory);
+            fromIndex == 1 && fromOrdinal == 0
+                ? directory.history()
+                : calls.positions().historyOf(fromIndex));
     synchronized (lock) {
       String closedReason = calls.closedReason();
       if (closedReason == null) {
@@ -315,12 +304,6 @@ public final class LogClient implements ReplicatedLog, Actor {
       }
     }
     return watch;
-  }
-
-  void onHistorySeen(GroupHistory history) {
-    if (history.id().value() != seenHistory.id().value()) {
-      seenHistory = history;
-    }
   }
 
   void removeWatch(EventWatch watch) {
@@ -372,10 +355,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   public long turn(Now now) {
     long nanos = now.monotonicNanos();
     long next = directory.turn(nanos, !sessions.isEmpty());
-    currentHistory = directory.history();
-    if (!seenHistory.id().isKnown()) {
-      onHistorySeen(currentHistory);
-    }
+    calls.positions().moveTo(directory.history());
     calls.retryDueCalls(nanos);
     next = Math.min(next, sessions.runTimers(now));
     next = Math.min(next, managed.runTimers(nanos));

@@ -95,7 +95,7 @@ class ProgressMutantsTest implements MutantSuite {
             "events of both groups"),
         MutantCase.story(
             SourceMutant.named("start a watch at a position of the deleted group")
-                .replace("io.quorate.core.client.LogClient", ": seenHistory", ": currentHistory"),
+                .replace("io.quorate.core.client.WatchPositions", ": seen;", ": current;"),
             RecreatedGroupTest.class,
             "watchFailsAtAPositionThatWasReadFromTheOldGroup",
             "events after a stale position"));

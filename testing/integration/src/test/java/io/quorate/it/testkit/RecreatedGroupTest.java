@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes a simulated group, and creates it again at the same addresses under a running watch. */
 public class RecreatedGroupTest {
@@ -48,7 +50,7 @@ public class RecreatedGroupTest {
     recreate();
     var other = watcher.submitIdempotent(ContractTestStateMachine.bytes("tell w"));
     world.runUntil(other::isDone, world.now() + 10_000_000_000L);
-    watch = watcher.watch(2);
+    watch = watcher.watch(20);
     publish("x");
 
     assertThat(seen).as("events after a stale position").containsExactly("a", "gone", "w", "x");
@@ -61,6 +63,23 @@ public class RecreatedGroupTest {
     recreate();
     read();
     watch = watcher.watch(2);
+    publish("x");
+
+    assertThat(seen).containsExactly("a", "x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void watchAcceptsTheIndexOfAReceiptFromTheNewGroup(boolean inSession)
+      throws InterruptedException {
+    publish("a");
+    read();
+    recreate();
+    byte[] command = ContractTestStateMachine.bytes("tell w");
+    var receipt = inSession ? watcher.submit(command) : watcher.submitIdempotent(command);
+    world.runUntil(receipt::isDone, world.now() + 10_000_000_000L);
+    assertThat(receipt).isCompleted();
+    watch = watcher.watch(receipt.join().index() + 1);
     publish("x");
 
     assertThat(seen).containsExactly("a", "x");
