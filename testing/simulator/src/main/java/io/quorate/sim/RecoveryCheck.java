@@ -19,12 +19,6 @@ final class RecoveryCheck {
   private static final long RESPONSE_TIMEOUT_NANOS = 20_000_000_000L;
 
   /**
-   * A switch request waits for the deletion of the old log, which waits this long for a lost
-   * response.
-   */
-  private static final long CLEANUP_TIMEOUT_NANOS = 60_000_000_000L;
-
-  /**
    * How long to wait for an abandoned session to expire. The timeout is generous because a leader
    * postpones session expiry after it has been paused.
    */
@@ -78,10 +72,8 @@ final class RecoveryCheck {
     // A replica must eventually respond to every call. Check only the calls received so far,
     // because clients keep sending keep-alives.
     long cutoffNanos = world.now();
-    long cleanupNanos = cluster.switches() > 0 ? CLEANUP_TIMEOUT_NANOS : 0;
     world.runUntil(
-        () -> cluster.oldestOpenCallNanos() > cutoffNanos,
-        cutoffNanos + RESPONSE_TIMEOUT_NANOS + cleanupNanos);
+        () -> cluster.oldestOpenCallNanos() > cutoffNanos, cutoffNanos + RESPONSE_TIMEOUT_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= cutoffNanos) {
       world.fail(

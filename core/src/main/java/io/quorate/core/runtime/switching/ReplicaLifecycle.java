@@ -93,8 +93,10 @@ public final class ReplicaLifecycle implements AutoCloseable {
     policy = new StartupPolicy(config, environment.probe());
     directory = new BackendDirectoryManager(self, policy, environment);
     members = InitialMembership.load(self, policy, directory, environment);
-    var worker = new BackendSwitchWorker();
-    driver = new BackendSwitchDriver(self, this, environment, directory, worker, waker::wake);
+    var worker = new BackendSwitchWorker(unused -> {});
+    // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
+    var cleanup = new BackendSwitchWorker(used -> startWorker(host, "switch-cleanup", used));
+    driver = new BackendSwitchDriver(self, this, environment, directory, cleanup, waker::wake);
     gateway =
         new BackendSwitchGateway(
             config.group(), self, this, new BackendSwitchValidator(environment, directory), worker);
@@ -102,10 +104,18 @@ public final class ReplicaLifecycle implements AutoCloseable {
       LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
       transitionTo(LifecycleState.SWITCHING);
     }
-    handles.add(host.host(actorName("switch"), driver, this::fail));
-    handles.add(host.host(actorName("switch-io"), worker, this::fail));
-    worker.waker.attach(handles.getLast());
-    waker.attach(handles.getFirst());
+    synchronized (this) {
+      handles.add(host.host(actorName("switch"), driver, this::fail));
+      startWorker(host, "switch-io", worker);
+      waker.attach(handles.getFirst());
+    }
+  }
+
+  private synchronized void startWorker(ActorHost host, String job, BackendSwitchWorker worker) {
+    if (state != LifecycleState.STOPPED) {
+      handles.add(host.host(actorName(job), worker, this::fail));
+      worker.waker.attach(handles.getLast());
+    }
   }
 
   private String actorName(String job) {

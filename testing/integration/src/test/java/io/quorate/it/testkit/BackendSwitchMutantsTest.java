@@ -39,6 +39,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        MutantCase.story(
+            SourceMutant.named("queue switch requests behind the deletion of the old log")
+                .replace(
+                    "io.quorate.core.runtime.switching.ReplicaLifecycle",
+                    "directory, cleanup,",
+                    "directory, worker,"),
+            BackendSwitchScenariosTest.class,
+            "requestsDoNotWaitForTheDeletionOfTheOldLog",
+            "the repeated request completes"),
         detected(
             SourceMutant.named("apply the commands that follow the seal in its entry")
                 .replace(

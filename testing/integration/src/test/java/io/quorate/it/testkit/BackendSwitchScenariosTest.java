@@ -12,10 +12,12 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
@@ -24,7 +26,23 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Simulates failures during a backend switch that random runs are unlikely to produce. */
-class BackendSwitchScenariosTest {
+public class BackendSwitchScenariosTest {
+  @Test
+  public void requestsDoNotWaitForTheDeletionOfTheOldLog() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      Hold deletes = s.bucket().hold(each -> each.request() instanceof ObjectRequest.Delete, 1_000);
+      LogSeal seal = group.checkSwitch("raft", List.of());
+      var unused = group.requestSeal(seal);
+      s.until(deletes::holds, TIMEOUT, "the leader deletes the old log");
+
+      var repeated = group.requestSeal(seal);
+
+      s.until(repeated::isDone, Duration.ofSeconds(1), "the repeated request completes");
+      assertThat(repeated).isCompleted();
+    }
+  }
+
   @Test
   void recoveryInTheOldBackendIsRepeatedInTheNewOne() throws CannotRecover {
     try (var group = new BackendSwitchScenarioFixture("vsr")) {
