@@ -38,7 +38,8 @@ final class NodeConfigFile {
   boolean tryPrepareStart() {
     boolean risky = mayBootstrapAfterSwitch();
     losesProbes = risky && cluster.expend(id);
-    return !risky || losesProbes || canReachSwitchedPeer();
+    // An S3 replica that has missed the switch has neither file, but it has a hard state.
+    return !risky || losesProbes || disk.hardState() != null || canReachSwitchedPeer();
   }
 
   StartupConfig read() {
