@@ -212,6 +212,14 @@ final class BackendDirectoryManager {
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();
     MembersFileConverter converter = membersFile();
+    if (!lostDisk
+        && members.configuration().isVoter(self)
+        && members.configuration().members().equals(seal.members().members())
+        && !converter.wasReplacedSinceCheck(seal)) {
+      // With the snapshot's slot, the peers that switched in time would seem to have missed a
+      // change.
+      members = new GroupView(seal.slot(), members.configuration());
+    }
     if (source != null) {
       converter.adopt(source);
     }

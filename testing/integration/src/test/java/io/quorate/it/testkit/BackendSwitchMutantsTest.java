@@ -40,6 +40,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("date unchanged members at the downloaded snapshot")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "new GroupView(seal.slot(),",
+                    "new GroupView(members.slot(),"),
+            BackendSwitchScenariosTest.class,
+            "replicaThatMissedTheSwitchAdmitsAMovedPeer",
+            "the two elect a leader"),
+        MutantCase.story(
             SourceMutant.named("queue switch requests behind the deletion of the old log")
                 .replace(
                     "io.quorate.core.runtime.switching.ReplicaLifecycle",

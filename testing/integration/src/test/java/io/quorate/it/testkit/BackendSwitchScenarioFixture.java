@@ -8,6 +8,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
@@ -84,7 +86,11 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     Configuration members =
         scenario.cluster().bucket() == null
             ? status.members()
-            : Configuration.ofVoters(scenario.cluster().members());
+            : new Configuration(
+                scenario.cluster().members().stream()
+                    .map(id -> new Member(id, Part.VOTER, id + ":1"))
+                    .toList(),
+                0);
     var request = new BackendSwitchRequest.Check(target, members);
     Map<NodeId, Long> starts = new TreeMap<>();
     checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));

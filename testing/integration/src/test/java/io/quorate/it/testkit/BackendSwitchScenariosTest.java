@@ -16,6 +16,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
@@ -40,6 +41,29 @@ public class BackendSwitchScenariosTest {
 
       s.until(repeated::isDone, Duration.ofSeconds(1), "the repeated request completes");
       assertThat(repeated).isCompleted();
+    }
+  }
+
+  @Test
+  public void replicaThatMissedTheSwitchAdmitsAMovedPeer() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimNode late = s.follower(1);
+      SimNode moved = s.follower(2);
+      SimNode source = s.leader();
+      s.crash(late);
+      group.switchTo("raft");
+      s.puts(1, 3, 0);
+      s.happens("snapshot " + source.id());
+      s.run(Duration.ofSeconds(1));
+      NodeLocation.of(moved).moveTo("10.0.9.9:1", "10.0.9.9");
+      s.restart(late);
+      group.awaitGeneration(late, 1);
+
+      s.crash(source);
+      s.restart(moved);
+
+      s.until(() -> s.cluster().leader() != null, TIMEOUT, "the two elect a leader");
     }
   }
 
