@@ -71,6 +71,7 @@ final class EventWatch implements Watch {
   /** A single long-poll request for events, which also receives the replica's response. */
   private final class PollRequest implements ReplySink {
     private final Origin from = next;
+    private final boolean expectsHistory = history.id().isKnown();
     private final long deadlineNanos;
     private volatile boolean timedOut;
     private volatile byte @Nullable [] response;
@@ -181,7 +182,7 @@ final class EventWatch implements Watch {
     Refusal refusal = request.refusal;
     if (response != null) {
       pending = null;
-      onResponse(response, now);
+      onResponse(request, response, now);
     } else if (refusal != null) {
       pending = null;
       refused(refusal, now);
@@ -204,7 +205,7 @@ final class EventWatch implements Watch {
     PollRequest late = answeredLate.getAndSet(null);
     byte[] response = late != null && late.from.equals(next) ? late.response : null;
     EventPage page = response == null ? null : decode(response, "an earlier replica");
-    if (page == null || page.events().isEmpty()) {
+    if (late == null || page == null || page.events().isEmpty() || mustRepeat(late, page)) {
       return false;
     }
     pending = null;
@@ -239,7 +240,7 @@ final class EventWatch implements Watch {
     }
   }
 
-  private void onResponse(byte[] response, long now) {
+  private void onResponse(PollRequest request, byte[] response, long now) {
     EventPage page = decode(response, replica.toString());
     if (page == null) {
       return;
@@ -247,9 +248,19 @@ final class EventWatch implements Watch {
     if (page.gone()) {
       firstIndex = Math.min(firstIndex, page.next().index());
       onEventsMissing(now);
-      return;
+    } else if (mustRepeat(request, page)) {
+      pauseUntilNanos = now + backoff.next();
+    } else {
+      accept(page);
     }
-    accept(page);
+  }
+
+  /**
+   * A client that started while its group was down knows no history. If it delivered events now, it
+   * could not notice that the next ones come from a recreated group.
+   */
+  private boolean mustRepeat(PollRequest request, EventPage page) {
+    return !request.expectsHistory && !page.events().isEmpty() && directory.tryLearnHistory();
   }
 
   /**

@@ -26,6 +26,16 @@ public interface GatewayDirectory extends AutoCloseable {
     return GroupHistory.UNKNOWN;
   }
 
+  /**
+   * Reports that a replica has served a call that expected no history, and looks that history up if
+   * it is still unknown. Never blocks.
+   *
+   * @return true if a repeated call may expect one, and false if the group seems to have no id
+   */
+  default boolean tryLearnHistory() {
+    return false;
+  }
+
   /** Returns the known replicas. The list is never empty, and may grow as more are discovered. */
   List<NodeId> nodes();
 

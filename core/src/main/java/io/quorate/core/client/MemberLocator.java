@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,10 @@ public final class MemberLocator implements GatewayDirectory {
   private static final long INTERVAL_NANOS = 2_000_000_000;
 
   private static final long CONFIRM_INTERVAL_NANOS_MAX = 60_000_000_000L;
+
+  /** Groups of early releases have no id, however often they are asked. */
+  private static final int LOOKUPS_MAX = 2;
+
   private static final long UNSET = Long.MIN_VALUE;
 
   private record Local(NodeId node, ReplicaDoor gateway, MemberPoll poll) {}
@@ -41,10 +46,13 @@ public final class MemberLocator implements GatewayDirectory {
   private volatile boolean signalled;
   private volatile boolean used;
   private volatile boolean unknownLeader;
+  private volatile boolean lookupWanted;
+  private final AtomicInteger lookups = new AtomicInteger();
 
   // Guarded by this.
   private final List<DiscoveryRound> rounds = new ArrayList<>();
   private boolean closed;
+  private @Nullable DiscoveryRound lookup;
 
   // Confined to the client's timer task.
   private long nextPollNanos = UNSET;
@@ -115,6 +123,19 @@ public final class MemberLocator implements GatewayDirectory {
   public GroupHistory history() {
     GroupHistory history = expected.current();
     return history == null ? GroupHistory.UNKNOWN : history;
+  }
+
+  @Override
+  public boolean tryLearnHistory() {
+    if (history().id().isKnown()) {
+      return true;
+    }
+    if (local != null || lookups.get() >= LOOKUPS_MAX) {
+      return false;
+    }
+    lookupWanted = true;
+    signal();
+    return true;
   }
 
   @Override
@@ -267,11 +288,19 @@ public final class MemberLocator implements GatewayDirectory {
       confirmIntervalNanos = Math.min(2 * confirmIntervalNanos, CONFIRM_INTERVAL_NANOS_MAX);
       rounds.add(newRound(INTERVAL_NANOS));
     }
+    if (lookupWanted && !rounds.contains(lookup)) {
+      lookup = newRound(INTERVAL_NANOS);
+      rounds.add(lookup);
+    }
     readPolls();
     long next = local == null ? nextPollNanos : Long.MAX_VALUE;
     for (DiscoveryRound round : List.copyOf(rounds)) {
       if (closed || round.advance(nowNanos)) {
         rounds.remove(round);
+        if (round.equals(lookup)) {
+          lookupWanted = false;
+          lookups.incrementAndGet();
+        }
       } else {
         next = Math.min(next, round.dueNanos());
       }

@@ -68,6 +68,17 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void watchesStopWaitingForAGroupWithoutAnId() {
+    CONFIGURED.forEach((node, address) -> listen(address, node, GroupHistory.UNKNOWN));
+    for (int i = 0; i < 2; i++) {
+      assertThat(locator.tryLearnHistory()).isTrue();
+      run(200);
+    }
+
+    assertThat(locator.tryLearnHistory()).isFalse();
+  }
+
+  @Test
   void firstCallDoesNotWaitForDeadMachines() {
     silent.addAll(List.of("b", "c"));
     locator.discoverHistory();

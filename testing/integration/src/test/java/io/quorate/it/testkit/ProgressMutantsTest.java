@@ -94,6 +94,13 @@ class ProgressMutantsTest implements MutantSuite {
             "watchFailsInsteadOfMixingHistories",
             "events of both groups"),
         MutantCase.story(
+            SourceMutant.named("deliver events of an unknown history")
+                .replace(
+                    "io.quorate.core.client.EventWatch", "directory.tryLearnHistory()", "false"),
+            RecreatedGroupTest.class,
+            "watchThatStartedWhileTheGroupWasDownDoesNotMixHistories",
+            "events of both groups"),
+        MutantCase.story(
             SourceMutant.named("start a watch at a position of the deleted group")
                 .replace("io.quorate.core.client.WatchPositions", ": seen;", ": current;"),
             RecreatedGroupTest.class,

@@ -85,6 +85,18 @@ public class RecreatedGroupTest {
     assertThat(seen).containsExactly("a", "x");
   }
 
+  @Test
+  public void watchThatStartedWhileTheGroupWasDownDoesNotMixHistories()
+      throws InterruptedException {
+    world.runUntil(10_000_000);
+    group.nodes().forEach(SimNode::crash);
+    world.runUntil(70_000_000_000L); // By now, the client asks for the history once a minute.
+    group.start();
+    world.runUntil(75_000_000_000L);
+
+    watchFailsInsteadOfMixingHistories();
+  }
+
   private void read() {
     var result =
         watcher.read(ContractTestStateMachine.bytes("index"), ReadConsistency.LINEARIZABLE);
@@ -96,8 +108,10 @@ public class RecreatedGroupTest {
     group.nodes().forEach(SimNode::crash);
     group = newGroup();
     // The same machine and start number would give the same random group id.
-    group.nodes().forEach(SimNode::start);
-    group.nodes().forEach(SimNode::crash);
+    for (int i = 0; i < 2; i++) {
+      group.nodes().forEach(SimNode::start);
+      group.nodes().forEach(SimNode::crash);
+    }
   }
 
   private SimCluster newGroup() {

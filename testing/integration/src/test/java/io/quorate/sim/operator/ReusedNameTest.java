@@ -45,9 +45,8 @@ final class ReusedNameTest extends OperatorFixture {
 
     fleet.setPartitioned(rebuilt, true);
 
-    assertThat(world.runUntil(() -> hasRole(rebuilt, Role.LEADER), world.now() + 5 * Fleet.SECOND))
-        .as("leads alone")
-        .isFalse();
+    world.runUntil(() -> hasRole(rebuilt, Role.LEADER), world.now() + 5 * Fleet.SECOND);
+    assertThat(rebuilt.isLeader()).as("leads alone").isFalse();
     admin.awaitCaughtUp(inventory.intact());
   }
 

@@ -84,9 +84,7 @@ final class Applications {
       }
       history = inventory.history;
     }
-    if (remote != null || checker.hasHistoryBegun()) {
-      poll(remote());
-    }
+    poll(remote());
     if (stopped && !hasRemoteProgressed()) {
       remote().submit();
     }
