@@ -90,6 +90,7 @@ final class RetryingCall<T> implements ReplySink {
 
   private boolean inFlight;
   private int timeouts;
+  private @Nullable NodeId lastTimedOut;
   private boolean maybeApplied;
   private CallErrors errors = CallErrors.NONE;
 
@@ -248,10 +249,14 @@ final class RetryingCall<T> implements ReplySink {
         return; // A COMMAND_ONCE call is never resent, so it keeps waiting until its deadline.
       }
       // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
-      // group even slower.
-      pause = scheduler.attemptTimeoutNanos() * ((1L << timeouts) - 1);
-      timeouts = Math.min(timeouts + 1, BACKOFF_DOUBLINGS_MAX);
+      // group even slower. Hung replicas must not use up the time before the others are tried.
       NodeId node = Objects.requireNonNull(target);
+      boolean searching =
+          !node.equals(lastTimedOut) && timeouts < scheduler.router().nodes().size() - 1;
+      int doublings = Math.min(timeouts, searching ? 1 : BACKOFF_DOUBLINGS_MAX);
+      pause = scheduler.attemptTimeoutNanos() * ((1L << doublings) - 1);
+      timeouts++;
+      lastTimedOut = node;
       text = "timed out waiting for a response from " + scheduler.router().address(node);
       errors = errors.withTimeout(node, text);
     }
@@ -309,6 +314,9 @@ final class RetryingCall<T> implements ReplySink {
       sent = sentNanos;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
+      if (refusal.code() == RefusalCode.NOT_LEADER && refusal.leader() == null) {
+        timeouts = 0; // The call waits for an election, not for a slow leader.
+      }
       pause = minDelayNanos + action.pauseNanos(backoff);
       NodeId node = target;
       boolean elsewhere = node == null || (action.failsOver() && failOver(node, refusal.leader()));

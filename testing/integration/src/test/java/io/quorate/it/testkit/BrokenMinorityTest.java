@@ -142,6 +142,36 @@ public class BrokenMinorityTest {
     }
   }
 
+  @Test
+  public void readPassesSeveralHungReplicas() {
+    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(5).start();
+    List<NodeId> known = new ArrayList<>(s.cluster().members());
+    known.remove(s.leader().id());
+    known.forEach(id -> s.pause(s.cluster().node(id)));
+    known.add(s.leader().id());
+
+    var read =
+        s.cluster()
+            .client("reader", ClientOptions.DEFAULT, known)
+            .read(SimKvStateMachine.queryOf(1), ReadConsistency.LINEARIZABLE);
+
+    s.until(read::isDone, SOON, "the read reaches the leader");
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  public void readOutlastsAnElectionBesideAHungReplica() {
+    Scenario s = Scenario.of(Backends.simulated("raft")).nodes(3).start();
+    SimNode hung = s.leader();
+    s.happens("isolate " + s.follower(1).id() + " for 15s");
+    s.pause(hung);
+
+    var read = clientOn(s, hung).read(SimKvStateMachine.queryOf(1), ReadConsistency.LINEARIZABLE);
+
+    s.until(read::isDone, SOON, "the read reaches the leader");
+    assertThat(read).isCompleted();
+  }
+
   private static LogClient clientOn(Scenario s, SimNode first) {
     List<NodeId> known = new ArrayList<>(s.cluster().members());
     known.remove(first.id());

@@ -79,6 +79,18 @@ class ProgressMutantsTest implements MutantSuite {
             "aRestartedReplicaKeepsTheNewAddressOfAPeer",
             "the addresses on"),
         MutantCase.story(
+            SourceMutant.named("back off further for each hung replica")
+                .replace("io.quorate.core.client.RetryingCall", "searching ? 1 :", ""),
+            BrokenMinorityTest.class,
+            "readPassesSeveralHungReplicas",
+            "the read reaches the leader"),
+        MutantCase.story(
+            SourceMutant.named("back off further during an election")
+                .replace("io.quorate.core.client.RetryingCall", "timeouts = 0;", ""),
+            BrokenMinorityTest.class,
+            "readOutlastsAnElectionBesideAHungReplica",
+            "the read reaches the leader"),
+        MutantCase.story(
             SourceMutant.named("ignore calls that end before their attempt times out")
                 .replace(
                     "io.quorate.core.client.CallScheduler",
