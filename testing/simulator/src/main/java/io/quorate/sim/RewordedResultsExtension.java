@@ -2,8 +2,12 @@
 
 package io.quorate.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceKind;
@@ -16,6 +20,8 @@ import io.quorate.sim.world.World;
  * it.
  */
 final class RewordedResultsExtension implements SimulationExtension {
+  private static final String REPLAY_DIFFERS = "replaying the log produced different results";
+
   private final SimCluster cluster;
   private final World world;
   private final SimRandom random;
@@ -45,8 +51,7 @@ final class RewordedResultsExtension implements SimulationExtension {
       cluster
           .settings()
           .tolerateHalts((id, reason) ->
-              (id.equals(node.id()) || mayHaveLoggedAlone)
-                  && reason.contains("replaying the log produced different results"));
+              (id.equals(node.id()) || mayHaveLoggedAlone) && reason.contains(REPLAY_DIFFERS));
       watchMembers();
       scheduleDeployment();
     }
@@ -77,7 +82,23 @@ final class RewordedResultsExtension implements SimulationExtension {
             && known != null
             && known.configuration().voters().size() == 1
             && node.isLeader();
+    cluster.nodes().forEach(this::acceptIfUnconfirmable);
     world.after(50_000_000, this::watchMembers);
+  }
+
+  /** Runs "admin accept", as the manual prescribes if no replica is left to confirm a replay. */
+  private void acceptIfUnconfirmable(SimNode halted) {
+    String reason = halted.haltReason();
+    if (reason != null
+        && reason.contains(REPLAY_DIFFERS)
+        && (node.isGone()
+            || cluster.nodes().stream()
+                .allMatch(each -> each.equals(halted) || each.isGone() || each.isDead()))) {
+      SmallFile file = halted.disk().results();
+      var saved = requireNonNull(ResultHashCheckpoint.decode(requireNonNull(file.read())));
+      file.replace(saved.acceptingAll().encode());
+      world.coverage().hit("reworded.accepted");
+    }
   }
 
   private void countMismatches() {
