@@ -294,6 +294,9 @@ final class BackendSwitchDriver implements Actor {
       boolean waits = replica == null && directory.usesObjectStore() && !peers.hasPolledAll();
       if (!ahead.isEmpty() && !waits) {
         Map.Entry<NodeId, BackendSwitchStatus> source = ahead.get(failures % ahead.size());
+        if (failures > 0 && !peers.wasPolledSince(source.getKey(), retryNanos)) {
+          return; // A busy peer has already deleted the snapshot that it reported before the pause.
+        }
         if (!bucketOverrules(replica, source.getKey(), source.getValue())) {
           follow(replica, source.getKey(), source.getValue());
         } else if (replica == null) {

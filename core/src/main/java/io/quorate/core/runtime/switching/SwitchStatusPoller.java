@@ -29,6 +29,9 @@ final class SwitchStatusPoller {
 
   private final SortedMap<NodeId, BackendSwitchStatus> statuses = new TreeMap<>();
 
+  /** The time at which the last call to each peer was sent. */
+  private final SortedMap<NodeId, Long> sentNanos = new TreeMap<>();
+
   /** The lowest last slot that each peer has reported. */
   private final SortedMap<NodeId, Long> logEnds = new TreeMap<>();
 
@@ -69,6 +72,7 @@ final class SwitchStatusPoller {
           continue;
         }
         reservedNanos.remove(peer);
+        sentNanos.put(peer, nowNanos);
         byte[] request = new BackendSwitchRequest.Status().encode();
         calls.put(
             peer,
@@ -94,6 +98,11 @@ final class SwitchStatusPoller {
     return completedNanos.keySet().containsAll(environment.peers());
   }
 
+  /** Returns true if the latest request to a peer was sent at or after this time, and has ended. */
+  boolean wasPolledSince(NodeId peer, long nanos) {
+    return !calls.containsKey(peer) && sentNanos.getOrDefault(peer, Long.MIN_VALUE) >= nanos;
+  }
+
   /** Returns the status of each peer that answered its last request. */
   SortedMap<NodeId, BackendSwitchStatus> statuses() {
     return statuses;
@@ -116,6 +125,7 @@ final class SwitchStatusPoller {
     calls.clear();
     reservedNanos.clear();
     completedNanos.clear();
+    sentNanos.clear();
     statuses.clear();
     logEnds.clear();
   }

@@ -40,6 +40,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("retry a download with an outdated status")
+                .replace(DRIVER, "failures > 0 &&", "false &&"),
+            BackendSwitchScenariosTest.class,
+            "downloadIsRetriedWithTheCurrentSnapshotOfABusyPeer",
+            "the generation of the late replica"),
+        MutantCase.story(
             SourceMutant.named("date unchanged members at the downloaded snapshot")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendDirectoryManager",

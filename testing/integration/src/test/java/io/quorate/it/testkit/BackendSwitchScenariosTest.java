@@ -24,6 +24,7 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates failures during a backend switch that random runs are unlikely to produce. */
@@ -64,6 +65,29 @@ public class BackendSwitchScenariosTest {
       s.restart(moved);
 
       s.until(() -> s.cluster().leader() != null, TIMEOUT, "the two elect a leader");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  public void downloadIsRetriedWithTheCurrentSnapshotOfABusyPeer() {
+    try (var group = new BackendSwitchScenarioFixture("vsr")) {
+      Scenario s = group.scenario;
+      SimNode late = s.follower(1);
+      s.crash(late);
+      group.switchTo("raft");
+      s.restart(late);
+      s.happens("slow " + late.id() + " by 200ms for 1500ms"); // The first download comes too late.
+
+      for (int i = 0; i < 80; i++) {
+        s.puts(1, 1, 0);
+        s.cluster().nodes().stream()
+            .filter(node -> !node.equals(late))
+            .forEach(node -> s.happens("snapshot " + node.id()));
+        s.run(Duration.ofMillis(60));
+      }
+
+      assertThat(late.generation()).as("the generation of the late replica").isOne();
     }
   }
 
