@@ -37,8 +37,10 @@ final class DiskDamage implements ClusterOperator {
   }
 
   void tolerate(Tolerance wanted) {
+    // A procedure may switch from the object store to a group of one or two disks.
     boolean redundant =
-        inventory.voters().size() >= 3 || fleet.backends().usesObjectStore(inventory.backend);
+        inventory.voters().size() >= 3
+            || (wanted == Tolerance.ANY && fleet.backends().usesObjectStore(inventory.backend));
     tolerance = redundant && inventory.substitutes.isEmpty() ? wanted : Tolerance.NONE;
   }
 
