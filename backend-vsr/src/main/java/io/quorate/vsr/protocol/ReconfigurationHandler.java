@@ -72,7 +72,8 @@ record ReconfigurationHandler(VsrLog log, GroupConfiguration group) {
       if (log.members().slot() > 0) {
         log.send(new Outgoing(from, new Members(log.view(), log.members())), out);
       }
-      if (activePrimary != null) {
+      // A replica that gets no members would answer each StartView with another request.
+      if (activePrimary != null && (log.members().slot() > 0 || rangeComparison < 0)) {
         activePrimary.onGetMembers(from, out);
       }
       return true;

@@ -153,7 +153,16 @@ final class OperatorMutantsTest implements MutantSuite {
                     "joinSlot"),
             WrongHolderTest.class,
             "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
-            "was removed"));
+            "was removed"),
+        MutantCase.story(
+            SourceMutant.named("send StartView to a replica that gets no members")
+                .replace(
+                    "io.quorate.vsr.protocol.ReconfigurationHandler",
+                    "(log.members().slot() > 0 || rangeComparison < 0)",
+                    "true"),
+            WrongHolderTest.class,
+            "initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm",
+            "message storm"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

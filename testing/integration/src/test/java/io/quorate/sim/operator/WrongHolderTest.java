@@ -197,6 +197,25 @@ final class WrongHolderTest extends OperatorFixture {
     }
   }
 
+  @Test
+  void initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm() {
+    inventory.backend = fleet.backends().newDefaultSpec("vsr");
+    inventory.beginHistory();
+    for (String name : List.of("n1", "n2", "n3")) {
+      inventory.members.put(NodeId.of(name), joining(name, name));
+    }
+    inventory.intact().subList(0, 2).forEach(each -> fleet.setFile(each, inventory.currentFile()));
+    inventory.intact().forEach(fleet::start);
+
+    assertThat(
+            fleet
+                .world()
+                .runUntil(() -> fleet.cluster().network().sent() > 2_000, 3 * Fleet.SECOND))
+        .as("message storm")
+        .isFalse();
+    assertThat(fleet.cluster().leader()).isNotNull();
+  }
+
   private Membership started(NodeId name, List<NodeId> members) {
     Membership replica = Membership.read(new SimDisk().members(), name, members, random.nextLong());
     replica.recordStartup(
