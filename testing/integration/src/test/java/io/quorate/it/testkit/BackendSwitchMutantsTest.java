@@ -79,7 +79,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
         detected(
             SourceMutant.named("serve a read after the seal")
                 .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
-            7,
+            11,
             "served a read after its log was sealed"),
         detected(
             SourceMutant.named("accept a second seal for the same generation")
