@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotDownloader {
   private static final int FAILURES_MAX = 2;
+  private static final long PAUSE_MIN_NANOS = 15_000_000_000L;
+  private static final long PAUSE_MAX_NANOS = 300_000_000_000L;
 
   /** Receives the outcome of a download. */
   public interface Listener {
@@ -63,6 +65,7 @@ public final class SnapshotDownloader {
   private @Nullable SnapshotLocation lastFailedLocation;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int failures;
+  private long discardedSinceNanos = Long.MAX_VALUE;
   private String newestError = "";
   private boolean downloadedBefore;
 
@@ -263,8 +266,7 @@ public final class SnapshotDownloader {
     } else if (received.nextOffset() == 0 && !hasWrongHash(snapshotManifest)) {
       // The local store also discards a download if its disk is full or the replica takes a
       // snapshot. Only a wrong hash shows that the bucket is at fault.
-      readFrom(source, snapshotManifest, 0, now, out);
-      digest = Checksums.sha256();
+      retryDiscarded(source, snapshotManifest, now, out);
     } else if (currentPart == snapshotManifest.partCount() - 1
         || received.nextOffset() % snapshotManifest.partBytes() != 0) {
       String key = context.keys().manifest(source);
@@ -278,6 +280,27 @@ public final class SnapshotDownloader {
           (int) (received.nextOffset() / snapshotManifest.partBytes()),
           now,
           out);
+    }
+  }
+
+  /** Starts again, and backs off if that keeps happening, because each download costs money. */
+  private void retryDiscarded(
+      SnapshotLocation source, SnapshotManifest snapshotManifest, Now now, Effects out) {
+    discardReads();
+    long expectedRound = round;
+    TimerQueue.Action retry =
+        (then, effects) -> {
+          if (round == expectedRound) {
+            readFrom(source, snapshotManifest, 0, then, effects);
+            digest = Checksums.sha256();
+          }
+        };
+    discardedSinceNanos = Math.min(discardedSinceNanos, now.monotonicNanos());
+    long pauseNanos = Math.min((now.monotonicNanos() - discardedSinceNanos) / 4, PAUSE_MAX_NANOS);
+    if (pauseNanos < PAUSE_MIN_NANOS) {
+      retry.run(now, out);
+    } else {
+      timers.scheduleAt(now.monotonicNanos() + pauseNanos, retry);
     }
   }
 
@@ -298,6 +321,7 @@ public final class SnapshotDownloader {
     manifest = null;
     failures = 0;
     newestError = "";
+    discardedSinceNanos = Long.MAX_VALUE;
     errorVerifier.reset();
     requests.clearWarning();
   }
