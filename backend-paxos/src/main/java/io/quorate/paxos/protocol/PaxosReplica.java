@@ -20,6 +20,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
 import io.quorate.paxos.PaxosConfig;
@@ -263,6 +264,10 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
+    if (received.message() instanceof IndirectPing ping) {
+      router.onPing(from, ping, isDiskStalled(now), out);
+      return;
+    }
     if (!(received.message() instanceof PaxosMessage message)) {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a Paxos message"));
       return;

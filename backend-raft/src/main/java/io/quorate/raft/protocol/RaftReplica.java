@@ -21,6 +21,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.HeartbeatAckTimes;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
@@ -253,6 +254,10 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
+    if (received.message() instanceof IndirectPing ping) {
+      router.onPing(from, ping, isDiskStalled(now), out);
+      return;
+    }
     if (!(received.message() instanceof RaftMessage message)) {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a Raft message"));
       return;

@@ -60,10 +60,17 @@ final class ClientMutantsTest implements MutantSuite {
             "reads on the distant follower"),
         MutantCase.story(
             SourceMutant.named("keep leading with a quorum that cannot write")
-                .replace("io.quorate.core.quorum.LeaderCoordinator", " || blocked", ""),
+                .replace("io.quorate.core.quorum.LeaderCoordinator", " || replaceable", ""),
             RaftScenariosTest.class,
             "leaderThatDependsOnABrokenDiskIsReplaced",
             "a new leader"),
+        MutantCase.story(
+            SourceMutant.named("transfer leadership to a successor without a quorum")
+                .replace(
+                    "io.quorate.core.quorum.LeaderCoordinator", " && probe.poll(now, out)", ""),
+            RaftScenariosTest.class,
+            "bareQuorumWithABrokenDiskServesReads",
+            "the leader of a bare quorum"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

@@ -20,6 +20,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogErrorDetector;
 import io.quorate.core.quorum.ForwardedReads;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.RequestRouter;
 import io.quorate.vsr.VsrConfig;
@@ -294,6 +295,10 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void onReceived(NodeId from, Event.Received received, Now now, Effects out) {
+    if (received.message() instanceof IndirectPing ping) {
+      router.onPing(from, ping, isDiskStalled(now), out);
+      return;
+    }
     if (!(received.message() instanceof VsrMessage message)) {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a VSR message"));
       return;

@@ -173,7 +173,7 @@ public final class FollowerTracker<F extends FollowerProgress>
     }
     boolean blocked =
         anySilent
-            && !isQuorum(voter -> isAlive(voter, now) && !isBlocking(find(voter), now))
+            && !canCommitWith(voter -> false, now)
             && isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now));
     if (!blocked || slots != blockedAt) {
       blockedSinceNanos = now.monotonicNanos();
@@ -182,9 +182,10 @@ public final class FollowerTracker<F extends FollowerProgress>
     return now.monotonicNanos() - blockedSinceNanos;
   }
 
-  /** Returns true if every follower has acknowledged a heartbeat, and is still alive. */
-  boolean hearsAll(Now now) {
-    return followers.stream().allMatch(each -> each.round() > 0 && isAlive(each, now));
+  /** Returns true if the live voters with working disks and the given others form a quorum. */
+  boolean canCommitWith(Predicate<NodeId> others, Now now) {
+    return isQuorum(
+        voter -> isAlive(voter, now) ? !isBlocking(find(voter), now) : others.test(voter));
   }
 
   /** A snapshot or a recovery may take any time, and a new leader would restart it. */

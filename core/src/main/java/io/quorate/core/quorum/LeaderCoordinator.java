@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderCoordinator<F extends FollowerProgress> {
   /** How long a leader waits for a follower that it needs, plus the time to send at 1 MB/s. */
-  private static final long BLOCKED_NANOS = 10_000_000_000L;
+  private static final long BLOCKED_NANOS_MAX = 10_000_000_000L;
 
   private static final long BLOCKED_NANOS_PER_BYTE = 1_000;
-  private static final int DOUBLINGS_MAX = 13;
 
   private final LeaderOperations protocol;
   private final ReplicaLog log;
@@ -42,15 +41,9 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   private final LeadershipTransfer transfer;
   private final MembershipChangeDriver members;
   private final ProposalThrottler throttler;
+  private final SuccessorProbe probe;
   private long uncommittedBytes;
   private @Nullable String stepDownReason;
-  private boolean blocked;
-
-  /**
-   * How many epochs this replica has ended while blocked. Each doubles the wait: if the silent
-   * followers are down, no leader can help, and elections use up the last space of a full disk.
-   */
-  private int blockedEpochs;
 
   /**
    * Creates an instance without followers. The constructor does not call the protocol.
@@ -79,6 +72,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
     this.members = new MembershipChangeDriver(followers, 2L * settings.batchesInFlightMax());
     this.throttler = new ProposalThrottler(followers, settings.timeoutNanos());
+    this.probe = new SuccessorProbe(followers);
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 
@@ -90,6 +84,10 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   /** Returns the leader's heartbeat scheduler. */
   public HeartbeatScheduler heartbeats() {
     return heartbeats;
+  }
+
+  SuccessorProbe probe() {
+    return probe;
   }
 
   /** Returns true if the leader should apply back-pressure to new proposals. */
@@ -241,8 +239,8 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
 
   /**
    * Aborts a leadership transfer that has timed out, and starts a new one if the leader's disk is
-   * stalled or full, or if it depends on a follower with such a disk. Call this at the start of
-   * each tick.
+   * stalled or full, or if it depends on a follower with such a disk and a successor would not.
+   * Call this at the start of each tick.
    *
    * @return true if this call aborted a transfer that had been started because the leader's disk is
    *     full, stalled or damaged
@@ -250,24 +248,16 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     boolean failed = transfer.abortIfTimedOut(now, out);
     boolean othersHaveSpace = followers.checkDisks(diskFull, now);
-    if (blockedEpochs > 0 && followers.hearsAll(now)) {
-      blockedEpochs = 0;
+    boolean blocked =
+        followers.blockedNanos(now) > BLOCKED_NANOS_MAX + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
+    if (!blocked) {
+      probe.reset();
     }
-    long waitNanos = BLOCKED_NANOS << Math.min(blockedEpochs, DOUBLINGS_MAX);
-    blocked = followers.blockedNanos(now) > waitNanos + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
-    if ((diskStalled || othersHaveSpace || blocked) && !transfer.isRunning()) {
+    boolean replaceable = blocked && probe.poll(now, out);
+    if ((diskStalled || othersHaveSpace || replaceable) && !transfer.isRunning()) {
       transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
     }
     return failed;
-  }
-
-  /** Returns the count that this replica's next epoch starts with. */
-  int blockedEpochs() {
-    return blockedEpochs + (blocked ? 1 : 0);
-  }
-
-  void setBlockedEpochs(int count) {
-    blockedEpochs = count;
   }
 
   /** Returns true if a regular heartbeat is due. A leader that has resigned sends none. */

@@ -4,11 +4,13 @@ package io.quorate.core.quorum;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -32,7 +34,6 @@ public final class RequestRouter {
   private final ForwardedReads reads;
   private @Nullable LeaderCoordinator<?> leader;
   private @Nullable Configuration announced;
-  private int blockedEpochs;
 
   /**
    * Creates a router for a replica that is not yet the leader.
@@ -61,7 +62,6 @@ public final class RequestRouter {
         Refusal.of(
             RefusalCode.NOT_READY, "this replica has just become the leader; retry the read"),
         out);
-    coordinator.setBlockedEpochs(blockedEpochs);
     leader = coordinator;
   }
 
@@ -71,7 +71,6 @@ public final class RequestRouter {
    */
   public void stepDown(Effects out) {
     if (leader != null) {
-      blockedEpochs = leader.blockedEpochs();
       leader.onStepDown(out);
       leader = null;
     }
@@ -133,6 +132,26 @@ public final class RequestRouter {
   public void onReadReply(
       NodeId from, String messageName, long requestId, long slot, Now now, Effects out) {
     reads.onReply(from, messageName, requestId, slot, now, out);
+  }
+
+  /** Passes a ping on. Its target replies only if it could help a new leader to commit. */
+  public void onPing(NodeId from, IndirectPing ping, boolean diskStalled, Effects out) {
+    boolean healthy = !diskStalled && !state.diskFull() && state.role() != Role.RECOVERING;
+    NodeId to =
+        switch (ping.hop()) {
+          case LEADER_TO_RELAY -> ping.target();
+          case RELAY_TO_TARGET -> healthy ? from : null;
+          case TARGET_TO_RELAY -> state.leader();
+          case RELAY_TO_LEADER -> {
+            if (leader != null) {
+              leader.probe().onReached(from, ping.target());
+            }
+            yield null;
+          }
+        };
+    if (to != null && !to.equals(state.self()) && log.configurations().current().has(to)) {
+      out.send(new Outgoing(to, ping.next()));
+    }
   }
 
   /** Starts executing an admin request, or rejects it. */

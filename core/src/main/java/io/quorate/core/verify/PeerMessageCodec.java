@@ -2,18 +2,21 @@
 
 package io.quorate.core.verify;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -36,12 +39,16 @@ import java.util.List;
  * <p>A balance message starts with a zero byte and "prefer1". An offer continues with its
  * fingerprint (8) and slot (8). A sleep message starts with a zero byte and "asleep1", followed by
  * the epoch (8), slot (8) and round-trip time (8) unless it is a wake-up.
+ *
+ * <p>An {@link IndirectPing} consists of a zero byte, "relays1", the hop (1) and the target's name.
  */
 public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
   private static final long BALANCE_MAGIC = 0x31_72_65_66_65_72_70_00L;
   private static final long STATE_MAGIC = 0x31_73_65_74_61_74_73_00L;
   private static final long SLEEP_MAGIC = 0x31_70_65_65_6c_73_61_00L;
+  private static final long PING_MAGIC = 0x31_73_79_61_6c_65_72_00L;
+  private static final int PING_TARGET_AT = 9;
   private static final int WAKE_BYTES = 8;
   private static final int SLEEP_BYTES = 32;
   private static final int STATE_REQUEST_BYTES = 16;
@@ -84,6 +91,14 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
           ? ofLongs(SLEEP_MAGIC, sleep.epoch(), sleep.slot(), sleep.roundTripNanos())
           : ofLongs(SLEEP_MAGIC);
     }
+    if (message instanceof IndirectPing ping) {
+      byte[] target = ping.target().value().getBytes(StandardCharsets.UTF_8);
+      byte[] head = new byte[PING_TARGET_AT + target.length];
+      Bytes.putLong(head, 0, PING_MAGIC);
+      head[Long.BYTES] = (byte) ping.hop().ordinal();
+      System.arraycopy(target, 0, head, PING_TARGET_AT, target.length);
+      return new WireMessage(head, List.of());
+    }
     return backend.encode(message);
   }
 
@@ -101,6 +116,16 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
         .putLong(request.from())
         .putLong(request.to())
         .putLong(request.digestSlot());
+  }
+
+  private static IndirectPing decodePing(byte[] head) throws MalformedMessage {
+    String target =
+        new String(head, PING_TARGET_AT, head.length - PING_TARGET_AT, StandardCharsets.UTF_8);
+    try {
+      return new IndirectPing(IndirectPing.Hop.values()[head[Long.BYTES]], NodeId.of(target));
+    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+      throw new MalformedMessage("an indirect ping has an invalid hop or target", e);
+    }
   }
 
   @Override
@@ -124,6 +149,9 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     }
     if (head.length == STATE_RESPONSE_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
       return new VerificationMessage.StateResponse(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+    }
+    if (head.length > PING_TARGET_AT && Bytes.getLong(head, 0) == PING_MAGIC) {
+      return decodePing(head);
     }
     if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
       return backend.decode(wire);

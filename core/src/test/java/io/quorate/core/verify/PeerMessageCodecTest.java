@@ -5,10 +5,12 @@ package io.quorate.core.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
 import java.util.Arrays;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class PeerMessageCodecTest {
   private static final Request REQUEST = new Request(1, 2, 3, 4);
+  private static final IndirectPing PING =
+      new IndirectPing(IndirectPing.Hop.RELAY_TO_LEADER, NodeId.of("n2"));
   private static final Response RESPONSE =
       new Response(REQUEST, List.of(new ResultHashSample(2, -5)), 6, new StateDigest(4, 3, 7));
 
@@ -49,10 +53,18 @@ final class PeerMessageCodecTest {
             RESPONSE,
             new VerificationMessage.StateRequest(5),
             new VerificationMessage.StateResponse(6, -7),
+            PING,
             new Heartbeat(0),
             new Heartbeat(40))) {
       assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
     }
+  }
+
+  @Test
+  void pingWithAnUnknownHopIsMalformed() {
+    WireMessage wire = codec.encode(PING);
+    wire.head()[Long.BYTES]++;
+    assertThatThrownBy(() -> codec.decode(wire)).isInstanceOf(MalformedMessage.class);
   }
 
   @Test

@@ -151,15 +151,23 @@ public final class FullDiskStories {
     s.check();
   }
 
-  /** No leader can help here, and each election uses some of the space that is left. */
-  static void fullBareQuorumRarelyElects(Scenario s) {
+  /** No leader can help here, and an election may not succeed. */
+  static void brokenBareQuorumServesReads(Scenario s, boolean full) {
     s.await(s.client(1).put(1, 1));
-    s.follower(3).disk().setFull(true);
+    s.untilEqual();
+    SimNode leader = s.leader();
+    int elections = s.cluster().oracle().leaders().size();
+    if (full) {
+      s.follower(3).disk().setFull(true);
+    } else {
+      s.stallDisk(s.follower(3), Duration.ofSeconds(90));
+    }
     s.crash(s.follower(1));
     s.crash(s.follower(2));
     s.client(1).put(1, 2);
-    s.run(Duration.ofSeconds(90));
-    assertThat(s.cluster().oracle().leaders()).as("leaders with a full disk").hasSizeLessThan(7);
+    s.run(Duration.ofSeconds(30));
+    assertThat(s.cluster().leader()).as("the leader of a bare quorum").isSameAs(leader);
+    assertThat(s.cluster().oracle().leaders()).hasSize(elections);
     assertReadsSucceed(s);
   }
 

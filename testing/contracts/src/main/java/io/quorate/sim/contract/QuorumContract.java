@@ -126,9 +126,11 @@ public interface QuorumContract
 
   @Test
   @Tag("full")
-  default void bareQuorumWithAFullDiskRarelyElects() {
-    FullDiskStories.fullBareQuorumRarelyElects(
-        Scenario.of(withDefaults()).nodes(5).seed(7).start());
+  default void bareQuorumWithABrokenDiskServesReads() {
+    for (boolean full : new boolean[] {false, true}) {
+      FullDiskStories.brokenBareQuorumServesReads(
+          Scenario.of(withDefaults()).nodes(5).seed(7).start(), full);
+    }
   }
 
   @Test
