@@ -61,9 +61,15 @@ final class LeaderState implements AppendPipeline.Listener {
   private final EpochEndResolver epochEndResolver;
   private final StoreOutageDetector outage;
   private final LeadershipTransfer transfer;
+  private final WriteProbe probe;
   private final long stepDownNanos;
   private long nextSendNanos = Long.MAX_VALUE;
   private long resolvingSinceNanos;
+
+  /** When the store first recovered from an outage. From then on, the epoch needs renewal. */
+  private long recoveredNanos = Long.MAX_VALUE;
+
+  private boolean fenceSent;
   private boolean polling;
   private boolean ended;
   private @Nullable SnapshotRef snapshot;
@@ -107,6 +113,7 @@ final class LeaderState implements AppendPipeline.Listener {
         new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
     this.outage = new StoreOutageDetector(store, pipeline);
     this.transfer = new LeadershipTransfer(store, this::onOwnFenceMarker);
+    this.probe = new WriteProbe(store);
     this.stepDownNanos = context.config().timing().stepDownAfter().toNanos();
   }
 
@@ -178,6 +185,9 @@ final class LeaderState implements AppendPipeline.Listener {
       // This replica cannot accept proposals. Report no back-pressure, so that they are rejected
       // immediately instead of waiting.
       return false;
+    }
+    if (probe.hasPassed(now) && storeFullReason().isEmpty()) {
+      return true; // Drain the pipeline, so that the epoch can be renewed.
     }
     long at = pipeline.nextSendNanos(full, now);
     if (at <= now.monotonicNanos()) {
@@ -306,12 +316,15 @@ final class LeaderState implements AppendPipeline.Listener {
           suspendLeadership(now, out);
           return;
         }
+        if (isLeading() && recoveredNanos != Long.MAX_VALUE && tryRenewEpoch(now, out)) {
+          return;
+        }
         pusher.sendHeartbeat(out);
         publisher.tick(now, out);
       }
       case STALLED -> {
         if (outage.hasRecovered()) {
-          renewEpoch(now, out);
+          onRecovered(now, out);
           return;
         }
         pollRoot(now, out);
@@ -342,7 +355,7 @@ final class LeaderState implements AppendPipeline.Listener {
               reads.confirmLeadership(sentNanos);
             }
             if (!ended && state.phase() == ReplicaPhase.STALLED && outage.hasRecovered()) {
-              renewEpoch(then, effects);
+              onRecovered(then, effects);
             }
           },
           now,
@@ -365,8 +378,8 @@ final class LeaderState implements AppendPipeline.Listener {
    * store can take over.
    */
   private void suspendLeadership(Now now, Effects out) {
-    // The fence marker of a transfer may still arrive. That is safe, because this epoch never
-    // resumes.
+    // The fence marker of a transfer may still arrive. That is safe, because this epoch then
+    // never resumes.
     transfer.fail(
         Refusal.of(RefusalCode.NOT_READY, "the store is not responding" + outage.errorSuffix()),
         out);
@@ -377,12 +390,30 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /**
-   * Claims the next epoch after an outage. The application has seen this leadership end, and may
-   * use the epoch as a fencing token against its own earlier tasks.
+   * Ends a suspension. If the store is too full or too slow for a new epoch, this one resumes in
+   * the meantime, without leader tasks.
    */
-  private void renewEpoch(Now now, Effects out) {
-    close(out);
-    roles.onStoreRecovered(now, out);
+  private void onRecovered(Now now, Effects out) {
+    recoveredNanos = Math.min(recoveredNanos, now.monotonicNanos());
+    long probeWaitNanos = context.config().timing().heartbeatInterval().toNanos();
+    if (!tryRenewEpoch(now, out) && now.monotonicNanos() - recoveredNanos >= probeWaitNanos) {
+      state.transitionTo(
+          ReplicaPhase.LEADING, epoch, context.self(), "the store is responding again", out);
+    }
+  }
+
+  /**
+   * Claims the next epoch after an outage, once the store accepts writes. The application has seen
+   * this leadership end, and may use the epoch as a fencing token against its own earlier tasks.
+   */
+  private boolean tryRenewEpoch(Now now, Effects out) {
+    if (fenceSent || (probe.hasPassed(now) && outage.hasRecovered())) {
+      close(out);
+      roles.onStoreRecovered(now, out);
+      return true;
+    }
+    probe.poll(now, out);
+    return false;
   }
 
   /** Handles an admin request to transfer leadership. */
@@ -422,6 +453,7 @@ final class LeaderState implements AppendPipeline.Listener {
     if (state.phase() == ReplicaPhase.DRAINING && transfer.isWaiting() && pipeline.isEmpty()) {
       reads.close(Refusal.notLeader(transfer.successor()), out);
       publisher.stop();
+      fenceSent = true;
       transfer.fence(log.head().slot() + 1, now, out);
     }
   }
@@ -518,6 +550,7 @@ final class LeaderState implements AppendPipeline.Listener {
     // Stay awake until the registry has checked whether an unreachable member has left.
     long checkedNanos = 2 * context.config().timing().failureTimeout().toNanos();
     return isLeading()
+        && recoveredNanos == Long.MAX_VALUE
         && pipeline.isEmpty()
         && peers(nowNanos).stream()
             .allMatch(peer -> reachable.test(peer.node()) || peer.silentNanos() > checkedNanos);

@@ -26,7 +26,9 @@ import io.quorate.api.Role;
  * WAIT_LEASE  LEADING     the lease has expired
  * LEADING     DRAINING    an operator requests a leadership transfer
  * LEADING     STALLED     the store is unresponsive
- * STALLED     SEALING     the store responds, and all in-flight slots are durable
+ * STALLED     SEALING     the store accepts writes, and all in-flight slots are durable
+ * STALLED     LEADING     all in-flight slots are durable, but the store is full or slow
+ * LEADING     SEALING     after that, the store accepts a write in time
  * DRAINING    LEADING     the in-flight commands did not complete in time
  * DRAINING    FOLLOWER    the epoch is fenced for the successor
  * DRAINING    STALLED     the store is unresponsive

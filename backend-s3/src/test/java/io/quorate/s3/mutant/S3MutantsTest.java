@@ -9,6 +9,7 @@ import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
 import io.quorate.s3.protocol.TakeoverTest;
+import io.quorate.s3.scenario.DegradedStorageScenariosTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
@@ -84,6 +85,15 @@ final class S3MutantsTest implements MutantSuite {
             AppendTest.class,
             "leaderThatLosesTheStoreDuringATransferStalls",
             "the role without a store"),
+        story(
+            SourceMutant.named("download a snapshot again and again to a full disk")
+                .replace(
+                    "io.quorate.s3.protocol.replication.SnapshotDownloader",
+                    "pauseNanos < PAUSE_MIN_NANOS",
+                    "true"),
+            DegradedStorageScenariosTest.class,
+            "followerWithAFullDiskRarelyDownloadsTheSnapshot",
+            "downloads in 100 s"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

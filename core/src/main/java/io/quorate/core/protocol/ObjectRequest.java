@@ -40,7 +40,7 @@ public sealed interface ObjectRequest {
   /** Replaces the object if it still has this ETag ({@code If-Match}). */
   record Replace(String key, byte[] bytes, String etag) implements ObjectRequest {}
 
-  /** Writes the object unconditionally. Use it only for keys that are never reused. */
+  /** Writes the object unconditionally. Use it only for keys whose content never changes. */
   record Put(String key, byte[] bytes) implements ObjectRequest {}
 
   /** Deletes the object if it exists. */

@@ -29,6 +29,9 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   private @Nullable LeadershipContext current;
   private boolean closed;
 
+  /** An S3 leader may resume its epoch after an outage, but each task needs a new fencing token. */
+  private long begunEpoch = -1;
+
   LeaderTaskRunner(
       Lead.Duty task,
       Supplier<@Nullable Replica> replica,
@@ -71,10 +74,16 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
 
   private void begin(Replica leader, LeadershipContext term) throws Exception {
     // The read confirms leadership only if the epoch is the same before and after it.
-    if (isStillLeader(leader, term)) {
+    if (isStillLeader(leader, term) && claimEpoch(term.epoch())) {
       leader.onLeaderTask();
       task.begin(term);
     }
+  }
+
+  private synchronized boolean claimEpoch(long epoch) {
+    boolean unused = epoch != begunEpoch;
+    begunEpoch = epoch;
+    return unused;
   }
 
   private static boolean isStillLeader(Replica replica, LeadershipContext term) {

@@ -65,14 +65,15 @@ class FeatureMutantsTest implements MutantSuite {
             new MutantCase.Worlds(Replicas.class, 3, 30),
             "reports a stall"),
         new MutantCase(
-            SourceMutant.named("resume the same epoch after a store outage")
-                .replace(
-                    "io.quorate.s3.protocol.LeaderState",
-                    "private void renewEpoch(Now now, Effects out) {",
-                    "private void renewEpoch(Now now, Effects out) { if (!ended) {"
-                        + " state.transitionTo(ReplicaPhase.LEADING, epoch, context.self(), \"\","
-                        + " out); return; }"),
+            SourceMutant.named("keep the same epoch after a store outage")
+                .replace("io.quorate.s3.protocol.LeaderState", "probe.poll(now, out);", ""),
             new MutantCase.Worlds(StoreOutages.class, 1, 100),
+            "does not run its leader task"),
+        MutantCase.story(
+            SourceMutant.named("start a leader task twice in one epoch")
+                .replace(RUNNER, " && claimEpoch(term.epoch())", ""),
+            SimulationFeaturesTest.class,
+            "aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull",
             "began twice"),
         new MutantCase(
             SourceMutant.named("keep the task of a deposed leader running")

@@ -90,6 +90,19 @@ class SimulationFeaturesTest {
 
   @Test
   @Tag("full")
+  void aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull() {
+    String script =
+        "time 50s\nnodes 1\nclients 0\nfeatures leader-tasks\nat 2s store-outage for 30s\n"
+            + "at 31s store-full for 12s";
+
+    SimResult result = Simulation.of("s3").run(SimScript.parse(script));
+
+    assertThat(result.failure()).as(result::report).isNull();
+    assertThat(result.coverage()).containsEntry("leader task.begun", 2L);
+  }
+
+  @Test
+  @Tag("full")
   void aLeaderTaskGetsANewEpochAfterAStoreOutage() {
     String script =
         "time 40s\nnodes 1\nclients 0\nfeatures leader-tasks\nat 2s store-outage for 30s";
