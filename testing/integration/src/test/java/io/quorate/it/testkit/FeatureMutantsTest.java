@@ -74,7 +74,7 @@ class FeatureMutantsTest implements MutantSuite {
                 .replace(RUNNER, " && claimEpoch(term.epoch())", ""),
             SimulationFeaturesTest.class,
             "aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull",
-            "began twice"),
+            "epochs of the leader tasks"),
         new MutantCase(
             SourceMutant.named("keep the task of a deposed leader running")
                 .replace(RUNNER, "current.end();", ""),

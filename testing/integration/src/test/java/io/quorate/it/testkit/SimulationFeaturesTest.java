@@ -9,13 +9,20 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.SimClients;
+import io.quorate.sim.cluster.SimLeaderTasks;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -91,14 +98,25 @@ class SimulationFeaturesTest {
   @Test
   @Tag("full")
   void aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull() {
-    String script =
-        "time 50s\nnodes 1\nclients 0\nfeatures leader-tasks\nat 2s store-outage for 30s\n"
-            + "at 31s store-full for 12s";
+    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(1).start();
+    SimNode only = s.leader();
+    s.crash(only);
+    List<Long> epochs = new ArrayList<>();
+    SimLeaderTasks.install(
+        s.cluster(),
+        node -> SimClients.embedded(s.cluster(), node, ClientOptions.DEFAULT),
+        (node, lead) -> epochs.add(lead.epoch()));
+    s.restart(only);
+    s.run(Duration.ofSeconds(10));
+    s.bucket().faults().outageBegins();
+    s.run(Duration.ofSeconds(30));
+    s.bucket().faults().fill();
+    s.bucket().faults().outageEnds();
+    s.run(Duration.ofSeconds(15));
+    s.heal();
+    s.run(Duration.ofSeconds(15));
 
-    SimResult result = Simulation.of("s3").run(SimScript.parse(script));
-
-    assertThat(result.failure()).as(result::report).isNull();
-    assertThat(result.coverage()).containsEntry("leader task.begun", 2L);
+    assertThat(epochs).as("epochs of the leader tasks").containsExactly(2L, 3L);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage;
 import io.quorate.core.verify.VerificationMessage;
 import io.quorate.sim.trace.TraceKind;
@@ -129,9 +130,11 @@ public final class SimTransport implements Transport {
     List<String> names = new ArrayList<>(messages.size());
     List<Object> shown = new ArrayList<>(messages.size());
     for (ProtocolMessage message : messages) {
-      // Skip the runtime's messages, because invariants expect only the messages of their
+      // Skip shared messages, because invariants expect only the messages of their
       // own protocol.
-      if (!(message instanceof LeaderBalanceMessage || message instanceof SleepMessage)) {
+      if (!(message instanceof LeaderBalanceMessage
+          || message instanceof SleepMessage
+          || message instanceof IndirectPing)) {
         watcher.onLeave(to, message);
       }
       wire.add(codec.encode(message));
