@@ -81,7 +81,7 @@ class UsageErrorsTest {
           compare --rate -1 ¦ --rate must be between 1 and 10000000 calls per second, was -1
           sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
-          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use 'swarm', 'none', or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, move, upgrade]
+          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use 'swarm', 'none', or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, disk-twice, members, move, upgrade]
           sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
 """)
   void reportsUsageError(String command, String message) {

@@ -13,6 +13,8 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -47,7 +49,16 @@ public final class FakeStoragePlugin implements StoragePlugin {
   private static final class FakeOpenedStorage implements StorageEngine.Opened {
     @Override
     public LogStore log() {
-      throw new UnsupportedOperationException("not supported by this fake");
+      InvocationHandler onlyDefaults =
+          (log, method, arguments) -> {
+            if (!method.isDefault()) {
+              throw new UnsupportedOperationException("not supported by this fake");
+            }
+            return InvocationHandler.invokeDefault(log, method, arguments);
+          };
+      return (LogStore)
+          Proxy.newProxyInstance(
+              LogStore.class.getClassLoader(), new Class<?>[] {LogStore.class}, onlyDefaults);
     }
 
     @Override
