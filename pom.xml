@@ -620,6 +620,10 @@
                 junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
               </configurationParameters>
             </properties>
+            <!-- Without credentials or a region, the AWS SDK would ask the instance metadata service. -->
+            <environmentVariables>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
             <systemPropertyVariables>
               <logback.configurationFile>${root.dir}/build/logback-test.xml</logback.configurationFile>
               <quorate.test.log>${quorate.test.log}</quorate.test.log>
