@@ -94,6 +94,15 @@ final class S3MutantsTest implements MutantSuite {
             DegradedStorageScenariosTest.class,
             "followerWithAFullDiskRarelyDownloadsTheSnapshot",
             "downloads in 100 s"),
+        story(
+            SourceMutant.named("count a probe as a write to the log")
+                .replace(
+                    "io.quorate.s3.protocol.store.StoreRequestTracker",
+                    "!done.request.key().startsWith(probePrefix)",
+                    "true"),
+            DegradedStorageScenariosTest.class,
+            "probesDoNotHideFailingLogWrites",
+            "a leader that cannot append"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

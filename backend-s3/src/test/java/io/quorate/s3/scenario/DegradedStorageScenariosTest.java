@@ -44,6 +44,24 @@ public final class DegradedStorageScenariosTest {
   }
 
   @Test
+  void probesDoNotHideFailingLogWrites() {
+    Scenario s = start(1, 10);
+    s.bucket().faults().outageBegins();
+    s.run(Duration.ofSeconds(30));
+    s.bucket().faults().fill();
+    s.bucket().faults().outageEnds();
+    assertThat(successfulReads(s, 2)).isEqualTo(2);
+
+    s.bucket().hold(sent -> sent.request().mutates() && !sent.key().contains("/probe/"), 1_000);
+    s.client(1).put(1, 2);
+    s.run(Duration.ofSeconds(1));
+    s.bucket().faults().empty();
+    s.run(Duration.ofSeconds(60));
+
+    assertThat(s.cluster().leader()).as("a leader that cannot append").isNull();
+  }
+
+  @Test
   void followerWithAFullDiskRarelyDownloadsTheSnapshot() {
     Scenario s = Scenario.of(S3SimBackends.randomized()).nodes(3).start();
     s.puts(1, 1, 0);

@@ -39,6 +39,7 @@ public final class StoreRequestTracker {
   private final TreeMap<Long, PendingRequest> pending = new TreeMap<>();
   private final TimerQueue timers;
   private final Backoff backoff;
+  private final String probePrefix;
   private final long timeoutMinNanos;
   private final long timeoutMaxNanos;
   private final StoreLivenessTracker reads = new StoreLivenessTracker();
@@ -52,6 +53,7 @@ public final class StoreRequestTracker {
   public StoreRequestTracker(ReplicaContext context, TimerQueue timers) {
     S3Config.Requests config = context.config().requests();
     this.timers = timers;
+    this.probePrefix = context.keys().probes();
     this.backoff = new Backoff(config.backoffMin(), config.backoffMax(), context.random());
     this.timeoutMinNanos = config.attemptTimeoutMin().toNanos();
     this.timeoutMaxNanos = config.attemptTimeoutMax().toNanos();
@@ -255,7 +257,10 @@ public final class StoreRequestTracker {
     if (isDefinite(result)) {
       latencyNanos = Math.max(now.monotonicNanos() - done.sentNanos, latencyNanos / 2);
     }
-    (done.request.mutates() ? writes : reads).recordResult(result, now.monotonicNanos());
+    // A successful probe must not hide that the writes to the log fail.
+    if (!done.request.key().startsWith(probePrefix)) {
+      (done.request.mutates() ? writes : reads).recordResult(result, now.monotonicNanos());
+    }
     recordError(done.request, result, out);
     done.handler.accept(result, done.sentNanos, now, out);
   }
