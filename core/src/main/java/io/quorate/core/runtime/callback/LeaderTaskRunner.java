@@ -81,8 +81,8 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   }
 
   private synchronized boolean claimEpoch(long epoch) {
-    boolean unused = epoch != begunEpoch;
-    begunEpoch = epoch;
+    boolean unused = epoch > begunEpoch;
+    begunEpoch = Math.max(begunEpoch, epoch);
     return unused;
   }
 
