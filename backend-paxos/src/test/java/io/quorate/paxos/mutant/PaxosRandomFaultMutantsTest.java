@@ -54,7 +54,7 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
         new MutantCase(
             PaxosMutants.lostTruncationTrusted(),
             new Worlds(LostDiskWrites.class, 6, 150),
-            "logs diverge"),
+            "committed"),
         new MutantCase(
             PaxosMutants.fetchedVotesLearned(),
             new Worlds(FiveNodeElectionStorm.class, 1, 100),
