@@ -204,7 +204,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
         simulation.faults(names), config, firstSeed, lastSeed, jvms, onSkipped);
   }
 
-  /** Returns a copy with the given features. See {@link Simulation#features}. */
+  /**
+   * Returns a copy with the given features. See {@link Simulation#features}.
+   *
+   * <p>The feature {@code operator} adds restores and forced recoveries, and checks each resulting
+   * history separately. It is never selected at random, and cannot be used with {@code upgradeTo}.
+   */
   public MachineSimulation<M, C, Q> features(String names) {
     return new MachineSimulation<>(
         simulation.features(names), config, firstSeed, lastSeed, jvms, onSkipped);
@@ -278,6 +283,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * voter, or the new version could become active before the rollback.
    */
   private SimPlan withFixedMembers(SimPlan plan) {
+    if (config.upgrade() != null && plan.has(SimFeature.OPERATOR)) {
+      throw new IllegalArgumentException(
+          "upgradeTo cannot be combined with the operator. Remove one of them");
+    }
     return config.upgrade() == null
         ? plan
         : plan.withFaults(

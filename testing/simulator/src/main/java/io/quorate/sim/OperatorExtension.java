@@ -40,6 +40,7 @@ record OperatorExtension(SimPlan plan, OperatorRun run) implements SimulationExt
 
   /** Throws {@link IllegalArgumentException} if a plan has parts that an operator run lacks. */
   static void check(SimPlan plan) {
+    Simulation.BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
     reject(plan.has(SimFeature.PROXY), "the feature \"proxy\"");
     plan.faults().forEach(fault -> check(fault.kind().family()));
     reject(

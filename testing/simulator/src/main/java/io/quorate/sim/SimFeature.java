@@ -49,7 +49,7 @@ enum SimFeature {
     ALWAYS,
     /** Runs whose faults include {@code swarm}. */
     SWARM,
-    /** Like {@link #SWARM}, but the feature cannot run with a user's state machine. */
+    /** Like {@link #SWARM}, but not with a user's state machine. */
     OWN_STATE_MACHINE,
     /** Like {@link #SWARM}, but only if the run is not meant to test one backend. */
     ALL_BACKENDS

@@ -2,6 +2,7 @@
 
 package io.quorate.sim;
 
+import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.ControlState;
@@ -345,7 +346,9 @@ public final class Simulation {
 
   /** Returns true unless an option asks for something that the operator would change or omit. */
   private boolean maySelectOperator() {
-    return canOperate()
+    return !options.audit
+        // The operator omits some checks of a user's state machine, and discards writes.
+        && options.workloadFactory == null
         && options.operable
         && options.faults.equals("swarm")
         && options.nodes == 0
@@ -353,10 +356,6 @@ public final class Simulation {
         && Rule.option().isEmpty()
         && (options.level < 0 || options.level == ControlState.LEVEL_MAX)
         && (options.features == null || !options.features.required().contains(SimFeature.PROXY));
-  }
-
-  private boolean canOperate() {
-    return !options.audit && options.workloadFactory == null;
   }
 
   private SimPlan withSwitches(SimPlan plan) {
@@ -370,10 +369,9 @@ public final class Simulation {
   public void check(SimPlan plan) {
     boolean operated = plan.has(SimFeature.OPERATOR);
     if (operated) {
-      if (!canOperate()) {
+      if (options.audit) {
         throw new IllegalArgumentException(
-            "the operator cannot be combined with an audit or your own state machine. Remove one of"
-                + " them");
+            "the operator cannot be combined with an audit. Remove one of them");
       }
       OperatorExtension.check(plan);
     }
@@ -414,12 +412,14 @@ public final class Simulation {
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
     if (plan.has(SimFeature.OPERATOR)) {
-      return workloadFactory((world, unused) ->
+      SimWorkload.Factory user = options.workloadFactory;
+      return workloadFactory((world, workload) ->
               new OperatorRun(
                   plan.cluster().nodes(),
                   plan.faults(),
                   plan.timeNanos(),
-                  plan.has(SimFeature.SWITCH)))
+                  plan.has(SimFeature.SWITCH),
+                  user == null ? null : (StateMachineWorkload<?, ?, ?>) user.create(world, workload)))
           .run(plan, FeatureExtensions.FACTORY);
     }
     return run(withSwitches(plan), FeatureExtensions.FACTORY);

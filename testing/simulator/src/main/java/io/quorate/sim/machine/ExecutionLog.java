@@ -33,6 +33,19 @@ final class ExecutionLog {
     this.formatters = formatters;
   }
 
+  /** Returns a log of the commands up to an index, without queries and events. */
+  ExecutionLog copyUpTo(long index) {
+    var copy = new ExecutionLog(world, formatters);
+    copy.commands.putAll(commands.headMap(index, true));
+    copy.states.putAll(states.headMap(index, true));
+    return copy;
+  }
+
+  /** Returns the index of the last command, or 0 if there is none. */
+  long lastIndex() {
+    return commands.isEmpty() ? 0 : commands.lastKey();
+  }
+
   /**
    * Records an applied command, and fails the run if the outcome differs between replicas.
    *
@@ -137,7 +150,6 @@ final class ExecutionLog {
 
   /** Records the response to a query. */
   void onQueryCompleted(RecordedQuery query) {
-    onIndexObserved(query.index());
     if (queries.size() < QUERIES_MAX) {
       queries.add(query);
     }

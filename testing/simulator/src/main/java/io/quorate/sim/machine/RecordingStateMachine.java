@@ -29,15 +29,16 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   private final NodeId node;
   private final StateMachineTestConfig<M, ?, ?> config;
   private final World world;
-  private final ExecutionLog log;
+  private final ExecutionTree tree;
   private final LoadProfile profile;
+  private ExecutionLog log;
   private long index;
 
   RecordingStateMachine(
       NodeId node,
       StateMachineTestConfig<M, ?, ?> config,
       World world,
-      ExecutionLog log,
+      ExecutionTree tree,
       LoadProfile profile,
       boolean isNewCode) {
     this.machine = (isNewCode ? config.latest() : config.factory()).get();
@@ -45,7 +46,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     this.node = node;
     this.config = config;
     this.world = world;
-    this.log = log;
+    this.tree = tree;
+    this.log = tree.logs().getFirst();
     this.profile = profile;
   }
 
@@ -133,14 +135,13 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
 
   private AppliedCommand record(
       ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
-    index = context.index();
     // Until the new version is active, replicas may run different code, so do not compare exception
     // messages or snapshot bytes.
     UpgradeSpec upgrade = config.upgrade();
     boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
     AppliedCommand applied =
         new AppliedCommand(
-            index,
+            context.index(),
             context.epoch(),
             context.timeNanos(),
             context.version(),
@@ -148,6 +149,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
             command,
             mixed ? outcome.ignoringText() : outcome,
             context.cancelled());
+    log = tree.follow(log, index, applied);
+    index = context.index();
     log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
     log.events().onPublished(index, context.published());
     checkInvariants(applied);
@@ -191,6 +194,9 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
 
   @Override
   public byte[] query(byte[] query, QueryContext context) {
+    if (tree.allowsBranches()) {
+      return queryAndRecord(query, context);
+    }
     byte[] answer = machine.query(query, context);
     return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + answer.length)
         .putLong(context.index())
@@ -198,6 +204,19 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
         .putInt(context.version())
         .put(answer)
         .array();
+  }
+
+  /** Records the answer here, because a client does not know which history has answered. */
+  private byte[] queryAndRecord(byte[] query, QueryContext context) {
+    // The context's index may be that of a command of the operator, which the log omits.
+    var asked =
+        new RecordedQuery(
+            index, context.timeNanos(), context.version(), query.clone(), new byte[0]);
+    byte[] answer = machine.query(query, asked);
+    log.onQueryCompleted(
+        new RecordedQuery(
+            index, asked.timeNanos(), asked.version(), asked.query(), answer.clone()));
+    return answer;
   }
 
   @Override
@@ -208,11 +227,15 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   @Override
   public SnapshotSource capture() {
     long captured = index;
+    int history = tree.logs().indexOf(log);
     SnapshotSource source = machine.capture();
     return new SnapshotSource() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
         new DataOutputStream(out).writeLong(captured);
+        if (tree.allowsBranches()) {
+          new DataOutputStream(out).writeInt(history);
+        }
         source.writeTo(out);
       }
 
@@ -231,6 +254,9 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   @Override
   public void restore(InputStream in, int version) throws IOException {
     index = new DataInputStream(in).readLong();
+    if (tree.allowsBranches()) {
+      log = tree.logs().get(new DataInputStream(in).readInt());
+    }
     machine.restore(in, version);
     checkInvariants(null);
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.machine;
 
+import java.util.function.Supplier;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
@@ -29,7 +30,8 @@ final class StateMachineClient<C, Q> {
 
   private final World world;
   private final int number;
-  private final ReplicatedLog replicated;
+  private final Supplier<? extends ReplicatedLog> connection;
+  private final ExecutionTree tree;
   private final ExecutionLog log;
   private final WorkloadOptions options;
   private final LoadProfile profile;
@@ -37,6 +39,7 @@ final class StateMachineClient<C, Q> {
   private final @Nullable RollingUpgrade rollout;
   private final SimRandom random;
   private final SimRandom commandRandom;
+  private ReplicatedLog replicated;
   private @Nullable Session session;
   private boolean opening;
   private boolean stopped;
@@ -49,16 +52,18 @@ final class StateMachineClient<C, Q> {
   StateMachineClient(
       World world,
       int number,
-      ReplicatedLog replicated,
-      ExecutionLog log,
+      Supplier<? extends ReplicatedLog> connection,
+      ExecutionTree tree,
       WorkloadOptions options,
       LoadProfile profile,
       StateMachineTestConfig<?, C, Q> config,
       @Nullable RollingUpgrade rollout) {
     this.world = world;
     this.number = number;
-    this.replicated = replicated;
-    this.log = log;
+    this.connection = connection;
+    this.replicated = connection.get();
+    this.tree = tree;
+    this.log = tree.logs().getFirst();
     this.options = options;
     this.profile = profile;
     this.config = config;
@@ -106,6 +111,10 @@ final class StateMachineClient<C, Q> {
     if (profile.isQuiet() && !probe) {
       start();
       return;
+    }
+    if (!replicated.equals(connection.get())) { // The operator has restarted the client.
+      replicated = connection.get();
+      session = null;
     }
     Session open = session;
     if (open == null) {
@@ -182,8 +191,10 @@ final class StateMachineClient<C, Q> {
 
   private void onReceipt(byte[] command, long floor, Receipt receipt) {
     completed++;
-    log.onIndexObserved(receipt.index());
-    AppliedCommand applied = log.at(receipt.index());
+    if (!tree.allowsBranches()) { // The indexes of different histories are not comparable.
+      log.onIndexObserved(receipt.index());
+    }
+    AppliedCommand applied = tree.logOf(command, receipt).at(receipt.index());
     String what =
         "c" + number + " received a receipt for " + config.formatters().command().apply(command);
     if (applied == null || !Arrays.equals(applied.command(), command)) {
@@ -217,7 +228,7 @@ final class StateMachineClient<C, Q> {
       log.onRejected(command, String.valueOf(cause.getMessage()));
       // If the leader rejects every command, let the liveness check pass. The final check reports
       // that problem with a more helpful message.
-      recovered |= checkingLiveness && !log.hasCommands();
+      recovered |= checkingLiveness && !tree.latest().hasCommands();
     } else if (cause instanceof CommandTooLarge) {
       world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());
     } else if (cause instanceof SessionExpired && open.equals(session)) {
@@ -238,7 +249,11 @@ final class StateMachineClient<C, Q> {
             return;
           }
           completed++;
+          if (tree.allowsBranches()) {
+            return; // The replica has recorded its answer.
+          }
           RecordedQuery question = RecordingStateMachine.decodeQueryResult(query, answered);
+          log.onIndexObserved(question.index());
           log.onQueryCompleted(question);
           if (question.index() < floor) {
             world.fail(

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.machine;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
@@ -37,13 +39,17 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   private final World world;
   private final WorkloadOptions options;
   private final StateMachineTestConfig<M, C, Q> config;
-  private final ExecutionLog log;
+  private final ExecutionTree tree;
+  private final Map<NodeId, RecordingStateMachine<M>> machines = new HashMap<>();
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
   private final LoadProfile profile = new LoadProfile();
   private @Nullable SimCluster cluster;
   private @Nullable WatchClient watcher;
   private @Nullable StateMachineDefect defect;
+
+  /** The history that has failed a final check. */
+  private @Nullable ExecutionLog failedLog;
 
   /**
    * Creates the workload, which must then be connected to a cluster.
@@ -58,20 +64,31 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     this.world = world;
     this.options = options;
     this.config = config;
-    this.log = new ExecutionLog(world, config.formatters());
+    var log = new ExecutionLog(world, config.formatters());
+    this.tree = new ExecutionTree(log);
     UpgradeSpec upgrade = config.upgrade();
     this.rollout = upgrade == null ? null : new RollingUpgrade(world, upgrade, log, timeNanos);
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    return new RecordingStateMachine<>(
-        node, config, world, log, profile, rollout != null && rollout.hasNewCode(node));
+    var machine = new RecordingStateMachine<>(
+        node, config, world, tree, profile, rollout != null && rollout.hasNewCode(node));
+    machines.put(node, machine);
+    return machine;
   }
 
   @Override
   public void connect(SimCluster to) {
+    connect(to, this);
+  }
+
+  /** Connects to a cluster, with clients that the given workload provides. */
+  public void connect(SimCluster to, SimWorkload host) {
     cluster = to;
+    if (to.isOperated()) {
+      tree.allowBranches();
+    }
     if (!config.receivers().isEmpty()) {
       to.useReceiver(new Receiver(world, config.receivers()));
     }
@@ -80,8 +97,8 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
           new StateMachineClient<>(
               world,
               i,
-              to.client("c" + i, options.client()),
-              log,
+              host.addClient(to, "c" + i, options.client()),
+              tree,
               options,
               profile,
               config,
@@ -109,7 +126,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     LogClient client = Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
     // Large events may exceed the retention's size limit, so any of them may be reported as gone.
     watcher =
-        new WatchClient(world, client, log.events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
+        new WatchClient(world, client, tree.latest().events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
   }
 
   @Override
@@ -167,26 +184,39 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public long stateIndex(SimNode node) {
-    return node.stateMachine() instanceof RecordingStateMachine<?> machine ? machine.index() : -1;
+    return node.isUp() ? machineOf(node).index() : -1;
   }
 
   @Override
   public long stateDigest(SimNode node) {
-    return node.stateMachine() instanceof RecordingStateMachine<?> machine
-        ? machine.stateHash()
-        : -1;
+    return node.isUp() ? machineOf(node).stateHash() : -1;
+  }
+
+  private RecordingStateMachine<M> machineOf(SimNode node) {
+    return Objects.requireNonNull(machines.get(node.machine()));
   }
 
   @Override
   public void checkAll() {
-    if (!log.hasCommands() && log.rejection() != null) {
+    String rejection = tree.logs().getFirst().rejection();
+    if (rejection != null && tree.logs().stream().noneMatch(ExecutionLog::hasCommands)) {
       world.fail(
           "the leader rejected every command; check the clients' commands and requiredVersion()."
               + " First rejected command: "
-              + log.rejection());
+              + rejection);
       return;
     }
-    defect = checkDeployment(config.audit());
+    for (ExecutionLog log : tree.logs()) {
+      check(log);
+      if (world.failure() != null) {
+        failedLog = log;
+        return;
+      }
+    }
+  }
+
+  private void check(ExecutionLog log) {
+    defect = checkDeployment(log);
     if (defect == null) {
       String wrong = DivergenceAnalyzer.compare(config.latest(), log);
       if (wrong != null) {
@@ -204,9 +234,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * Checks for behavior that depends on JVM defaults or on the code version, which the run itself
    * may not expose.
    */
-  private @Nullable StateMachineDefect checkDeployment(boolean withLocale) {
+  private @Nullable StateMachineDefect checkDeployment(ExecutionLog log) {
     StateMachineDefect found = LocaleAndTimeZoneChecker.checkTimeZone(config.latest(), log);
-    if (found == null && withLocale) {
+    if (found == null && config.audit()) {
       found = LocaleAndTimeZoneChecker.checkLocale(config.latest(), log);
     }
     return found == null && rollout != null ? rollout.check() : found;
@@ -216,10 +246,10 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   public @Nullable StateMachineDefect diagnose() {
     try {
       if (defect == null) {
-        defect = checkDeployment(config.audit());
+        defect = checkDeployment(reportedLog());
       }
       if (defect == null) {
-        defect = DivergenceAnalyzer.analyze(config.latest(), log);
+        defect = DivergenceAnalyzer.analyze(config.latest(), reportedLog());
       }
       return defect;
     } catch (RuntimeException e) { // An exception in user code must not hide the run's own failure.
@@ -227,18 +257,23 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     }
   }
 
+  private ExecutionLog reportedLog() {
+    return Objects.requireNonNullElse(failedLog, tree.latest());
+  }
+
   /** Adds the outcomes of this run's commands to those of earlier seeds. */
   public void addTo(CommandFailureTracker failed) {
+    ExecutionLog log = tree.latest();
     log.commands().forEach(applied -> failed.add(applied, log));
   }
 
   Collection<AppliedCommand> commands() {
-    return log.commands();
+    return tree.latest().commands();
   }
 
   /** Returns the checks that this run skipped, each with its reason. */
   public Set<String> skippedChecks() {
-    Set<String> skipped = new LinkedHashSet<>(log.skippedChecks());
+    Set<String> skipped = new LinkedHashSet<>(tree.latest().skippedChecks());
     if (!config.audit()) {
       skipped.add("the checks of snapshots, the locale and other JVMs: call audit()");
     }
@@ -250,6 +285,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   /** Returns the last commands and their outcomes, one per line. */
   public List<String> recentCommands() {
+    ExecutionLog log = reportedLog();
     return log.lastCommands(REPORTED_COMMANDS_MAX).stream()
         .map(
             applied -> log.format(applied) + " -> " + applied.outcome().format(config.formatters()))
@@ -273,6 +309,6 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public long applied() {
-    return log.commands().size();
+    return commands().size();
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.world.World;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,9 @@ final class ApplicationClient {
     }
     try {
       for (var event = open.next(Duration.ZERO); event != null; event = open.next(Duration.ZERO)) {
-        onEvent(new String(event.payload(), StandardCharsets.UTF_8));
+        if (WriteList.isOwn(event.payload())) {
+ onEvent(WriteList.decode(event.payload()));
+}
       }
     } catch (ConsensusException e) {
       open.close();

@@ -20,7 +20,6 @@ import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -98,7 +97,7 @@ final class HistoryChecker {
       String client, Function<byte[], CompletableFuture<Receipt>> via) {
     world.coverage().hit(OperatorRun.WRITES);
     String write = "c" + world.coverage().count(OperatorRun.WRITES) + ",";
-    CompletableFuture<Receipt> result = via.apply(write.getBytes(StandardCharsets.UTF_8));
+    CompletableFuture<Receipt> result = via.apply(WriteList.encode(write));
     var unused =
         result.thenAccept(receipt -> {
           String state = WriteList.stateIn(receipt.result());
@@ -185,7 +184,7 @@ final class HistoryChecker {
           !hasHistoryBegun() && (inventory.intact().contains(leader) || usesCurrentBucket(leader));
       String write =
           first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
-      byte[] command = write.getBytes(StandardCharsets.UTF_8);
+      byte[] command = WriteList.encode(write);
       var sink = new ResultSink(state -> onAcknowledged(leader, WriteList.stateIn(state)));
       leader.ask(gateway -> {
         gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);

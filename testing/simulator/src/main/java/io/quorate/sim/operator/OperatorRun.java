@@ -2,6 +2,8 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.sim.machine.StateMachineWorkload;
+import java.util.function.Consumer;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
@@ -40,7 +42,8 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   private final List<Fault> schedule;
   private final long faultsEndNanos;
   private final boolean switches;
-  private final LoadProfile profile = new LoadProfile();
+  private final @Nullable StateMachineWorkload<?, ?, ?> user;
+  private final LoadProfile profile;
   private Predicate<NodeId> rewords = machine -> false;
   private @Nullable Parts parts;
 
@@ -51,21 +54,26 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
    * @param schedule the operator's steps, and the faults that are injected meanwhile
    * @param timeNanos the time at which the faults end
    * @param switches whether a backup may be restored to another backend
+   * @param user the workload of a user's state machine, which runs beside the operator's own
    */
-  public OperatorRun(int nodes, List<Fault> schedule, long timeNanos, boolean switches) {
+  public OperatorRun(int nodes, List<Fault> schedule, long timeNanos, boolean switches, @Nullable StateMachineWorkload<?, ?, ?> user) {
     this.nodes = nodes;
     this.schedule = schedule;
     faultsEndNanos = timeNanos;
     this.switches = switches;
+    this.user = user;
+    profile = user == null ? new LoadProfile() : user.profile();
   }
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    return new WriteList(() -> profile.onApply(node), rewords.test(node));
+    var writes = new WriteList(() -> profile.onApply(node), rewords.test(node));
+    return user == null ? writes : new CombinedStateMachine(writes, user.stateMachine(node));
   }
 
   @Override
   public void rewordResults(Predicate<NodeId> atStart) {
+    ifUser(workload -> workload.rewordResults(atStart));
     rewords = atStart;
   }
 
@@ -77,6 +85,13 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
     var operator = new RandomOperator(fleet, inventory, checker, switches);
     operator.provisionGroup(nodes);
     parts = new Parts(fleet, checker, operator, new Applications(fleet, inventory, checker));
+    ifUser(workload -> workload.connect(cluster, this));
+  }
+
+  private void ifUser(Consumer<StateMachineWorkload<?, ?, ?>> action) {
+    if (user != null) {
+      action.accept(user);
+    }
   }
 
   private Parts parts() {
@@ -119,7 +134,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   @Override
   public CompletableFuture<Receipt> submit(
       int client, Function<byte[], CompletableFuture<Receipt>> via) {
-    return parts().checker.submit("c" + client, via);
+    return user == null ? parts().checker.submit("c" + client, via) : user.submit(client, via);
   }
 
   @Override
@@ -130,31 +145,45 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   @Override
   public void start() {
     parts().applications.start();
+ ifUser(SimWorkload::start);
   }
 
   @Override
   public void stop() {
     parts().applications.stop();
+ ifUser(SimWorkload::stop);
   }
 
   @Override
   public void startLivenessCheck() {
     parts().applications.expectProgress();
+ ifUser(SimWorkload::startLivenessCheck);
   }
 
   @Override
   public boolean hasRecovered() {
-    return parts().applications.hasRemoteProgressed();
+    return parts().applications.hasRemoteProgressed() && (user == null || user.hasRecovered());
+  }
+
+  @Override
+  public int inFlight() {
+    return user == null ? 0 : user.inFlight();
   }
 
   @Override
   public long stateIndex(SimNode node) {
-    return node.isUp() ? Replicas.writes(node).length() : -1;
+    // Both terms only grow, so equal sums imply equal terms.
+    return node.isUp() ? Replicas.writes(node).length() + (user == null ? 0 : user.stateIndex(node)) : -1;
   }
 
   @Override
   public long stateDigest(SimNode node) {
-    return Replicas.writes(node).hashCode();
+    return Replicas.writes(node).hashCode() + (user == null ? 0 : user.stateDigest(node));
+  }
+
+  @Override
+  public void checkAll() {
+    ifUser(SimWorkload::checkAll);
   }
 
   @Override

@@ -1,0 +1,107 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a user's state machine beside the {@link WriteList}, from which the operator learns the
+ * history of a replica. The user's commands, queries and results pass through unchanged.
+ */
+record CombinedStateMachine(WriteList writes, StateMachine user) implements StateMachine {
+  private StateMachine receiverOf(byte[] request) {
+    return WriteList.isOwn(request) ? writes : user;
+  }
+
+  @Override
+  public String name() {
+    return user.name();
+  }
+
+  @Override
+  public int version() {
+    return user.version();
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return user.snapshotVersion();
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    user.upgrade(fromVersion, context);
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    return receiverOf(command).requiredVersion(command);
+  }
+
+  @Override
+  public boolean validatesConcurrently() {
+    return user.validatesConcurrently();
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return receiverOf(command).frees(command);
+  }
+
+  @Override
+  public byte[] apply(byte[] command, ApplyContext context) {
+    return receiverOf(command).apply(command, context);
+  }
+
+  @Override
+  public byte[] query(byte[] query, QueryContext context) {
+    return receiverOf(query).query(query, context);
+  }
+
+  @Override
+  public byte @Nullable [] digest() {
+    return user.digest();
+  }
+
+  @Override
+  public SnapshotSource capture() {
+    SnapshotSource first = writes.capture();
+    SnapshotSource second = user.capture();
+    return new SnapshotSource() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        first.writeTo(out);
+        second.writeTo(out);
+      }
+
+      @Override
+      public void writeForComparison(OutputStream out) throws IOException {
+        first.writeForComparison(out);
+        second.writeForComparison(out);
+      }
+
+      @Override
+      public void close() {
+        second.close();
+      }
+    };
+  }
+
+  @Override
+  public void restore(InputStream in, int version) throws IOException {
+    writes.restore(in, version);
+    user.restore(in, version);
+  }
+
+  @Override
+  public String toString() {
+    return writes.toString();
+  }
+}
