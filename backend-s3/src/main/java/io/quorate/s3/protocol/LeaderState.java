@@ -69,10 +69,8 @@ final class LeaderState implements AppendPipeline.Listener {
   /** When the store first recovered from an outage. From then on, the epoch needs renewal. */
   private long recoveredNanos = Long.MAX_VALUE;
 
-  private boolean fenceSent;
   private boolean polling;
   private boolean ended;
-  private @Nullable SnapshotRef snapshot;
 
   LeaderState(
       StoreContext store,
@@ -123,7 +121,9 @@ final class LeaderState implements AppendPipeline.Listener {
    * @param leaseMillis the duration of the lease that the previous leader may still hold
    */
   void start(long leaseMillis, @Nullable SnapshotRef newest, Now now, Effects out) {
-    snapshot = newest;
+    if (newest != null) {
+      publisher.offer(newest);
+    }
     pusher.sendHeartbeat(out);
     long wait = context.config().leaseWaitNanos(leaseMillis);
     if (wait == 0) {
@@ -158,10 +158,7 @@ final class LeaderState implements AppendPipeline.Listener {
     log.append(takeover);
     pipeline.add(takeover, now, out);
     state.transitionTo(ReplicaPhase.LEADING, epoch, context.self(), "won epoch " + epoch, out);
-    SnapshotRef newest = snapshot;
-    if (newest != null) {
-      publisher.offer(newest, out);
-    }
+    publisher.maybeStartUpload(out);
   }
 
   private long consensusTime(Now now) {
@@ -289,9 +286,9 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   void onSnapshot(SnapshotRef saved, Effects out) {
-    snapshot = saved;
+    publisher.offer(saved);
     if (isLeading()) {
-      publisher.offer(saved, out);
+      publisher.maybeStartUpload(out);
     }
   }
 
@@ -397,8 +394,8 @@ final class LeaderState implements AppendPipeline.Listener {
     recoveredNanos = Math.min(recoveredNanos, now.monotonicNanos());
     long probeWaitNanos = context.config().timing().heartbeatInterval().toNanos();
     if (!tryRenewEpoch(now, out) && now.monotonicNanos() - recoveredNanos >= probeWaitNanos) {
-      state.transitionTo(
-          ReplicaPhase.LEADING, epoch, context.self(), "the store is responding again", out);
+      String reason = "the store is responding again; leader tasks wait for a test write";
+      state.transitionTo(ReplicaPhase.LEADING, epoch, context.self(), reason, out);
     }
   }
 
@@ -407,6 +404,7 @@ final class LeaderState implements AppendPipeline.Listener {
    * this leadership end, and may use the epoch as a fencing token against its own earlier tasks.
    */
   private boolean tryRenewEpoch(Now now, Effects out) {
+    boolean fenceSent = transfer.fencingSinceNanos() != Long.MAX_VALUE;
     if (fenceSent || (probe.hasPassed(now) && outage.hasRecovered())) {
       close(out);
       roles.onStoreRecovered(now, out);
@@ -453,7 +451,6 @@ final class LeaderState implements AppendPipeline.Listener {
     if (state.phase() == ReplicaPhase.DRAINING && transfer.isWaiting() && pipeline.isEmpty()) {
       reads.close(Refusal.notLeader(transfer.successor()), out);
       publisher.stop();
-      fenceSent = true;
       transfer.fence(log.head().slot() + 1, now, out);
     }
   }

@@ -85,13 +85,9 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     this.garbageCollector = new GarbageCollector(store, deletions);
   }
 
-  /**
-   * Schedules a local snapshot for upload to the bucket, unless an equally recent one has already
-   * been published.
-   */
-  public void offer(SnapshotRef snapshot, Effects out) {
+  /** Schedules a local snapshot for upload with the next {@link #tick}. */
+  public void offer(SnapshotRef snapshot) {
     latestSnapshot = snapshot;
-    maybeStartUpload(out);
   }
 
   /** Starts the garbage collection, snapshot check or postponed upload that is due. */
@@ -133,7 +129,8 @@ public final class SnapshotPublisher implements RootManifestUpdate.Listener {
     }
   }
 
-  private void maybeStartUpload(Effects out) {
+  /** Uploads the offered snapshot, unless an equally recent one has already been published. */
+  public void maybeStartUpload(Effects out) {
     SnapshotRef snapshot = latestSnapshot;
     RootManifest root = rootCache.requireRoot();
     SnapshotLocation published = root.snapshot();
