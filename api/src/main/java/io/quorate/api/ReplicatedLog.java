@@ -86,7 +86,8 @@ public interface ReplicatedLog extends AutoCloseable {
    *
    * @param epoch the required epoch, taken from a {@link Receipt} or a {@link Lead}
    * @return a future that fails with {@link io.quorate.api.error.NotLeader} if the leader has a
-   *     different epoch, in which case the command is never applied
+   *     different epoch, or has lost its leadership in that epoch. In that case the command is
+   *     never applied
    */
   default CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
     throw new UnsupportedOperationException("this log does not support submitAs()");

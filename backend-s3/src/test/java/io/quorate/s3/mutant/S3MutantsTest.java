@@ -11,6 +11,7 @@ import io.quorate.s3.protocol.LostObjectTest;
 import io.quorate.s3.protocol.TakeoverTest;
 import io.quorate.s3.scenario.DegradedStorageScenariosTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
+import io.quorate.s3.scenario.ResumedEpochScenariosTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
@@ -103,6 +104,40 @@ final class S3MutantsTest implements MutantSuite {
             DegradedStorageScenariosTest.class,
             "probesDoNotHideFailingLogWrites",
             "a leader that cannot append"),
+        story(
+            SourceMutant.named("accept fenced commands in a resumed epoch")
+                .replace(
+                    "io.quorate.core.runtime.replica.CommandHandler",
+                    "sequence == loop.lostEpoch()",
+                    "false"),
+            ResumedEpochScenariosTest.class,
+            "aRetriedCommandOfAnEndedTaskIsRejected",
+            "logged after it had ended"),
+        story(
+            SourceMutant.named("send the commands of an ended leader task")
+                .replace(
+                    "io.quorate.core.runtime.callback.LeadershipContext",
+                    "if (isOver())",
+                    "if (false)"),
+            ResumedEpochScenariosTest.class,
+            "anEndedTaskCannotSubmit",
+            "the command of an ended task"),
+        story(
+            SourceMutant.named("start a leader task twice in one epoch")
+                .replace(
+                    "io.quorate.core.runtime.replica.Replica", " && epoch != loop.lostEpoch()", ""),
+            ResumedEpochScenariosTest.class,
+            "aTaskWaitsForANewEpochIfTheStoreReturnsFull",
+            "epochs of the leader tasks"),
+        story(
+            SourceMutant.named("forget a snapshot that is taken during an outage")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderState",
+                    "publisher.offer(saved);",
+                    "if (isLeading()) publisher.offer(saved);"),
+            ResumedEpochScenariosTest.class,
+            "aSnapshotFromTheOutageIsUploaded",
+            "the uploaded snapshot"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),

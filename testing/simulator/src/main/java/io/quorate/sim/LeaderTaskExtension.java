@@ -4,8 +4,10 @@ package io.quorate.sim;
 
 import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
 import io.quorate.api.Role;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a periodic leader task. It must begin once per epoch, on the leader, after all earlier
- * entries are applied. It must stop with the leadership, and its commands must not outlive it.
+ * entries are applied. It must stop with the leadership, and its commands must not be logged
+ * afterwards, even if they were submitted before.
  */
 final class LeaderTaskExtension implements SimulationExtension {
   private static final int CLIENT = 20_003;
@@ -40,6 +43,11 @@ final class LeaderTaskExtension implements SimulationExtension {
   private final World world;
   private final Map<Term, Lead> leads = new HashMap<>();
   private final Map<Term, Integer> lateRuns = new HashMap<>();
+  private final Map<NodeId, Lead> latest = new HashMap<>();
+
+  /** The leader's last slot when a leadership ended, unless the epoch ended with it. */
+  private final Map<Lead, Long> lastSlots = new HashMap<>();
+
   private boolean stopped;
 
   LeaderTaskExtension(Context run) {
@@ -48,7 +56,7 @@ final class LeaderTaskExtension implements SimulationExtension {
     world = cluster.world();
     ClientOptions options = run.plan().workload().client();
     SimLeaderTasks.install(
-        cluster, node -> SimClients.embedded(cluster, node, options), this::begin);
+        cluster, node -> SimClients.embedded(cluster, node, options), this::begin, this::onRole);
   }
 
   private void begin(SimNode node, Lead lead) {
@@ -63,7 +71,26 @@ final class LeaderTaskExtension implements SimulationExtension {
     } else if (Objects.requireNonNull(node.report()).appliedSlot() < oracle.lastSlotBefore(epoch)) {
       fail("began before earlier entries were applied", node, epoch);
     }
+    latest.put(node.machine(), lead);
     lead.every(PERIOD, () -> runOnce(node, lead));
+  }
+
+  /** Submits a command for an ended task after every role change, since the epoch may resume. */
+  private void onRole(SimNode node) {
+    Lead lead = latest.get(node.machine());
+    if (lead == null || !lead.isOver()) {
+      return;
+    }
+    ReplicaStatus status = node.status();
+    if (status != null && status.epoch() == lead.epoch()) {
+      lastSlots.putIfAbsent(lead, status.lastSlot());
+    }
+    if (!stopped) {
+      world.coverage().hit("leader task.command after the end");
+      workload
+          .submit(CLIENT, lead::submit)
+          .thenRun(() -> fail("had a command accepted after it had ended", node, lead.epoch()));
+    }
   }
 
   private void runOnce(SimNode node, Lead lead) {
@@ -73,14 +100,19 @@ final class LeaderTaskExtension implements SimulationExtension {
       fail("keeps running without leadership", node, epoch);
     }
     if (!stopped && !workload.profile().isQuiet()) {
-      workload
-          .submit(CLIENT, lead::submit)
-          .thenAccept(receipt -> {
-            world.coverage().hit("leader task.command");
-            if (receipt.epoch() != epoch) {
-              fail("had a command applied in another epoch", node, epoch);
-            }
-          });
+      workload.submit(CLIENT, lead::submit).thenAccept(receipt -> check(node, lead, receipt));
+    }
+  }
+
+  private void check(SimNode node, Lead lead, Receipt receipt) {
+    world.coverage().hit("leader task.command");
+    long epoch = lead.epoch();
+    Long lastSlot = lastSlots.get(lead);
+    Entry later = lastSlot == null ? null : cluster.oracleOf(node, epoch).entry(lastSlot + 1);
+    if (receipt.epoch() != epoch) {
+      fail("had a command applied in another epoch", node, epoch);
+    } else if (later != null && receipt.index() >= later.firstIndex()) {
+      fail("had a command logged after it had ended", node, epoch);
     }
   }
 

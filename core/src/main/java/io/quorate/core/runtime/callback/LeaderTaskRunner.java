@@ -29,9 +29,6 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   private @Nullable LeadershipContext current;
   private boolean closed;
 
-  /** An S3 leader may resume its epoch after an outage, but each task needs a new fencing token. */
-  private long begunEpoch = -1;
-
   LeaderTaskRunner(
       Lead.Duty task,
       Supplier<@Nullable Replica> replica,
@@ -74,21 +71,14 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
 
   private void begin(Replica leader, LeadershipContext term) throws Exception {
     // The read confirms leadership only if the epoch is the same before and after it.
-    if (isStillLeader(leader, term) && claimEpoch(term.epoch())) {
+    if (isStillLeader(leader, term)) {
       leader.onLeaderTask();
       task.begin(term);
     }
   }
 
-  private synchronized boolean claimEpoch(long epoch) {
-    boolean unused = epoch > begunEpoch;
-    begunEpoch = Math.max(begunEpoch, epoch);
-    return unused;
-  }
-
   private static boolean isStillLeader(Replica replica, LeadershipContext term) {
-    io.quorate.core.protocol.RoleChange role = replica.role();
-    return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
+    return replica.leadsWithoutInterruption(term.epoch()) && !term.isOver();
   }
 
   /** Stops the leader task, and returns the callbacks that may still be running. */

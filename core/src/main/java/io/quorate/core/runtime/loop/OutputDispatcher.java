@@ -51,6 +51,7 @@ public final class OutputDispatcher implements Effects {
   private boolean roleChanged;
   private @Nullable NodeId expected;
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
+  private volatile long lostEpoch = -1;
 
   public OutputDispatcher(
       ReplicaEventQueue loop,
@@ -80,6 +81,14 @@ public final class OutputDispatcher implements Effects {
   /** Returns the last role change. Thread-safe. */
   public RoleChange role() {
     return role;
+  }
+
+  /**
+   * Returns the last epoch in which this replica lost its leadership, or -1. An S3 leader may
+   * resume that epoch after an outage, but its leader tasks must not. Thread-safe.
+   */
+  public long lostEpoch() {
+    return lostEpoch;
   }
 
   /**
@@ -180,6 +189,9 @@ public final class OutputDispatcher implements Effects {
     boolean deposed =
         role.role() == Role.LEADER
             && (change.role() != Role.LEADER || change.epoch() != role.epoch());
+    if (deposed) {
+      lostEpoch = role.epoch();
+    }
     commits.resetDuplicateDetection();
     role = change;
     expected = null;

@@ -121,6 +121,11 @@ public final class ReplicaLoop implements Actor {
     return out.role();
   }
 
+  /** See {@link OutputDispatcher#lostEpoch}. */
+  public long lostEpoch() {
+    return out.lostEpoch();
+  }
+
   /**
    * Returns true if this replica is buffering commands until the current election ends.
    * Thread-safe.

@@ -354,6 +354,10 @@ final class CommandHandler {
       return Refusal.of(
           RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(sequence, role.epoch()));
     }
+    if (kind == CommandKind.UNDER_EPOCH && sequence == loop.lostEpoch()) {
+      return Refusal.of(
+          RefusalCode.EPOCH_OVER, "the leadership in epoch " + sequence + " was interrupted");
+    }
     return null;
   }
 }

@@ -454,6 +454,12 @@ public final class Replica implements AutoCloseable {
     return halt.isHalted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.message()) : last;
   }
 
+  /** Returns true if this replica leads the epoch, and has done so without interruption. */
+  public boolean leadsWithoutInterruption(long epoch) {
+    RoleChange current = role();
+    return current.role() == Role.LEADER && current.epoch() == epoch && epoch != loop.lostEpoch();
+  }
+
   /**
    * Queries timers and side effects with a linearizable read, without calling the user's state
    * machine.

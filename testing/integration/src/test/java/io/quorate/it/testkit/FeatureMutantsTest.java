@@ -69,12 +69,6 @@ class FeatureMutantsTest implements MutantSuite {
                 .replace("io.quorate.s3.protocol.LeaderState", "probe.poll(now, out);", ""),
             new MutantCase.Worlds(StoreOutages.class, 1, 100),
             "does not run its leader task"),
-        MutantCase.story(
-            SourceMutant.named("start a leader task twice in one epoch")
-                .replace(RUNNER, " && claimEpoch(term.epoch())", ""),
-            SimulationFeaturesTest.class,
-            "aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull",
-            "epochs of the leader tasks"),
         new MutantCase(
             SourceMutant.named("keep the task of a deposed leader running")
                 .replace(RUNNER, "current.end();", ""),

@@ -9,20 +9,13 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ControlState;
-import io.quorate.core.client.ClientOptions;
-import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.cluster.SimClients;
-import io.quorate.sim.cluster.SimLeaderTasks;
-import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.scenario.Scenario;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -93,30 +86,6 @@ class SimulationFeaturesTest {
     assertThatThrownBy(() -> SimScript.parse("features nap"))
         .hasMessageStartingWith("line 1: feature");
     assertThatThrownBy(() -> SimScript.parse("level 99")).hasMessageStartingWith("line 1: level");
-  }
-
-  @Test
-  @Tag("full")
-  void aLeaderTaskWaitsForANewEpochIfTheStoreReturnsFull() {
-    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(1).start();
-    SimNode only = s.leader();
-    s.crash(only);
-    List<Long> epochs = new ArrayList<>();
-    SimLeaderTasks.install(
-        s.cluster(),
-        node -> SimClients.embedded(s.cluster(), node, ClientOptions.DEFAULT),
-        (node, lead) -> epochs.add(lead.epoch()));
-    s.restart(only);
-    s.run(Duration.ofSeconds(10));
-    s.bucket().faults().outageBegins();
-    s.run(Duration.ofSeconds(30));
-    s.bucket().faults().fill();
-    s.bucket().faults().outageEnds();
-    s.run(Duration.ofSeconds(15));
-    s.heal();
-    s.run(Duration.ofSeconds(15));
-
-    assertThat(epochs).as("epochs of the leader tasks").containsExactly(2L, 3L);
   }
 
   @Test

@@ -12,20 +12,29 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs a leader task in every process of a cluster, with the production {@link RoleNotifier}. */
 public final class SimLeaderTasks {
   private SimLeaderTasks() {}
 
-  /** Installs a task, which must not block, in a cluster that has not started yet. */
+  /**
+   * Installs a task, which must not block, in a cluster that has not started yet.
+   *
+   * @param onRole called for each role change, after the task has been notified of it
+   */
   public static void install(
-      SimCluster cluster, Function<SimNode, ReplicatedLog> logs, BiConsumer<SimNode, Lead> task) {
+      SimCluster cluster,
+      Function<SimNode, ReplicatedLog> logs,
+      BiConsumer<SimNode, Lead> task,
+      Consumer<SimNode> onRole) {
     cluster
         .settings()
         .decorateObservers((node, observer) -> {
           var callbacks =
-              new RoleNotifier.Callbacks(List.of(), List.of(lead -> task.accept(node, lead)));
+              new RoleNotifier.Callbacks(
+                  List.of(change -> onRole.accept(node)), List.of(lead -> task.accept(node, lead)));
           RoleNotifier notifier = new RoleNotifier(callbacks, observer, reason -> {});
           Scheduler scheduler = new Scheduler(cluster.world(), node, node.runNumber());
           scheduler.execute(
