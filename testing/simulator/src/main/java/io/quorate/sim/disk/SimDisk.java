@@ -736,7 +736,11 @@ public final class SimDisk {
   }
 
   long logBytes() {
-    return log.stream().mapToLong(stored -> stored.frame().length).sum();
+    long bytes = 0;
+    for (var stored : log) {
+      bytes += stored.frame().length;
+    }
+    return bytes;
   }
 
   List<StoredSnapshot> snapshots() {

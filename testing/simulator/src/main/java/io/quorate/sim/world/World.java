@@ -6,6 +6,7 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,12 @@ public final class World {
     }
   }
 
-  private final PriorityQueue<Timer> queue = new PriorityQueue<>(1024);
+  private static final long SOON_NANOS = 20_000_000;
+
+  // Most events are due soon. They would have to pass hundreds of planned faults in a single heap.
+  private final PriorityQueue<Timer> soon = new PriorityQueue<>();
+  private final PriorityQueue<Timer> later = new PriorityQueue<>(1024);
+
   private final List<Listener> subscribers = new ArrayList<>();
   private final SimRandom random;
   private final TraceLog trace;
@@ -111,8 +117,8 @@ public final class World {
   /** Schedules an event. A time in the past is treated as the current time. */
   public Timer at(long nanos, Action action) {
     Timer timer = new Timer(Math.max(nanos, now), sequence++, action);
-    queue.add(timer);
-    if (queue.size() > compactAtSize) {
+    (timer.nanos - now < SOON_NANOS ? soon : later).add(timer);
+    if (later.size() > compactAtSize) {
       compact();
     }
     return timer;
@@ -120,9 +126,9 @@ public final class World {
 
   /** Most deadlines are cancelled long before they are due, and would slow down the queue. */
   private void compact() {
-    List<Timer> live = queue.stream().filter(timer -> timer.action != null).toList();
-    queue.clear();
-    queue.addAll(live);
+    List<Timer> live = later.stream().filter(timer -> timer.action != null).toList();
+    later.clear();
+    later.addAll(live);
     compactAtSize = 3 * live.size() + 64;
   }
 
@@ -187,29 +193,23 @@ public final class World {
 
   /** Runs the next event. Returns false if there is none or the run has failed. */
   public boolean step() {
-    while (failure == null) {
-      Timer timer = queue.poll();
-      if (timer == null) {
-        return false;
-      }
-      Action action = timer.action;
-      if (action == null) {
-        continue;
-      }
-      now = timer.nanos;
-      timer.action = null;
-      events++;
-      if (events > eventsMax) {
-        fail(
-            Violation.Kind.ENDLESS_ACTIVITY,
-            "the simulation did not finish within " + eventsMax + " events");
-        return false;
-      }
-      trace.mix(now);
-      action.run();
-      return failure == null;
+    Timer timer = failure == null ? nextQueue().poll() : null;
+    if (timer == null) {
+      return false;
     }
-    return false;
+    Action action = Objects.requireNonNull(timer.action);
+    now = timer.nanos;
+    timer.action = null;
+    events++;
+    if (events > eventsMax) {
+      fail(
+          Violation.Kind.ENDLESS_ACTIVITY,
+          "the simulation did not finish within " + eventsMax + " events");
+      return false;
+    }
+    trace.mix(now);
+    action.run();
+    return failure == null;
   }
 
   /** Runs all events that are due by the given time, and then advances the clock to that time. */
@@ -227,8 +227,7 @@ public final class World {
       if (condition.getAsBoolean()) {
         return true;
       }
-      dropCancelled();
-      Timer next = queue.peek();
+      Timer next = nextQueue().peek();
       if (next == null || next.nanos > nanos) {
         now = Math.max(now, nanos);
         return false;
@@ -238,11 +237,16 @@ public final class World {
     return false;
   }
 
-  private void dropCancelled() {
-    Timer next = queue.peek();
-    while (next != null && next.action == null) {
-      queue.poll();
-      next = queue.peek();
+  /** Returns the queue that has the next event, after dropping the cancelled ones before it. */
+  private PriorityQueue<Timer> nextQueue() {
+    while (true) {
+      boolean isSoon =
+          later.isEmpty() || (!soon.isEmpty() && soon.element().compareTo(later.element()) < 0);
+      PriorityQueue<Timer> queue = isSoon ? soon : later;
+      if (queue.isEmpty() || queue.element().action != null) {
+        return queue;
+      }
+      queue.remove();
     }
   }
 }
