@@ -9,6 +9,7 @@ import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.PeerRoutes;
 import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.SimulatedCrash;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,6 +55,11 @@ final class PeerConnector implements PeerRoutes {
   @Override
   public void onMembers(List<Member> members) {
     addresses = initial.afterChange(addresses, members);
+  }
+
+  @Override
+  public void onPowerCut(SimulatedCrash cut) {
+    node.onPowerCut(cut);
   }
 
   @Override

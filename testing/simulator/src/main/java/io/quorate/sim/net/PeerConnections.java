@@ -3,9 +3,11 @@
 package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.HashSet;
 import java.util.List;
@@ -118,7 +120,17 @@ public final class PeerConnections {
     return agreement.equals(other.agreement);
   }
 
-  boolean isMember(NodeId peer) {
+  /** Returns why the replica rejects a peer, or null. If it halts instead, it sends messages. */
+  @Nullable String admit(NodeId peer, Handshake theirs, boolean dialed, boolean compatible) {
+    try {
+      return listener().admit(peer, theirs, dialed && isMember(peer), compatible);
+    } catch (SimulatedCrash cut) {
+      routes.onPowerCut(cut);
+      return "the power failed";
+    }
+  }
+
+  private boolean isMember(NodeId peer) {
     return members == null || members.contains(peer);
   }
 

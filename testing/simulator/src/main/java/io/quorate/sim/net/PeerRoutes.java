@@ -4,6 +4,7 @@ package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
+import io.quorate.sim.world.SimulatedCrash;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,11 @@ public interface PeerRoutes {
 
   /** Updates the addresses after the replica has reported its members. */
   default void onMembers(List<Member> members) {}
+
+  /** Handles a power failure outside the replica's actors, which the other end must not see. */
+  default void onPowerCut(SimulatedCrash cut) {
+    throw cut;
+  }
 
   /**
    * Returns true if a name has at most one connection, and frames need that connection, as with

@@ -57,11 +57,7 @@ final class SimHandshake implements HandshakeSequence.Acceptor<String> {
       Consumer<@Nullable String> then) {
     // A frame can outlive its sender, and then only the receiver checks.
     String refused =
-        own.isClosed()
-            ? null
-            : own.listener()
-                .admit(
-                    other.self(), theirs, dialed && own.isMember(other.self()), mismatch == null);
+        own.isClosed() ? null : own.admit(other.self(), theirs, dialed, mismatch == null);
     then.accept(refused == null ? mismatch : refused);
   }
 
