@@ -27,7 +27,9 @@ public final class HealthyQuorum {
             .filter(node -> !cluster.expended().contains(node.id()))
             .toList();
     if (cluster.bucket() != null) {
-      return !healthy.isEmpty();
+      // Only a peer can report a switch that a replica has missed, because old logs are deleted.
+      return healthy.stream()
+          .anyMatch(node -> cluster.isOperated() || node.generation() >= cluster.switches());
     }
     List<NodeId> ids = healthy.stream().map(SimNode::id).toList();
     int commitQuorum = cluster.oracle().traits().committedOnDisks();
