@@ -142,10 +142,10 @@ final class RandomSimulationPlanGenerator {
     original = original.withAdvanced(root.child("advanced").chance(0.5));
     WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
     List<Fault> schedule = new ArrayList<>();
-    // Enable fewer fault families in runs with backend switches or sleep. Both need a leader, and
-    // the group rarely has one if many families are enabled.
+    // Enable fewer fault families in runs with backend switches, and in half of those with sleep.
+    // Both need a leader, and the group rarely has one if many families are enabled.
     double familyProbability =
-        sleeps || storageModel == StorageModel.SWITCHING
+        (sleeps && root.child("sparse").coin()) || storageModel == StorageModel.SWITCHING
             ? 0.05 + 0.35 * root.child("density").unit()
             : 0.4;
     for (String family : families(storageModel)) {

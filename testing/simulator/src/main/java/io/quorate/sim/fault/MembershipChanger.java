@@ -3,7 +3,6 @@
 package io.quorate.sim.fault;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
@@ -16,7 +15,6 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class MembershipChanger {
   private static final int VOTERS_MAX = 5;
 
-  /** Limits the machines that keep running after a refusal, because each dials all the others. */
-  private static final int REFUSED_MAX = 6;
-
   private final World world;
   private final SimCluster cluster;
-  private final ArrayDeque<SimNode> refused = new ArrayDeque<>();
 
   MembershipChanger(World world, SimCluster cluster) {
     this.world = world;
@@ -48,7 +42,6 @@ final class MembershipChanger {
     }
     SimRandom random = new SimRandom(fault.amount()).child("change");
     boolean forced = fault.kind() != FaultKind.CHANGE_MEMBERS || random.chance(0.3);
-    NodeId unusedName = cluster.nextName();
     MemberChange change =
         switch (fault.kind()) {
           case ADD, ADD_LEARNER ->
@@ -58,17 +51,12 @@ final class MembershipChanger {
           default -> randomChange(current, random);
         };
     if (change != null) {
-      // A scenario may name its machine again, but a random change never does.
-      SimNode started =
-          fault.kind() == FaultKind.CHANGE_MEMBERS && cluster.machines().contains(unusedName)
-              ? cluster.node(unusedName)
-              : null;
       world.coverage().hit("members.asked");
       leader.ask(handler ->
           handler.admin(
               new AdminCommand.ChangeMembers(
                   new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
-              new CountingReplySink(started),
+              new CountingReplySink(),
               0));
     }
   }
@@ -94,16 +82,8 @@ final class MembershipChanger {
     } else {
       world.coverage().hit("members.stopped");
 
-      toStop.ask(
-          handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(null), 0));
+      toStop.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
       world.after(random.between(1, 1_000_000_000), toStop::retire);
-    }
-  }
-
-  /** After a switch to S3, the machine may have registered itself. */
-  private void switchOff(SimNode refusedNode) {
-    if (cluster.switches() == 0) {
-      refusedNode.retire();
     }
   }
 
@@ -145,12 +125,6 @@ final class MembershipChanger {
   }
 
   private final class CountingReplySink implements ReplySink {
-    private final @Nullable SimNode started;
-
-    CountingReplySink(@Nullable SimNode started) {
-      this.started = started;
-    }
-
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       world.coverage().hit("members.granted");
@@ -159,13 +133,6 @@ final class MembershipChanger {
     @Override
     public void refused(long tag, Refusal refusal) {
       world.coverage().hit("members.refused " + refusal.code());
-      if (started != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
-        refused.add(started);
-        if (refused.size() > REFUSED_MAX) {
-          SimNode oldest = refused.remove();
-          world.after(0, () -> switchOff(oldest));
-        }
-      }
     }
 
     @Override
