@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
@@ -302,14 +303,21 @@ final class BackendSwitchDriver implements Actor {
         } else if (replica == null) {
           owner.resumeStoredBackend();
         }
+      } else if (owner.state() == LifecycleState.SWITCHING && !waits && bucketHasLog()) {
+        owner.resumeStoredBackend(); // The peer that reported a switch at startup is gone.
       }
     }
     SnapshotFetcher fetcher = download;
     if (fetcher != null && fetcher.advance(nowNanos)) {
-
       download = null;
       wake.run();
     }
+  }
+
+  /** A log that was sealed since counts too, because a replica that reads it finds the seal. */
+  private boolean bucketHasLog() throws IOException {
+    RemoteLogManager log = environment.remoteLog(directory.backend());
+    return log != null && log.id() != null;
   }
 
   /** Returns true if the peer has a snapshot that continues this history in a later backend. */

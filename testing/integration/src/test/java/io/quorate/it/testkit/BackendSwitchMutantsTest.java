@@ -40,6 +40,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("wait forever for the peer that reported a switch")
+                .replace(DRIVER, "!waits && bucketHasLog()", "false"),
+            BackendSwitchScenariosTest.class,
+            "emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone",
+            "the empty replica leads"),
+        MutantCase.story(
             SourceMutant.named("retry a download with an outdated status")
                 .replace(DRIVER, "failures > 0 &&", "false &&"),
             BackendSwitchScenariosTest.class,

@@ -10,6 +10,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
@@ -42,6 +43,29 @@ public class BackendSwitchScenariosTest {
 
       s.until(repeated::isDone, Duration.ofSeconds(1), "the repeated request completes");
       assertThat(repeated).isCompleted();
+    }
+  }
+
+  @Test
+  public void emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      group.switchTo("vsr");
+      SimNode outdated = s.follower(1);
+      outdated.crash();
+      group.switchTo("s3");
+      SimNode empty = s.leader();
+      s.cluster().nodes().forEach(SimNode::crash);
+      s.happens("store-outage for 1s");
+      outdated.start();
+      empty.wipe();
+      empty.start();
+      assertThat(empty.state()).isEqualTo(LifecycleState.SWITCHING);
+
+      outdated.crash();
+
+      s.until(empty::isLeader, TIMEOUT, "the empty replica leads");
+      s.puts(1, 1, 0);
     }
   }
 
