@@ -349,6 +349,10 @@ final class EventWatch implements Watch {
         what + ". Read the current state, then watch from the next index", firstIndex);
   }
 
+  void wake() {
+    wakeups.release();
+  }
+
   /** Ends the watch if it is still open, and wakes the consumer. */
   void terminate(ConsensusException reason) {
     boolean unused = terminalError.compareAndSet(null, reason);

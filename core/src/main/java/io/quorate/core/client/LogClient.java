@@ -355,7 +355,12 @@ public final class LogClient implements ReplicatedLog, Actor {
   public long turn(Now now) {
     long nanos = now.monotonicNanos();
     long next = directory.turn(nanos, !sessions.isEmpty());
-    calls.positions().moveTo(directory.history());
+    if (calls.positions().moveTo(directory.history())) {
+      synchronized (lock) {
+        // A watch must not sit out its backoff while other calls already see the new group.
+        watches.forEach(EventWatch::wake);
+      }
+    }
     calls.retryDueCalls(nanos);
     next = Math.min(next, sessions.runTimers(now));
     next = Math.min(next, managed.runTimers(nanos));

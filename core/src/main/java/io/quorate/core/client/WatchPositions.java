@@ -20,9 +20,10 @@ final class WatchPositions {
   private long firstReceipt = Long.MAX_VALUE;
   private long lastReceipt;
 
-  /** Records the history whose replicas serve the client. */
-  synchronized void moveTo(GroupHistory history) {
-    if (differ(history, current)) {
+  /** Records the history whose replicas serve the client. Returns true if it has changed. */
+  synchronized boolean moveTo(GroupHistory history) {
+    boolean changed = differ(history, current);
+    if (changed) {
       current = history;
       firstReceipt = Long.MAX_VALUE;
       lastReceipt = 0;
@@ -30,6 +31,7 @@ final class WatchPositions {
     if (!seen.id().isKnown()) {
       seen = history;
     }
+    return changed;
   }
 
   void onSeen(GroupHistory history) {

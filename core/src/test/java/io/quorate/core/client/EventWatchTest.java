@@ -14,12 +14,15 @@ import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.events.EventPage;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.protocol.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -108,6 +111,26 @@ class EventWatchTest {
     replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
     pollFor(3_000);
     assertThat(replicas.unreachable).containsExactly("n1", "n2");
+  }
+
+  @Test
+  void waitingConsumerFailsAsSoonAsTheClientMovesToAnotherHistory() {
+    Duration hour = Duration.ofHours(1); // Only a wake-up can end the wait.
+    var options = new ClientOptions(hour, hour, hour, hour, 1);
+    replicas.history = GroupHistory.of(new GroupIdentity(GroupIdentity.MIN));
+    try (var other = LogClient.start(replicas, host, host, options, new SplittableRandom(1))) {
+      Watch waiting = other.watch(1);
+      var next = new FutureTask<Event>(waiting::next);
+      Thread consumer = Thread.ofPlatform().start(next);
+      while (consumer.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+
+      replicas.history = GroupHistory.of(new GroupIdentity(GroupIdentity.MIN + 1));
+      host.advance(10);
+
+      assertThatThrownBy(next::get).hasCauseInstanceOf(EventsGone.class);
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ package io.quorate.core.client;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.events.EventPage;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
@@ -155,6 +156,8 @@ final class FakeReplicas implements GatewayDirectory {
   /** The replicas that the client has reported as unreachable. */
   final List<String> unreachable = new ArrayList<>();
 
+  volatile GroupHistory history = GroupHistory.UNKNOWN;
+
   FakeReplicas(String... names) {
     for (String name : names) {
       fakes.put(NodeId.of(name), new FakeGateway());
@@ -184,6 +187,11 @@ final class FakeReplicas implements GatewayDirectory {
   @Override
   public Gateway gateway(NodeId node) {
     return at(node.value());
+  }
+
+  @Override
+  public GroupHistory history() {
+    return history;
   }
 
   @Override

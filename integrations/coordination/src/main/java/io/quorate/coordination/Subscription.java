@@ -4,6 +4,7 @@ package io.quorate.coordination;
 
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
 import java.util.Arrays;
@@ -75,8 +76,10 @@ public final class Subscription implements AutoCloseable {
         close();
       } catch (ConsensusException e) {
         GroupClient.LOG.warn("a watch will read the current state again: {}", e.getMessage());
-        LockSupport.parkNanos(
-            (GroupClient.isTemporary(e) ? GroupClient.RETRY_DELAY : REFUSED_DELAY).toNanos());
+        if (!(e instanceof EventsGone)) { // The listener's state is outdated until the next read.
+          LockSupport.parkNanos(
+              (GroupClient.isTemporary(e) ? GroupClient.RETRY_DELAY : REFUSED_DELAY).toNanos());
+        }
       }
     }
   }
