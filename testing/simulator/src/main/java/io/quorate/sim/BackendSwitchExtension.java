@@ -46,7 +46,7 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
     return new BackendSwitchExtension(switching, operator);
   }
 
-  private static boolean hasStepFaults(SimPlan plan) {
+  static boolean hasStepFaults(SimPlan plan) {
     return plan.source().contains(FaultScheduleGenerator.SWITCH_STEP)
         || (plan.source().contains("swarm")
             && new SimRandom(plan.seed()).child("step faults").chance(0.6));

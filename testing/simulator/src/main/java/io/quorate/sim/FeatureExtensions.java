@@ -4,7 +4,6 @@ package io.quorate.sim;
 
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimCluster;
-import io.quorate.sim.operator.OperatorRun;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,7 @@ final class FeatureExtensions implements SimulationExtension {
         yield NONE;
       }
       case LEADER_TASKS -> new LeaderTaskExtension(run);
-      case OPERATOR -> new OperatorExtension(run.plan(), (OperatorRun) run.workload());
+      case OPERATOR -> OperatorExtension.attach(run);
       case MINORITY -> new ProgressCheck(run);
       case PROXY -> ProxyExtension.attach(run);
       case ROLLBACK -> RollbackRun.attach(run);

@@ -3,6 +3,7 @@
 package io.quorate.sim;
 
 import io.quorate.core.apply.ControlState;
+import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.OperatorStep;
 import io.quorate.sim.operator.OperatorRun;
@@ -13,12 +14,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Generates, checks and runs the steps of the operator. */
-record OperatorExtension(SimPlan plan, OperatorRun run) implements SimulationExtension {
-  /**
-   * The operator has its own steps for the first three, and the others need the key-value store.
-   */
-  private static final List<String> EXCLUDED_FAMILIES =
-      List.of("members", "move", "switch-step", "upgrade", "call");
+record OperatorExtension(OperatorRun run) implements SimulationExtension {
+  /** The operator has its own steps for the first two, and the last needs the key-value store. */
+  private static final List<String> EXCLUDED_FAMILIES = List.of("members", "move", "call");
+
+  static SimulationExtension attach(Context run) {
+    var operator = (OperatorRun) run.workload();
+    if (BackendSwitchExtension.hasStepFaults(run.plan())) {
+      operator.onSwitchStep(new BackendSwitchFaultInjector(run.cluster(), run.injector())::onStep);
+    }
+    return new OperatorExtension(operator);
+  }
 
   /**
    * Adds operator steps to a random plan.
@@ -40,8 +46,6 @@ record OperatorExtension(SimPlan plan, OperatorRun run) implements SimulationExt
 
   /** Throws {@link IllegalArgumentException} if a plan has parts that an operator run lacks. */
   static void check(SimPlan plan) {
-    Simulation.BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
-    reject(plan.has(SimFeature.PROXY), "the feature \"proxy\"");
     plan.faults().forEach(fault -> check(fault.kind().family()));
     reject(
         plan.cluster().nodes() > Collections.max(OperatorRun.GROUP_SIZES),

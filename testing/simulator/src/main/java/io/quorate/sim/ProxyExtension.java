@@ -2,18 +2,13 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.ProxyCaller;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a {@link ProxyCaller} to a run. */
 record ProxyExtension(ProxyCaller caller) implements SimulationExtension {
   static SimulationExtension attach(Context run) {
-    if (!(run.workload() instanceof KvWorkload workload)) {
-      throw new IllegalArgumentException(
-          "the feature \"proxy\" cannot run with your own state machine. Remove it");
-    }
-    return new ProxyExtension(new ProxyCaller(run.cluster(), workload));
+    return new ProxyExtension(new ProxyCaller(run.cluster(), run.workload()));
   }
 
   @Override

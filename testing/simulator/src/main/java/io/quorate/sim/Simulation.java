@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.ControlState;
@@ -13,6 +12,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.machine.StateMachineTestConfig;
+import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.ValueFormatters;
 import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.rule.Rule;
@@ -292,9 +292,6 @@ public final class Simulation {
     }
     List<SimFeature> features = selection.select(options.seed, this::isEligible);
     boolean operated = features.contains(SimFeature.OPERATOR);
-    if (operated && !selection.required().contains(SimFeature.PROXY)) {
-      features.remove(SimFeature.PROXY);
-    }
     StorageModel model =
         features.contains(SimFeature.SWITCH) ? StorageModel.SWITCHING : options.storageModel;
     SimPlan plan =
@@ -354,8 +351,7 @@ public final class Simulation {
         && options.nodes == 0
         && !options.switching
         && Rule.option().isEmpty()
-        && (options.level < 0 || options.level == ControlState.LEVEL_MAX)
-        && (options.features == null || !options.features.required().contains(SimFeature.PROXY));
+        && (options.level < 0 || options.level == ControlState.LEVEL_MAX);
   }
 
   private SimPlan withSwitches(SimPlan plan) {
@@ -412,6 +408,7 @@ public final class Simulation {
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
     if (plan.has(SimFeature.OPERATOR)) {
+      BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
       SimWorkload.Factory user = options.workloadFactory;
       return workloadFactory((world, workload) ->
               new OperatorRun(
@@ -419,7 +416,9 @@ public final class Simulation {
                   plan.faults(),
                   plan.timeNanos(),
                   plan.has(SimFeature.SWITCH),
-                  user == null ? null : (StateMachineWorkload<?, ?, ?>) user.create(world, workload)))
+                  user == null
+                      ? null
+                      : (StateMachineWorkload<?, ?, ?>) user.create(world, workload)))
           .run(plan, FeatureExtensions.FACTORY);
     }
     return run(withSwitches(plan), FeatureExtensions.FACTORY);

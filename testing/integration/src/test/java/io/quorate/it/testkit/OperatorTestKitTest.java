@@ -91,19 +91,19 @@ class OperatorTestKitTest {
     }
   }
 
-  /** Answers queries from a field that only {@code apply} sets. */
-  private static final class CachesAnswers extends Tally {
-    private byte[] answer = {};
+  /** Answers queries from a counter that snapshots omit. */
+  private static final class OmitsACounter extends Tally {
+    private int count;
 
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      answer = new byte[] {1};
+      count++;
       return super.apply(command, context);
     }
 
     @Override
     public byte[] query(byte[] query) {
-      return answer;
+      return Integer.toString(count).getBytes(StandardCharsets.UTF_8);
     }
   }
 
@@ -141,7 +141,8 @@ class OperatorTestKitTest {
 
   @Test
   void findsAWrongAnswerToAQuery() {
-    assertThat(operated("raft", CachesAnswers::new).time(Duration.ofSeconds(4)).run()).contains("a query result differs");
+    assertThat(operated("raft", OmitsACounter::new).time(Duration.ofSeconds(4)).run())
+        .contains("a query result differs");
   }
 
   @Test
@@ -151,7 +152,9 @@ class OperatorTestKitTest {
             .invariant("indexes fit into an int", tally -> tally.lastIndex <= Integer.MAX_VALUE)
             .run();
 
-    assertThat(report).contains("indexes fit into an int").containsPattern("operate (restore|force)");
+    assertThat(report)
+        .contains("indexes fit into an int")
+        .containsPattern("operate (restore|force)");
   }
 
   @Test

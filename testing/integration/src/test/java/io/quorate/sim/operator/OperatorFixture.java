@@ -25,7 +25,7 @@ abstract class OperatorFixture {
               new World(1, 1_000_000, new TraceLog(false)),
               ClusterOptions.calm(0),
               Backends.simulated("raft"),
-              name -> new WriteList(() -> {}, false)));
+              this::newStateMachine));
   final SimRandom random = fleet.world().random("test");
   final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
   final AdminClient admin =
@@ -36,6 +36,10 @@ abstract class OperatorFixture {
     fleet
         .provisioner()
         .setOperator(new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)));
+  }
+
+  private WriteList newStateMachine(NodeId machine) {
+    return new WriteList(fleet.cluster(), machine, new LoadProfile(), false, 1);
   }
 
   @AfterEach

@@ -2,9 +2,11 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.client.ProxyClient;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.sim.Minimiser;
@@ -19,10 +21,11 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the simulated operator detects bugs in the startup and admission rules. */
+/** Checks that the simulated operator detects bugs in startup, admission, reads and upgrades. */
 final class OperatorMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
   private static final String HISTORY = "io.quorate.core.group.peers.HistoryCheck";
+  private static final String INVOKER = "io.quorate.core.apply.StateMachineInvoker";
   private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
 
   static final class Seeds implements LongFunction<@Nullable String> {
@@ -88,6 +91,30 @@ final class OperatorMutantsTest implements MutantSuite {
                         + " histories().decide()"),
             134,
             "keeps serving a second group"),
+        detected(
+            SourceMutant.named("read before the read index is applied")
+                .replace(
+                    QueryExecutor.class,
+                    "applier.appliedSlot() >= preconditions.minSlot()",
+                    "true"),
+            1,
+            "a linearizable read is stale"),
+        MutantCase.story(
+            SourceMutant.named("activate a version without migrating the state")
+                .replace(INVOKER, "machine.upgrade(fromVersion, context);", ""),
+            OperatorRunTest.class,
+            "aRestoredBackupIsUpgradedAgain",
+            "runs the wrong version"),
+        MutantCase.story(
+            SourceMutant.named("forward a numbered command without its session")
+                .replace(
+                    ProxyClient.class,
+                    "long firstPending, byte[] command, long timeoutNanos) {",
+                    "long firstPending, byte[] command, long timeoutNanos) {"
+                        + " if (sequence > 0) return submitOnce(command, timeoutNanos);"),
+            OperatorRunTest.class,
+            "aProxyCallerRetriesAcrossAForcedRecovery",
+            "not applied exactly once"),
         MutantCase.story(
             SourceMutant.named("do not answer an old machine whose name is connected")
                 .replace(Handshake.class, "known != null", "false"),

@@ -9,9 +9,11 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimBackend;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -83,6 +85,52 @@ final class OperatorRunTest {
 
   @Test
   @Tag("full")
+  void aRestoredBackupIsUpgradedAgain() {
+    Map<String, Long> coverage =
+        pass(
+            """
+            time 12s
+            features operator
+            at 1s deploy n1+n2+n3 by 2 for 100ms
+            at 4s deploy n1 by 1 for 100ms
+            at 8s operate restore by 1
+            """);
+
+    assertThat(coverage).containsKeys("upgrade.activated", "upgrade.too old", "operator.restores");
+  }
+
+  @Test
+  @Tag("full")
+  void aProxyCallerRetriesAcrossAForcedRecovery() {
+    Map<String, Long> coverage =
+        pass("time 20s\nfeatures operator,proxy\nat 10s operate force by 1");
+
+    assertThat(coverage).containsKeys("proxy.retried", "operator.forces a recovery on");
+  }
+
+  @Test
+  @Tag("full")
+  void faultsHitTheStepsOfASwitch() {
+    Set<String> missing = new TreeSet<>();
+    for (BackendSwitchStep step : BackendSwitchStep.values()) {
+      missing.add("switch.fault when " + step);
+    }
+    for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
+      SimResult result = simulation(seed).faults("switch-step").run();
+      assertThat(result.failure()).as(result::report).isNull();
+      missing.removeAll(result.coverage().keySet());
+    }
+    assertThat(missing).isEmpty();
+  }
+
+  private static Map<String, Long> pass(String scenario) {
+    SimResult result = Simulation.of("raft").run(SimScript.parse(scenario));
+    assertThat(result.failure()).as(result::report).isNull();
+    return result.coverage();
+  }
+
+  @Test
+  @Tag("full")
   void scenarioFileReplaysASeed() {
     Simulation simulation = withFaults(3);
 
@@ -104,8 +152,7 @@ final class OperatorRunTest {
   void rejectsWhatTheOperatorCannotRun() {
     Simulation simulation = withFaults(1);
 
-    assertThatThrownBy(simulation.faults("upgrade")::plan).hasMessageContaining("upgrade");
-    assertThatThrownBy(simulation.features("operator,proxy")::plan).hasMessageContaining("proxy");
+    assertThatThrownBy(simulation.faults("members")::plan).hasMessageContaining("members");
     assertThatThrownBy(simulation.level(0)::plan).hasMessageContaining("level 0");
     assertThatThrownBy(() -> SimScript.parse("at 1s operate wipe"))
         .hasMessageContaining("features operator");

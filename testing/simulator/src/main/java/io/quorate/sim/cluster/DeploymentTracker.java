@@ -77,7 +77,12 @@ public final class DeploymentTracker {
       return;
     }
     activations.put(index, activation);
-    active = to;
+    onActivated(node, index, to);
+  }
+
+  /** Records an activation without checking it, because each history has its own. */
+  public void onActivated(NodeId node, long index, int to) {
+    active = Math.max(active, to);
     world.coverage().hit("upgrade.activated");
     world.tell(TraceKind.LIFE, node.value(), null, "activates version " + to, index);
   }

@@ -143,8 +143,8 @@ final class NodeProcess {
           TraceKind.LIFE, node.machine().value(), null, "cannot start: " + fault.getMessage(), 0);
       clearVolatileState();
       String reason = String.valueOf(fault.getMessage());
-      if (cluster.isOperated()
-          || redeployIfTooOld(reason)
+      if (redeployIfTooOld(reason)
+          || cluster.isOperated()
           || reason.equals(SimLogStore.SYNC_FAILED)) {
         world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
         return;
@@ -239,11 +239,15 @@ final class NodeProcess {
    * true.
    */
   boolean redeployIfTooOld(String reason) {
-    boolean tooOld = cluster.deployments().isTooOld(codeVersion, reason);
+    boolean tooOld = isTooOld(reason);
     if (tooOld) {
       cluster.deployments().redeploy(id);
     }
     return tooOld;
+  }
+
+  boolean isTooOld(String reason) {
+    return cluster.deployments().isTooOld(codeVersion, reason);
   }
 
   /** Returns true if the fault schedule allows the replica to halt. */

@@ -4,7 +4,9 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.runtime.ReplicaObserver;
@@ -13,20 +15,24 @@ import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.sim.trace.TraceKind;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The environment of a machine that knows nothing but its disk and its configuration file. */
 final class OperatedEnvironment extends SwitchingReplicaEnvironment implements ReplicaObserver {
   private final OperatedLogs logs;
+  private final Consumer<BackendSwitchStep> steps;
 
   OperatedEnvironment(
       SimCluster cluster,
       SimNode node,
       SimNode.ProcessContext process,
       BackendCatalog catalog,
-      OperatedLogs logs) {
+      OperatedLogs logs,
+      Consumer<BackendSwitchStep> steps) {
     super(cluster, node, process, catalog);
     this.logs = logs;
+    this.steps = steps;
   }
 
   @Override
@@ -41,11 +47,20 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
 
   @Override
   public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+    if (node.isUp()) {
+      steps.accept(BackendSwitchStep.STARTING);
+    }
     node.disk().setLogBackend(spec.name());
     int generation = members.directory().generation();
     SimBackendGeneration opened = logs.open(node, generation, spec);
     return node.backend()
         .open(process, opened, members, objects, announce(generation, spec), observer());
+  }
+
+  @Override
+  public ObjectStore openStore() {
+    steps.accept(BackendSwitchStep.STORE_OPENED);
+    return super.openStore();
   }
 
   @Override
@@ -73,8 +88,17 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
   }
 
   @Override
+  public void onApplied(Entry entry, Outbox outbox) {
+    Replica running = node.isUp() ? node.lifecycle().replica() : null;
+    if (running != null && running.seal() != null) {
+      steps.accept(BackendSwitchStep.SEALED);
+    }
+  }
+
+  @Override
   public void onSwitch(String backend) {
     node.backend().onStopped();
+    steps.accept(BackendSwitchStep.STOPPED);
   }
 
   @Override
@@ -85,7 +109,7 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
   @Override
   public void onHalt(String reason) {
     trace(TraceKind.LIFE, "halted: " + reason);
-    if (node.process().mayHalt(reason)) {
+    if (node.process().redeployIfTooOld(reason) || node.process().mayHalt(reason)) {
       node.process().scheduleRestart();
     }
   }

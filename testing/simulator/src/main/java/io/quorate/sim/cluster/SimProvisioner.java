@@ -10,6 +10,7 @@ import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public final class SimProvisioner implements AutoCloseable {
   private final BackendCatalog catalog;
   private final OperatedLogs logs;
   private final Map<NodeId, OperatedEnvironment> processes = new TreeMap<>();
+  private BiConsumer<SimNode, BackendSwitchStep> switchListener = (node, step) -> {};
 
   /** Attaches to a cluster without machines. One plugin must be a {@link RemoteLogPlugin}. */
   public SimProvisioner(SimCluster cluster, List<SimPlugin> plugins) {
@@ -34,7 +36,9 @@ public final class SimProvisioner implements AutoCloseable {
   }
 
   private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
-    var process = new OperatedEnvironment(cluster, node, context, catalog, logs);
+    var process =
+        new OperatedEnvironment(
+            cluster, node, context, catalog, logs, step -> onSwitchStep(node, step));
     OperatedEnvironment previous = processes.put(node.machine(), process);
     if (previous != null) {
       previous.close();
@@ -45,6 +49,16 @@ public final class SimProvisioner implements AutoCloseable {
   /** Sets the operator. Call this before any machine starts. */
   public void setOperator(ClusterOperator operator) {
     cluster.setOperator(operator);
+  }
+
+  /** Sets the listener for {@link #onSwitchStep}. */
+  public void setSwitchListener(BiConsumer<SimNode, BackendSwitchStep> listener) {
+    switchListener = listener;
+  }
+
+  /** Reports that a backend switch has reached a step on the given machine. */
+  public void onSwitchStep(SimNode node, BackendSwitchStep step) {
+    switchListener.accept(node, step);
   }
 
   /** Makes faults and checks apply to the log of a running member. */
@@ -101,10 +115,12 @@ public final class SimProvisioner implements AutoCloseable {
     return node.process().isPoweredOn();
   }
 
-  /** Returns true if an injected disk fault may have halted the replica, which then restarts. */
+  /** Returns true if a disk fault or old code may have halted the replica, which then restarts. */
   public static boolean mayHalt(SimNode node) {
+    String reason = String.valueOf(node.haltReason());
     return node.isRolledBack()
-        || (node.process().mayHalt(String.valueOf(node.haltReason())) && !node.isAside());
+        || node.process().isTooOld(reason)
+        || (node.process().mayHalt(reason) && !node.isAside());
   }
 
   /** Returns true if a fault has replaced the machine's disk with an older or empty one. */

@@ -58,14 +58,14 @@ public final class BackendSwitchFaultInjector {
           new Fault(
               FaultKind.CRASH_WITHIN,
               world.now(),
-              node.id().value(),
+              node.machine().value(),
               "-",
               random.between(1, 6),
               0));
       return;
     }
     FaultKind kind = random.pick(KINDS);
-    String target = (random.chance(0.7) ? node : random.pick(cluster.nodes())).id().value();
+    String target = (random.chance(0.7) ? node : random.pick(cluster.nodes())).machine().value();
     if (kind == FaultKind.CRASH && random.coin()) {
       target = String.join("+", cluster.machines().stream().map(NodeId::value).toList());
     }

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.machine;
 
-import java.util.function.Supplier;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated client that sends requests and checks the responses against the log. */

@@ -2,8 +2,6 @@
 
 package io.quorate.sim.machine;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.quorate.api.NodeId;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
@@ -19,8 +17,10 @@ import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,8 +72,9 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    var machine = new RecordingStateMachine<>(
-        node, config, world, tree, profile, rollout != null && rollout.hasNewCode(node));
+    var machine =
+        new RecordingStateMachine<>(
+            node, config, world, tree, profile, rollout != null && rollout.hasNewCode(node));
     machines.put(node, machine);
     return machine;
   }
@@ -126,7 +127,8 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     LogClient client = Objects.requireNonNull(cluster).clientOfMembers("watcher", options.client());
     // Large events may exceed the retention's size limit, so any of them may be reported as gone.
     watcher =
-        new WatchClient(world, client, tree.latest().events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
+        new WatchClient(
+            world, client, tree.latest().events(), EventRetentionConfig.DEFAULT.inMemoryOnly());
   }
 
   @Override

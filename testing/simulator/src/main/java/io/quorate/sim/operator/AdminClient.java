@@ -25,6 +25,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
@@ -283,6 +284,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
           .filter(member -> !checked.contains(member))
           .forEach(member -> checker.onSkippedBySwitch(member, seal.generation()));
     }
+    leaders().forEach(each -> fleet.provisioner().onSwitchStep(each, BackendSwitchStep.REQUESTED));
     await(
         "the switch to " + target.name(),
         3 * ESCALATE_NANOS,

@@ -2,38 +2,49 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A production client that submits commands and watches events for as long as its process lives.
+ * A production client that submits commands, reads and watches events for as long as its process
+ * lives.
  */
 final class ApplicationClient {
   private final World world;
   private final HistoryChecker checker;
+  private final ReadChecker reads;
   private final String name;
   private final LogClient log;
   private @Nullable Watch watch;
   private boolean submitting;
   private String acknowledged = "";
+  private String read = "";
   private String watched = "";
   private String problem = "no response";
 
   ApplicationClient(
-      World world, HistoryChecker checker, String name, LogClient log, boolean watches) {
+      World world,
+      HistoryChecker checker,
+      ReadChecker reads,
+      String name,
+      LogClient log,
+      boolean watches) {
     this.world = world;
     this.checker = checker;
+    this.reads = reads;
     this.name = name;
     this.log = log;
     watch = watches ? log.watch(1) : null;
   }
 
-  /** Submits a command unless one is in flight. */
+  /** Submits a command unless one is in flight, and reads when it is acknowledged. */
   void submit() {
     if (submitting) {
       return;
@@ -46,10 +57,18 @@ final class ApplicationClient {
               submitting = false;
               if (failure == null) {
                 acknowledged = WriteList.stateIn(receipt.result());
+                read();
               } else {
                 problem = failure.toString();
               }
             });
+  }
+
+  private void read() {
+    Consumer<byte[]> check = reads.begin(name);
+    var unused =
+        log.read(WriteList.encode(""), ReadConsistency.LINEARIZABLE)
+            .thenAccept(check.andThen(result -> read = WriteList.stateIn(result)));
   }
 
   /** Checks the events that have arrived. A watch that has failed is opened again. */
@@ -61,8 +80,8 @@ final class ApplicationClient {
     try {
       for (var event = open.next(Duration.ZERO); event != null; event = open.next(Duration.ZERO)) {
         if (WriteList.isOwn(event.payload())) {
- onEvent(WriteList.decode(event.payload()));
-}
+          onEvent(WriteList.decode(event.payload()));
+        }
       }
     } catch (ConsensusException e) {
       open.close();
@@ -92,6 +111,9 @@ final class ApplicationClient {
   @Nullable String describeLag(String state) {
     if (!acknowledged.startsWith(state) || acknowledged.equals(state)) {
       return name + " cannot submit: " + problem;
+    }
+    if (!read.startsWith(state)) {
+      return name + " cannot read";
     }
     return watch == null || watched.startsWith(state)
         ? null

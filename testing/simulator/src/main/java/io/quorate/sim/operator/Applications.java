@@ -32,6 +32,7 @@ final class Applications {
   private final Fleet fleet;
   private final Inventory inventory;
   private final HistoryChecker checker;
+  private final ReadChecker reads;
   private final SimRandom random;
   private final Map<ReplicaLifecycle, ApplicationClient> embedded = new HashMap<>();
   private final Map<String, LogClient> remoteLogs = new TreeMap<>();
@@ -49,9 +50,14 @@ final class Applications {
     this.fleet = fleet;
     this.inventory = inventory;
     this.checker = checker;
+    reads = new ReadChecker(fleet.world(), inventory, checker);
     random = fleet.world().random("applications");
     remoteFile = inventory.currentFile();
     history = inventory.history;
+  }
+
+  ReadChecker reads() {
+    return reads;
   }
 
   void enableWatches() {
@@ -92,6 +98,9 @@ final class Applications {
       if (member.isLive()) {
         member.ask(gateway -> poll(clientOf(member)));
       }
+      if (!checker.isQuiet()) {
+        reads.readOn(member);
+      }
     }
     fleet.world().after(POLL_NANOS, this::tick);
   }
@@ -128,7 +137,7 @@ final class Applications {
   }
 
   private ApplicationClient wrap(String name, LogClient log) {
-    return new ApplicationClient(fleet.world(), checker, name, log, watches);
+    return new ApplicationClient(fleet.world(), checker, reads, name, log, watches);
   }
 
   void expectProgress() {

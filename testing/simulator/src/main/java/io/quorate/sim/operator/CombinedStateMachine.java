@@ -37,6 +37,7 @@ record CombinedStateMachine(WriteList writes, StateMachine user) implements Stat
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
+    writes.upgrade(fromVersion, context);
     user.upgrade(fromVersion, context);
   }
 

@@ -310,7 +310,7 @@ final class HistoryChecker {
     return "[" + history + "]";
   }
 
-  private static int historyOf(String state) {
+  static int historyOf(String state) {
     int start = state.lastIndexOf('[');
     return start < 0
         ? ACCIDENTAL

@@ -2,23 +2,26 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.sim.machine.StateMachineWorkload;
-import java.util.function.Consumer;
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
+import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.workload.SimWorkload;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -56,7 +59,12 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
    * @param switches whether a backup may be restored to another backend
    * @param user the workload of a user's state machine, which runs beside the operator's own
    */
-  public OperatorRun(int nodes, List<Fault> schedule, long timeNanos, boolean switches, @Nullable StateMachineWorkload<?, ?, ?> user) {
+  public OperatorRun(
+      int nodes,
+      List<Fault> schedule,
+      long timeNanos,
+      boolean switches,
+      @Nullable StateMachineWorkload<?, ?, ?> user) {
     this.nodes = nodes;
     this.schedule = schedule;
     faultsEndNanos = timeNanos;
@@ -67,8 +75,14 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
 
   @Override
   public StateMachine stateMachine(NodeId node) {
-    var writes = new WriteList(() -> profile.onApply(node), rewords.test(node));
-    return user == null ? writes : new CombinedStateMachine(writes, user.stateMachine(node));
+    SimCluster cluster = parts().fleet.cluster();
+    if (user == null) {
+      int version = cluster.deployments().versionOf(cluster.node(node).id());
+      return new WriteList(cluster, node, profile, rewords.test(node), version);
+    }
+    StateMachine machine = user.stateMachine(node);
+    return new CombinedStateMachine(
+        new WriteList(cluster, node, profile, false, machine.version()), machine);
   }
 
   @Override
@@ -96,6 +110,11 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
 
   private Parts parts() {
     return Objects.requireNonNull(parts);
+  }
+
+  /** Sets an action that runs whenever a replica reaches a step of a backend switch. */
+  public void onSwitchStep(BiConsumer<SimNode, BackendSwitchStep> action) {
+    parts().fleet.provisioner().setSwitchListener(action);
   }
 
   /** Takes all steps, which may outlast the faults. Only the intact members remain afterwards. */
@@ -138,6 +157,16 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   }
 
   @Override
+  public void read(
+      int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {
+    if (consistency instanceof ReadConsistency.Linearizable) {
+      Consumer<byte[]> check = parts().applications.reads().begin("c" + client);
+      var unused =
+          via.apply(WriteList.encode("")).thenAccept(receipt -> check.accept(receipt.result()));
+    }
+  }
+
+  @Override
   public void addWatch() {
     parts().applications.enableWatches();
   }
@@ -145,19 +174,19 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   @Override
   public void start() {
     parts().applications.start();
- ifUser(SimWorkload::start);
+    ifUser(SimWorkload::start);
   }
 
   @Override
   public void stop() {
     parts().applications.stop();
- ifUser(SimWorkload::stop);
+    ifUser(SimWorkload::stop);
   }
 
   @Override
   public void startLivenessCheck() {
     parts().applications.expectProgress();
- ifUser(SimWorkload::startLivenessCheck);
+    ifUser(SimWorkload::startLivenessCheck);
   }
 
   @Override
@@ -173,7 +202,9 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
   @Override
   public long stateIndex(SimNode node) {
     // Both terms only grow, so equal sums imply equal terms.
-    return node.isUp() ? Replicas.writes(node).length() + (user == null ? 0 : user.stateIndex(node)) : -1;
+    return node.isUp()
+        ? Replicas.writes(node).length() + (user == null ? 0 : user.stateIndex(node))
+        : -1;
   }
 
   @Override

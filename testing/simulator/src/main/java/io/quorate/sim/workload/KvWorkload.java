@@ -3,6 +3,7 @@
 package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
@@ -133,6 +134,27 @@ public final class KvWorkload implements SimWorkload {
     result.whenComplete(
         (receipt, failure) -> ledger().onCommandComplete(operation, receipt, failure));
     return result;
+  }
+
+  @Override
+  public void read(
+      int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {
+    int key = (int) (submitted % options.keys());
+    long id = ((long) client << 32) | ++submitted;
+    long known = ledger().knownIndex();
+    var read =
+        new ClientOperation(
+            "c" + client, id, null, consistency, key, 0, false, 0, world.now(), known);
+    ledger().onInvoke(read);
+    via.apply(SimKvStateMachine.queryOf(key))
+        .whenComplete((receipt, failure) -> {
+          if (failure == null) {
+            KvAnswer answer = KvAnswer.decode(receipt.result());
+            ledger().onSuccess(read, answer.index(), answer);
+          } else {
+            ledger().onCommandComplete(read, null, failure);
+          }
+        });
   }
 
   /**

@@ -4,6 +4,7 @@ package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
@@ -19,6 +20,9 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +31,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProxyCaller {
   private static final String NAME = "proxy";
-  private static final long NUMBER = 9_901;
+  private static final int NUMBER = 9_901;
   private static final long THINK_MEAN_NANOS = 100_000_000;
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
   private static final int ATTEMPTS_MAX = 3;
   private static final SessionOptions OPTIONS =
       new SessionOptions(SessionOptions.Order.NONE, Duration.ofSeconds(30));
 
+  /** A session command, and the result of all its attempts. */
+  private record Command(long sequence, byte[] bytes, CompletableFuture<Receipt> result) {}
+
   private final SimCluster cluster;
   private final World world;
-  private final KvWorkload workload;
-  private final Ledger ledger;
+  private final SimWorkload workload;
   private final SimRandom random;
-  private final LogClient client;
+  private final Supplier<LogClient> client;
   private @Nullable SessionRef session;
   private long serial;
   private int attempts;
@@ -47,16 +53,18 @@ public final class ProxyCaller {
   private boolean stopped;
 
   /** The session command that is still to be retried. */
-  private @Nullable ClientOperation pending;
+  private @Nullable Command pending;
 
-  /** Starts a caller whose results the workload's ledger checks. */
-  public ProxyCaller(SimCluster cluster, KvWorkload workload) {
+  /** Why the outcome of that command is unknown. */
+  private @Nullable ConsensusException uncertainty;
+
+  /** Starts a caller whose results the workload checks. */
+  public ProxyCaller(SimCluster cluster, SimWorkload workload) {
     this.workload = workload;
     this.cluster = cluster;
     this.world = cluster.world();
-    this.ledger = workload.ledger();
     this.random = world.random(NAME);
-    this.client = cluster.client(NAME, ClientOptions.DEFAULT);
+    this.client = workload.addClient(cluster, NAME, ClientOptions.DEFAULT);
     world.after(THINK_MEAN_NANOS, this::tick);
   }
 
@@ -73,7 +81,8 @@ public final class ProxyCaller {
   private void tick() {
     if (!stopped) {
       SimNode node = random.pick(cluster.nodes());
-      node.ask(local -> call(new ProxyClient(client, local, () -> leaderOf(node), "kv", 1 << 20)));
+      node.ask(
+          local -> call(new ProxyClient(client.get(), local, () -> leaderOf(node), "kv", 1 << 20)));
       world.after(1 + random.exponential(THINK_MEAN_NANOS), this::tick);
     }
   }
@@ -91,19 +100,26 @@ public final class ProxyCaller {
     int roll = random.below(100);
     if (own == null) {
       open(proxy);
-    } else if (pending != null || roll < 50) {
-      submit(proxy, own);
+    } else if (pending != null) {
+      submit(proxy, own, pending);
+    } else if (roll < 50) {
+      workload.submit(
+          NUMBER,
+          bytes -> submit(proxy, own, new Command(++serial, bytes, new CompletableFuture<>())));
     } else if (roll < 65) {
-      ClientOperation write = begin(null);
       busy = true;
-      proxy
-          .submitOnce(encode(write), TIMEOUT_NANOS)
-          .whenComplete((receipt, failure) -> {
-            busy = false;
-            ledger.onCommandComplete(write, receipt, failure);
-          });
+      workload
+          .submit(NUMBER, bytes -> proxy.submitOnce(bytes, TIMEOUT_NANOS))
+          .whenComplete((receipt, failure) -> busy = false);
+    } else if (roll < 85) {
+      workload.read(
+          NUMBER, ReadConsistency.LINEARIZABLE, query -> proxy.read(query, TIMEOUT_NANOS));
     } else if (roll < 95) {
-      read(proxy, roll < 85);
+      ReadConsistency local = ReadConsistency.local(0);
+      workload.read(
+          NUMBER,
+          local,
+          query -> proxy.askLocal((replica, sink) -> replica.read(local, query, sink, 0)));
     } else {
       session = null;
       proxy.closeSession(own, TIMEOUT_NANOS);
@@ -124,70 +140,37 @@ public final class ProxyCaller {
         });
   }
 
-  private void submit(ProxyClient proxy, SessionRef own) {
+  private CompletableFuture<Receipt> submit(ProxyClient proxy, SessionRef own, Command command) {
     attempts = pending == null ? 1 : attempts + 1;
-    ClientOperation write = pending == null ? begin(null) : pending;
     pending = null;
     busy = true;
     // A short deadline ends the call while its command is in flight.
     long timeoutNanos = random.logBetween(100_000, TIMEOUT_NANOS);
     proxy
-        .submit(own, write.ordinal, write.ordinal, encode(write), timeoutNanos)
+        .submit(own, command.sequence, command.sequence, command.bytes.clone(), timeoutNanos)
         .whenComplete((receipt, failure) -> {
           busy = false;
-          ConsensusException error = failure == null ? null : SimClient.unwrap(failure);
-          if (error instanceof SessionExpired) {
-            session = null;
-          }
-          if (error != null
-              && error.outcome() == Outcome.INDETERMINATE
-              && attempts < ATTEMPTS_MAX) {
-            world.coverage().hit("proxy.retried");
-            pending = write;
-          } else if (error != null && attempts > 1) {
-            // An error covers only its own call, not the earlier ones.
-            ledger.onFailure(write, Outcome.INDETERMINATE, error.getClass().getSimpleName());
+          if (failure == null) {
+            command.result.complete(receipt);
           } else {
-            ledger.onCommandComplete(write, receipt, failure);
+            onFailure(command, SimClient.unwrap(failure));
           }
         });
+    return command.result;
   }
 
-  private void read(ProxyClient proxy, boolean linearizable) {
-    ReadConsistency consistency =
-        linearizable ? ReadConsistency.LINEARIZABLE : ReadConsistency.local(0);
-    ClientOperation read = begin(consistency);
-    byte[] query = SimKvStateMachine.queryOf(read.key);
-    var response =
-        linearizable
-            ? proxy.read(query, TIMEOUT_NANOS)
-            : proxy.askLocal((replica, sink) -> replica.read(consistency, query, sink, 0));
-    response.whenComplete((receipt, failure) -> {
-      if (failure == null) {
-        KvAnswer answer = KvAnswer.decode(receipt.result());
-        ledger.onSuccess(read, answer.index(), answer);
-      } else {
-        ledger.onCommandComplete(read, null, failure);
-      }
-    });
-  }
-
-  /** Records the start of a read, or of a write if the consistency is null. */
-  private ClientOperation begin(@Nullable ReadConsistency consistency) {
-    long id = NUMBER << 32 | ++serial;
-    KvCommand command = consistency == null ? put(id) : null;
-    var operation =
-        new ClientOperation(
-            NAME, id, command, consistency, 0, 0, false, serial, world.now(), ledger.knownIndex());
-    ledger.onInvoke(operation);
-    return operation;
-  }
-
-  private static KvCommand put(long id) {
-    return new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0);
-  }
-
-  private static byte[] encode(ClientOperation write) {
-    return put(write.id).encode();
+  private void onFailure(Command command, ConsensusException error) {
+    if (error instanceof SessionExpired) {
+      session = null;
+    }
+    if (error.outcome() == Outcome.INDETERMINATE && attempts < ATTEMPTS_MAX) {
+      world.coverage().hit("proxy.retried");
+      pending = command;
+      uncertainty = error;
+    } else {
+      // An error covers only its own call, not the earlier ones.
+      command.result.completeExceptionally(
+          attempts > 1 ? Objects.requireNonNull(uncertainty) : error);
+    }
   }
 }

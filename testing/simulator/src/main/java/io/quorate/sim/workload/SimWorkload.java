@@ -3,6 +3,7 @@
 package io.quorate.sim.workload;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
@@ -42,6 +43,10 @@ public interface SimWorkload extends ScriptedClient {
    * @param via submits the command so that it is applied at most once
    */
   CompletableFuture<Receipt> submit(int client, Function<byte[], CompletableFuture<Receipt>> via);
+
+  /** Generates a query for an additional client and checks its result, or does nothing. */
+  default void read(
+      int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {}
 
   /** Creates an additional client. The supplier returns another one after it was restarted. */
   default Supplier<LogClient> addClient(SimCluster cluster, String name, ClientOptions options) {
