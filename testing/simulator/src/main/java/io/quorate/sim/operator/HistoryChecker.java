@@ -41,7 +41,7 @@ final class HistoryChecker {
   private static final int ACCIDENTAL = 0;
 
   /** The leader of another history, and a member that should make it stop. */
-  private record Contact(SimNode rival, SimNode member) {}
+  private record Contact(SimNode rival, int history, SimNode member) {}
 
   private final Fleet fleet;
   private final World world;
@@ -169,7 +169,6 @@ final class HistoryChecker {
         world.fail("the intact member " + member + " has stopped: " + member.haltReason());
       }
     }
-    rivalSinceNanos.keySet().removeIf(each -> isQuiet() || !hasRole(each.rival(), Role.LEADER));
     if (!isQuiet()) {
       write();
     }
@@ -250,11 +249,9 @@ final class HistoryChecker {
               + fleet.file(leader).history());
     }
     for (SimNode member : inventory.intact()) {
-      var contact = new Contact(leader, member);
+      var contact = new Contact(leader, history, member);
       Long sinceNanos = rivalSinceNanos.get(contact);
-      if (!isCurrent(member) || !mustYield(leader, history, member)) {
-        rivalSinceNanos.remove(contact);
-      } else if (sinceNanos == null) {
+      if (sinceNanos == null) {
         rivalSinceNanos.put(contact, world.now());
         watch(contact, member.membership(), leader.membership());
       } else if (world.now() - sinceNanos > GRACE_NANOS) {
@@ -268,12 +265,17 @@ final class HistoryChecker {
     }
   }
 
-  /** Restarts the grace period if either of the two restarts or pauses, or their link is cut. */
+  /**
+   * Ends the grace period when either of the two restarts, or a handshake between them would no
+   * longer stop the rival. Elections in the rival's history and quiet periods do not end it.
+   */
   private void watch(Contact contact, @Nullable Membership member, @Nullable Membership rival) {
-    if (rivalSinceNanos.containsKey(contact)
-        && contact.member().membership() == member
+    if (contact.member().membership() == member
         && contact.rival().membership() == rival
-        && (dials(contact.rival(), contact.member()) || dials(contact.member(), contact.rival()))) {
+        && contact.rival().haltReason() == null
+        && inventory.intact().contains(contact.member())
+        && isCurrent(contact.member())
+        && mustYield(contact.rival(), contact.history(), contact.member())) {
       world.after(Fleet.MILLI, () -> watch(contact, member, rival));
     } else {
       rivalSinceNanos.remove(contact);
