@@ -159,7 +159,13 @@ final class PeerProbe implements StartupProbe {
   }
 
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
-  static @Nullable BackendSwitchStatus findLatestSwitch(QuorateConfig config, Network network) {
+  private static @Nullable BackendSwitchStatus findLatestSwitch(
+      QuorateConfig config, Network network) {
+    return BackendSwitchStatus.latestSwitch(queryStatuses(config, network));
+  }
+
+  /** Returns the statuses of the other configured members that respond. */
+  static List<BackendSwitchStatus> queryStatuses(QuorateConfig config, Network network) {
     List<NodeId> others =
         config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
     byte[] request = new BackendSwitchRequest.Status().encode();
@@ -175,7 +181,7 @@ final class PeerProbe implements StartupProbe {
                         new AdminRequestSender(replica.gateway())
                             .query(Gateway.Subject.SWITCH, request))
                     .thenApply(BackendSwitchStatus::decode));
-    return BackendSwitchStatus.latestSwitch(responses.values());
+    return List.copyOf(responses.values());
   }
 
   private static <T> NavigableMap<NodeId, T> queryAll(

@@ -172,7 +172,8 @@ public final class QuorateStorage {
    */
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    BackendSwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
+    List<BackendSwitchStatus> peers = PeerProbe.queryStatuses(config, plugins.network());
+    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
     Backend backend =
         peer == null
             ? plugins.backend()
@@ -181,7 +182,7 @@ public final class QuorateStorage {
     try {
       recovery =
           new LostDiskRecovery(
-              config.node(), List.copyOf(config.members().keySet()), backend, peer);
+              config.node(), List.copyOf(config.members().keySet()), backend, peers);
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } catch (IllegalStateException e) {

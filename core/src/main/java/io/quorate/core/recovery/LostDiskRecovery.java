@@ -3,6 +3,7 @@
 package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MembersFileConverter;
@@ -13,7 +14,9 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,24 +25,44 @@ public final class LostDiskRecovery {
   private final NodeId self;
   private final List<NodeId> configured;
   private final @Nullable BackendMetadata switched;
+  private final GroupHistory history;
   private final byte[] hardState;
 
   /**
    * Plans the recovery without writing anything.
    *
    * @param backend the group's current backend
-   * @param peer the status of the peer with the latest backend, or null if none reports a switch
+   * @param peers the statuses of the other configured members that have responded
    * @throws Backend.CannotRecover if the backend cannot recover a disk in a group of this size
    * @throws IllegalStateException if the group is switching its backend
    */
   public LostDiskRecovery(
-      NodeId self, List<NodeId> configured, Backend backend, @Nullable BackendSwitchStatus peer)
+      NodeId self, List<NodeId> configured, Backend backend, Collection<BackendSwitchStatus> peers)
       throws Backend.CannotRecover {
     this.self = self;
     this.configured = configured;
+    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
     switched = peer == null ? null : recordOf(peer);
+    // A seal belongs to one history, and the members that it lists may all have left since.
+    history = peer == null ? unanimousHistory(peers) : historyOf(peer);
     hardState =
         backend.afterLostDisk(peer == null ? configured.size() : peer.members().voters().size());
+  }
+
+  /** Returns the history if every peer confirms it. Otherwise the first handshakes decide. */
+  private GroupHistory unanimousHistory(Collection<BackendSwitchStatus> peers) {
+    List<GroupHistory> reported =
+        peers.stream()
+            .filter(peer -> configured.stream().allMatch(peer.members()::has))
+            .map(LostDiskRecovery::historyOf)
+            .toList();
+    return reported.size() == configured.size() - 1 && Set.copyOf(reported).size() == 1
+        ? reported.getFirst()
+        : GroupHistory.UNKNOWN;
+  }
+
+  private static GroupHistory historyOf(BackendSwitchStatus peer) {
+    return new GroupHistory(peer.identity(), peer.ancestors());
   }
 
   private static BackendMetadata recordOf(BackendSwitchStatus peer) {
@@ -65,7 +88,7 @@ public final class LostDiskRecovery {
       Consumer<Consumer<LogStore>> withLog,
       long wallSeconds) {
     if (members != null) {
-      Membership.writeAfterLostDisk(members, configured, wallSeconds);
+      Membership.writeAfterLostDisk(members, configured, wallSeconds, history);
     }
     if (switched == null || backendFile == null || members == null) {
       withLog.accept(this::writeHardState);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
  * @param catchingUp see {@link Membership#isCatchingUp}
+ * @param witnesses the recent replies to this replica's own calls
  */
 record AdmissionPolicy(
     NodeId self,
@@ -28,7 +29,8 @@ record AdmissionPolicy(
     NodeId peer,
     PeerState theirs,
     boolean dialed,
-    boolean catchingUp) {
+    boolean catchingUp,
+    HistoryWitnesses witnesses) {
   AdmissionPolicy {
     ours = ours.inHistoryOf(theirs);
     theirs = theirs.inHistoryOf(ours);
@@ -227,11 +229,16 @@ record AdmissionPolicy(
         && !theirs.leads();
   }
 
-  /** The earliest releases send no address and do not report that they lead, so they are exempt. */
-  private boolean isUnlistedAfterLostDisk() {
-    return stored.memberState().isJoinSlotUnknown()
-        && !latest.has(peer)
-        && !theirs.address().isEmpty();
+  /** Returns why the replacement of a lost disk must not follow the peer yet, or null. */
+  private @Nullable String historyObjection() {
+    // The earliest releases send no address and do not report that they lead, so they are exempt.
+    if (!stored.memberState().isJoinSlotUnknown() || theirs.address().isEmpty()) {
+      return null;
+    }
+    if (!stored.identity().isKnown()) {
+      return witnesses.objectionTo(theirs);
+    }
+    return theirs.history().id().isKnown() ? null : peer + " does not know the group id yet";
   }
 
   private Verdict checkOwnDirectory() {
@@ -240,11 +247,16 @@ record AdmissionPolicy(
     if (loss == null && theirs.excluded()) {
       return new Rejected(peer + " is excluded from its group");
     }
+    String objection = loss == null && own.isWaiting() ? historyObjection() : null;
+    if (objection != null) {
+      return new Waiting(stored, objection);
+    }
     if (loss == null
         && own.isWaiting()
+        && !stored.identity().isKnown()
         && !dialed
         && !theirs.leads()
-        && (!theirs.history().ancestors().isEmpty() || isUnlistedAfterLostDisk())) {
+        && !theirs.history().ancestors().isEmpty()) {
       // This directory would adopt the history for good, and the caller may be left over from
       // before or from another recovery.
       return new Rejected(self + " must first reach a configured member, or hear from the leader");
@@ -289,9 +301,9 @@ record AdmissionPolicy(
     }
     if (theirs.admitsAt() >= 0
         && !stored.identity().isKnown()
-        && !theirs.history().ancestors().isEmpty()) {
-      changed =
-          changed.with(theirs.history()); // The log that follows may start with an ancestor's id.
+        && (!theirs.history().ancestors().isEmpty() || stored.memberState().isJoinSlotUnknown())) {
+      // The log may start with an ancestor's id, and another history may call before it arrives.
+      changed = changed.with(theirs.history());
     }
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
   }

@@ -54,6 +54,7 @@ public final class Membership {
   private final Map<NodeId, PeerState> accepted = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
+  private final HistoryWitnesses witnesses = new HistoryWitnesses();
   private volatile PeerState.FeatureLevels levels =
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
   private volatile @Nullable String waitReason;
@@ -154,9 +155,15 @@ public final class Membership {
    *     higher than that of the lost directory
    */
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
+    writeAfterLostDisk(file, members, wallSeconds, GroupHistory.UNKNOWN);
+  }
+
+  /** Like {@link #writeAfterLostDisk(SmallFile, List, long)}, for one history only. */
+  public static void writeAfterLostDisk(
+      SmallFile file, List<NodeId> members, long wallSeconds, GroupHistory history) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
     MembershipState place = MembershipState.recovered(Configuration.ofVoters(members));
-    file.replace(new MembershipRecord(place, none).encode());
+    file.replace(new MembershipRecord(place, none).with(history).encode());
   }
 
   /**
@@ -641,11 +648,15 @@ public final class Membership {
     } catch (IllegalArgumentException e) {
       return from + " sent an invalid handshake: " + e.getMessage();
     }
+    if (dialed && record.directory().isWaiting()) {
+      witnesses.record(from, theirs);
+    }
     Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
     boolean catchingUp =
         status != null && !isRecovering() && isCatchingUp(replicaStatus().lastSlot());
     var policy =
-        new AdmissionPolicy(self, record, latest, stateFor(from), from, theirs, dialed, catchingUp);
+        new AdmissionPolicy(
+            self, record, latest, stateFor(from), from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       return null;

@@ -12,6 +12,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
@@ -373,7 +374,7 @@ final class AdmissionPolicyTest {
 
   private static TestDirectory replaceDisk(long wallSeconds) {
     var replacement = new TestDirectory(N1, ALL);
-    Membership.writeAfterLostDisk(replacement, ALL, wallSeconds);
+    Membership.writeAfterLostDisk(replacement, ALL, wallSeconds, GroupHistory.of(GROUP));
     replacement.role = Role.RECOVERING;
     return replacement.restart();
   }

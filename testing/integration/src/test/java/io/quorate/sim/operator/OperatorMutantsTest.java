@@ -6,6 +6,7 @@ import io.quorate.core.client.ProxyClient;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.MembershipTracker;
@@ -26,6 +27,7 @@ final class OperatorMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
   private static final String HISTORY = "io.quorate.core.group.peers.HistoryCheck";
   private static final String INVOKER = "io.quorate.core.apply.StateMachineInvoker";
+  private static final String WITNESSES = "io.quorate.core.group.peers.HistoryWitnesses";
   private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
 
   static final class Seeds implements LongFunction<@Nullable String> {
@@ -138,7 +140,8 @@ final class OperatorMutantsTest implements MutantSuite {
             "locked out"),
         MutantCase.story(
             SourceMutant.named("admit a joining directory while recovering")
-                .replace(Membership.class, "!record.memberState().isConfirmed()", "!isMember()"),
+                .replace(Membership.class, "!record.memberState().isConfirmed()", "!isMember()")
+                .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsALeftoverJoiningDirectory",
             "is admitted"),
@@ -162,10 +165,40 @@ final class OperatorMutantsTest implements MutantSuite {
             "the announced slot"),
         MutantCase.story(
             SourceMutant.named("let any caller claim a recovering directory")
-                .replace(ADMISSION, "|| isUnlistedAfterLostDisk()", ""),
+                .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsAnUnlistedCallerOfAnOldHistory",
             "joins the old history"),
+        MutantCase.story(
+            SourceMutant.named("follow a leader that no configured member confirms")
+                .replace(WITNESSES, "if (!repeated)", "if (false)"),
+            WrongHolderTest.class,
+            "recoveringReplicaRejectsTheLeaderOfAnOldHistoryThatCallsIt",
+            "logs diverge"),
+        MutantCase.story(
+            SourceMutant.named("follow a history without a leader")
+                .replace(WITNESSES, "hasLeader = theirs.leads()", "hasLeader = true"),
+            WrongHolderTest.class,
+            "recoveringReplicaRejectsAnOldMachineAtAConfiguredAddress",
+            "joins the old history"),
+        MutantCase.story(
+            SourceMutant.named("follow a history that a configured member contradicts")
+                .replace(WITNESSES, "relation == Relation.ANCESTOR ||", ""),
+            WrongHolderTest.class,
+            "currentMemberOverrulesAnOldLeaderAtAConfiguredAddress",
+            "has stopped"),
+        MutantCase.story(
+            SourceMutant.named("prepare a directory without the history of its seal")
+                .replace(LostDiskRecovery.class, ": historyOf(peer);", ": GroupHistory.UNKNOWN;"),
+            WrongHolderTest.class,
+            "directoryPreparedAfterASwitchKnowsItsHistory",
+            "no progress"),
+        MutantCase.story(
+            SourceMutant.named("prepare a directory without the confirmed history")
+                .replace(LostDiskRecovery.class, "? reported.getFirst()", "? GroupHistory.UNKNOWN"),
+            WrongHolderTest.class,
+            "directoryKeepsTheHistoryThatAllMembersConfirmed",
+            "logs diverge"),
         MutantCase.story(
             SourceMutant.named("keep the records of peers in a forced recovery")
                 .replace(Membership.class, ".withoutPeers()", ""),

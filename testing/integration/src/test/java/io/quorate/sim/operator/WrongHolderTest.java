@@ -68,9 +68,7 @@ final class WrongHolderTest extends OperatorFixture {
     add("n2", "b");
     SimNode lost = add("n3", "c");
     SimNode leftover = joining("n2", "e");
-    SimNode recovering = fleet.provision(lost.id(), "c", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
-    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+    SimNode recovering = prepare(lost);
 
     startApart(leftover, recovering);
 
@@ -155,14 +153,105 @@ final class WrongHolderTest extends OperatorFixture {
     force(lost);
     add("n2", "b");
     add("n3", "c");
-    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
-    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+    SimNode recovering = prepare(lost);
 
     startApart(recovering, old);
 
     assertThat(haveConnected(old, recovering)).as("joins the old history").isFalse();
     admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveringReplicaRejectsTheLeaderOfAnOldHistoryThatCallsIt() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "d"), add("n3", "e"));
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = prepare(lost);
+
+    startApart(recovering, old.getFirst(), old.getLast());
+    run(5 * Fleet.SECOND);
+
+    assertThat(old).anyMatch(SimNode::isLeader);
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveringReplicaRejectsAnOldMachineAtAConfiguredAddress() throws Backend.CannotRecover {
+    SimNode lost = create("paxos");
+    SimNode old = add("n2", "b");
+    force(lost);
+    SimNode successor = add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = prepare(lost);
+
+    startApart(recovering, old);
+
+    assertThat(haveConnected(old, recovering)).as("joins the old history").isFalse();
+    fleet.start(successor);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void currentMemberOverrulesAnOldLeaderAtAConfiguredAddress() throws Backend.CannotRecover {
+    SimNode lost = create("vsr");
+    List<SimNode> old = List.of(add("n2", "b"), add("n4", "d"));
+    force(lost);
+    SimNode successor = add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = prepare(lost);
+    fleet.stop(lost);
+    old.forEach(fleet::start);
+    admin.sleep(5 * Fleet.SECOND);
+    assertThat(old).anyMatch(SimNode::isLeader);
+
+    fleet.start(recovering);
+    run(3 * Fleet.SECOND);
+
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    fleet.start(successor);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void directoryPreparedAfterASwitchKnowsItsHistory() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    add("n2", "b");
+    add("n3", "c");
+
+    // The seal lists no other member, so the directory has no peer to dial.
+    assertThatCode(() -> loseDisk(lost)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void directoryKeepsTheHistoryThatAllMembersConfirmed() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+
+    startApart(recovering, old.getFirst(), old.getLast());
+    run(5 * Fleet.SECOND);
+
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  /** Runs {@code recover --lost-disk} while no peer can tell it the history. */
+  private SimNode prepare(SimNode lost) throws Backend.CannotRecover {
+    SimNode empty = fleet.provision(lost.id(), Replicas.address(lost), inventory.currentFile());
+    inventory.members.put(lost.id(), empty);
+    fleet.setPartitioned(empty, true);
+    new RecoveryTools(fleet, random).recoverLostDisk(empty, 0);
+    fleet.setPartitioned(empty, false);
+    return empty;
   }
 
   @Test
@@ -228,7 +317,11 @@ final class WrongHolderTest extends OperatorFixture {
       fleet.setPartitioned(machine, true);
       fleet.start(machine);
     }
-    admin.sleep(Fleet.SECOND);
+    run(Fleet.SECOND);
+  }
+
+  private void run(long nanos) {
+    assertThatCode(() -> admin.sleep(nanos)).doesNotThrowAnyException();
   }
 
   private boolean haveConnected(SimNode one, SimNode other) {

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -99,10 +100,23 @@ final class NodeDataLoss {
       disk.configure(cluster.switches());
 
       long seconds = node.clock().now().wallNanos() / 1_000_000_000;
-
-      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds);
+      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds, groupHistory());
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns the group's only history. A directory that knows it connects even without a leader,
+   * which is the harder case for the protocols.
+   */
+  private GroupHistory groupHistory() {
+    for (SimNode peer : cluster.nodes()) {
+      Membership known = peer.membership();
+      if (known != null && !peer.isRolledBack() && known.identity().isKnown()) {
+        return known.history();
+      }
+    }
+    return GroupHistory.UNKNOWN;
   }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the machines of a cluster that starts with none. Several machines may have the same
@@ -138,11 +137,9 @@ public final class SimProvisioner implements AutoCloseable {
     return node.lifecycle();
   }
 
-  /**
-   * Returns the status of the listed peer with the latest backend, or null if none has switched.
-   */
-  public static @Nullable BackendSwitchStatus latestSwitchSeenBy(SimNode node) {
-    return SimStartupProbe.latestSwitch(node, node.configFile().peers());
+  /** Returns the statuses of the configured peers that answer a machine. */
+  public static List<BackendSwitchStatus> statusesSeenBy(SimNode node) {
+    return SimStartupProbe.statuses(node, node.configFile().peers());
   }
 
   @Override

@@ -38,8 +38,13 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   }
 
   static @Nullable BackendSwitchStatus latestSwitch(SimNode self, List<NodeId> peers) {
-    return BackendSwitchStatus.latestSwitch(
-        responding(self, peers).values().stream().map(peer -> peer.lifecycle().status()).toList());
+    return BackendSwitchStatus.latestSwitch(statuses(self, peers));
+  }
+
+  static List<BackendSwitchStatus> statuses(SimNode self, List<NodeId> peers) {
+    return responding(self, peers).values().stream()
+        .map(peer -> peer.lifecycle().status())
+        .toList();
   }
 
   private static SortedMap<NodeId, SimNode> responding(SimNode self, List<NodeId> peers) {

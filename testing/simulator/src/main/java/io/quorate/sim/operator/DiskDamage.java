@@ -4,12 +4,16 @@ package io.quorate.sim.operator;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.cluster.ClusterOperator;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,8 +100,8 @@ final class DiskDamage implements ClusterOperator {
   }
 
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) {
-    stopOldHistories();
     machine.disk().heal();
+    stopImpostorsFor(machine);
     try {
       tools.recoverLostDisk(machine, clockErrorSeconds);
     } catch (Backend.CannotRecover e) {
@@ -105,24 +109,69 @@ final class DiskDamage implements ClusterOperator {
     }
   }
 
+  /** Protects the members that have lost their disks and do not know their history yet. */
+  void stopImpostors() {
+    for (SimNode member : inventory.intact()) {
+      Membership stored = stored(member);
+      if (stored == null || (stored.isMembershipUnconfirmed() && !stored.identity().isKnown())) {
+        stopImpostorsFor(member);
+      }
+    }
+  }
+
   /**
-   * An empty directory follows any history that has a leader, or a member's name or address. The
-   * manual therefore requires old machines to be off. One harmless machine stays on.
+   * Stops the machines of other histories that have the address of a member, if they hold all such
+   * addresses, report a backend switch, or have the member's name and can elect a leader. While the
+   * real members are silent, an empty directory sees the same as in a recovery of that history.
    */
-  private void stopOldHistories() {
-    Map<NodeId, String> current = inventory.currentFile().members();
-    List<SimNode> old =
+  private void stopImpostorsFor(SimNode empty) {
+    List<GroupIdentity> current =
+        inventory.intact().stream().map(this::identity).filter(GroupIdentity::isKnown).toList();
+    List<SimNode> others =
         fleet.machines(machine ->
             SimProvisioner.isPoweredOn(machine)
                 && !inventory.members.containsValue(machine)
-                && fleet.file(machine).history() < inventory.history);
-    for (SimNode machine : old) {
-      if (machine != old.getLast()
-          || Replicas.hasRole(machine, Role.LEADER)
-          || current.containsKey(machine.id())
-          || current.containsValue(Replicas.address(machine))) {
-        fleet.stop(machine);
+                && !current.contains(identity(machine)));
+    Map<NodeId, String> listed = new TreeMap<>(fleet.file(empty).members());
+    listed.remove(empty.id());
+    boolean holdAll = others.stream().map(Replicas::address).toList().containsAll(listed.values());
+    for (SimNode other : others) {
+      String address = Replicas.address(other);
+      if ((listed.containsValue(address) && (holdAll || other.disk().backend().read() != null))
+          || (address.equals(listed.get(other.id())) && canHaveLeader(other, others))) {
+        fleet.world().coverage().hit("operator.stops an impostor");
+        fleet.stop(other);
       }
+    }
+  }
+
+  private boolean canHaveLeader(SimNode machine, List<SimNode> running) {
+    List<SimNode> group =
+        running.stream().filter(each -> !identity(each).conflictsWith(identity(machine))).toList();
+    List<NodeId> names = group.stream().map(SimNode::id).toList();
+    return group.stream()
+        .anyMatch(each -> {
+          Membership stored = stored(each);
+          return stored == null
+              || Replicas.hasRole(each, Role.LEADER)
+              || (stored.exclusion() == null
+                  && !stored.configuration().voters().isEmpty()
+                  && stored.configuration().quorumHolds(names::contains));
+        });
+  }
+
+  private GroupIdentity identity(SimNode machine) {
+    Membership stored = stored(machine);
+    return stored == null ? GroupIdentity.UNKNOWN : stored.identity();
+  }
+
+  /** Returns the content of a machine's members file, or null if it cannot be read. */
+  private @Nullable Membership stored(SimNode machine) {
+    try {
+      return Membership.read(
+          machine.disk().members(), machine.id(), fleet.file(machine).names(), 0);
+    } catch (StorageFault e) {
+      return null;
     }
   }
 }

@@ -213,9 +213,6 @@ final class RandomOperator {
   }
 
   private void bootOldMachines() {
-    if (inventory.history > 1) {
-      repairDamage();
-    }
     for (SimNode old :
         fleet.machines(machine -> !inventory.members.containsValue(machine)).reversed()) {
       if (fleet
@@ -227,6 +224,7 @@ final class RandomOperator {
         fleet.start(old);
       }
     }
+    damage.stopImpostors();
   }
 
   /** Restarts any number of members with empty disks and the files that they had. */
@@ -288,7 +286,7 @@ final class RandomOperator {
         recoverLostDisks(List.of(member));
       }
     } else {
-      admin.awaitRecovered(List.of(member));
+      admin.awaitCaughtUp(List.of(member));
       SimProvisioner.onRepaired(member);
     }
   }
@@ -326,7 +324,7 @@ final class RandomOperator {
       powerOff();
     }
     machines.forEach(fleet::start);
-    admin.awaitRecovered(machines);
+    admin.awaitCaughtUp(machines);
   }
 
   private void growSometimes() {

@@ -58,9 +58,10 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   /** Runs {@code recover --lost-disk} with a clock that is off by the given time. */
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) throws Backend.CannotRecover {
     ConfigFile file = fleet.file(machine);
-    BackendSwitchStatus peer = SimProvisioner.latestSwitchSeenBy(machine);
+    List<BackendSwitchStatus> peers = SimProvisioner.statusesSeenBy(machine);
+    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
     Backend backend = fleet.backends().backend(peer == null ? file.backend() : peer.backend());
-    new LostDiskRecovery(machine.id(), file.names(), backend, peer)
+    new LostDiskRecovery(machine.id(), file.names(), backend, peers)
         .execute(
             machine.disk().members(),
             machine.disk().backend(),
