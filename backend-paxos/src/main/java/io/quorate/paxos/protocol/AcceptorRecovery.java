@@ -16,6 +16,7 @@ import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Recovers an acceptor that has lost accepted entries or promises. The acceptor requests the
@@ -130,24 +131,43 @@ final class AcceptorRecovery {
     }
   }
 
-  /** Completes recovery if possible, and returns true if this call completed it. */
+  /**
+   * Completes recovery if possible, and returns true if this call completed it. The hard state must
+   * be durable first, because an operator may rely on this replica once it reports the completion.
+   */
   boolean tryComplete(Effects out) {
-    if (state.isIntact()
-        || targetBallot == 0
-        || targetBallot != log.promised()
-        || Math.min(log.acceptedThrough(targetBallot), log.durable()) < targetSlot
-        || !pendingPeers().isEmpty()) {
+    if (state.isIntact()) {
       return false;
     }
-    log.setDataLossState(Memory.WHOLE);
+    if (!log.dataLossState().isWhole() && hasLeaderLog() && pendingPeers().isEmpty()) {
+      log.setDataLossState(Memory.WHOLE);
+    }
+    if (!log.dataLossState().isWhole() || !log.hardStateDurable()) {
+      return false;
+    }
     state.setIntact(true);
     out.trace(
         new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + targetSlot));
     return true;
   }
 
+  /** Returns true if recovery can advance only when an unreachable peer returns or is removed. */
+  boolean isBlocked(Predicate<NodeId> reachable) {
+    List<NodeId> pendingPeers = pendingPeers();
+    return hasLeaderLog() && !pendingPeers.isEmpty() && pendingPeers.stream().noneMatch(reachable);
+  }
+
+  private boolean hasLeaderLog() {
+    return targetBallot != 0
+        && targetBallot == log.promised()
+        && Math.min(log.acceptedThrough(targetBallot), log.durable()) >= targetSlot;
+  }
+
   /** Describes what recovery is waiting for, for status reports. */
   String reason() {
+    if (log.dataLossState().isWhole()) {
+      return "this replica cannot vote until the end of its recovery is durable";
+    }
     String lost =
         mustWithholdAcks()
             ? "this replica may have lost its promises. It cannot vote until all"

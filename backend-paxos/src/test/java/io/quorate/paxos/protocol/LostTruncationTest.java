@@ -63,7 +63,7 @@ public final class LostTruncationTest {
 
     assertThat(f.epochs()).as("the leader's log").containsExactly(1L, 2L, 3L);
     assertThat(f.status().commitSlot()).isEqualTo(3);
-    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(f.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test // Rule: Ignore stored log metadata after lost writes

@@ -103,16 +103,16 @@ public final class PromiseTest {
   public void recoveringAcceptorDoesNotPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     f.withDataLoss(Memory.END_LOST).start();
-    assertThat(f.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(f.persist().status().role()).isEqualTo(Role.RECOVERING);
     f.receive(N3, prepare(5)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
 
     f.receive(N2, HEARTBEAT);
     long nonce = f.lastSentTo(N2, RecoveryRequest.class).nonce();
     f.receive(N2, new RecoveryResponse(1, nonce, 3)).persist();
-    assertThat(f.status().role()).as("slot 3 is missing").isEqualTo(Role.RECOVERING);
+    assertThat(f.persist().status().role()).as("slot 3 is missing").isEqualTo(Role.RECOVERING);
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
-    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(f.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test // Rule: Do not promise a ballot until recovery completes
@@ -122,7 +122,9 @@ public final class PromiseTest {
     long nonce = f.lastSentTo(N2, RecoveryRequest.class).nonce();
     assertThat(f.lastSentTo(N3, RecoveryRequest.class).nonce()).isEqualTo(nonce);
     f.receive(N2, new RecoveryResponse(1, nonce, 0)).persist();
-    assertThat(f.status().role()).as("n3 may hold a lost promise").isEqualTo(Role.RECOVERING);
+    assertThat(f.persist().status().role())
+        .as("n3 may hold a lost promise")
+        .isEqualTo(Role.RECOVERING);
     f.receive(N3, new RecoveryResponse(4, nonce, -1)).persist();
     assertThat(f.status().epoch()).isEqualTo(4);
     assertThat(f.receive(N2, HEARTBEAT).lastSentTo(N2, Nack.class)).isEqualTo(new Nack(1, 4));
@@ -142,11 +144,13 @@ public final class PromiseTest {
 
     answerRecoveryRequest(f, N2, N3);
     answerRecoveryRequest(f, N2, N3);
-    assertThat(f.status().role()).as("n4 may hold a lost promise").isEqualTo(Role.RECOVERING);
+    assertThat(f.persist().status().role())
+        .as("n4 may hold a lost promise")
+        .isEqualTo(Role.RECOVERING);
 
     answerRecoveryRequest(f, n4);
     answerRecoveryRequest(f, N2, N3, n4);
-    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(f.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test // Rule: Query peers twice when recovering from disk loss
@@ -159,10 +163,12 @@ public final class PromiseTest {
       f.receive(N2, new RecoveryResponse(1, nonce, 0))
           .receive(N3, new RecoveryResponse(1, nonce, -1));
     }
-    assertThat(f.status().role()).as("each peer was queried only once").isEqualTo(Role.RECOVERING);
+    assertThat(f.persist().status().role())
+        .as("each peer was queried only once")
+        .isEqualTo(Role.RECOVERING);
 
     answerRecoveryRequest(f, N2, N3);
-    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(f.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   /** Delivers a heartbeat from the leader, n2, and answers the resulting recovery requests. */

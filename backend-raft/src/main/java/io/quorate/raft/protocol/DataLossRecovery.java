@@ -18,6 +18,7 @@ import io.quorate.raft.protocol.log.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Recovers a replica that has lost acknowledged entries or votes. The replica asks the leader for
@@ -196,31 +197,54 @@ final class DataLossRecovery {
   /**
    * Completes recovery if possible, and returns true if this call completed it.
    *
-   * <p>Only durable entries count, because entries in memory could be lost again.
+   * <p>The hard state must be durable first. An operator who sees the replica recovered may remove
+   * another voter, and the group could then not elect the leader that a second recovery needs.
    */
   boolean tryComplete(Effects out) {
-    NodeId leader = state.leader();
-    if (state.logIntact()
-        || leader == null
-        || targetTerm != log.term()
-        || Math.min(matchedSlot, log.durable()) < targetSlot
-        || !pendingPeers().isEmpty()
-        || isWaitingForCommit()) {
+    if (state.logIntact()) {
       return false;
     }
-    if (log.dataLossState() == Memory.PROMISES_LOST && log.votedFor() == null) {
-      // Record a vote for the leader, so that this replica cannot vote again in this term.
-      log.vote(leader);
+    if (!log.dataLossState().isWhole()) {
+      clearDataLossIfRecovered();
+      return false;
     }
-    log.setDataLossState(Memory.WHOLE);
+    if (!log.hardStateDurable()) {
+      return false;
+    }
     state.logIntact(true);
     out.trace(
         new Trace.Noted("raft repair", "recovered the leader's log up to slot " + targetSlot));
     return true;
   }
 
+  /** Returns true if recovery can advance only when an unreachable voter returns or is removed. */
+  boolean isBlocked(Predicate<NodeId> reachable) {
+    List<NodeId> pendingPeers = pendingPeers();
+    return hasLeaderLog() && !pendingPeers.isEmpty() && pendingPeers.stream().noneMatch(reachable);
+  }
+
+  /** Only durable entries count, because entries in memory could be lost again. */
+  private boolean hasLeaderLog() {
+    return targetTerm == log.term() && Math.min(matchedSlot, log.durable()) >= targetSlot;
+  }
+
+  private void clearDataLossIfRecovered() {
+    NodeId leader = state.leader();
+    if (leader == null || !hasLeaderLog() || !pendingPeers().isEmpty() || isWaitingForCommit()) {
+      return;
+    }
+    if (log.dataLossState() == Memory.PROMISES_LOST && log.votedFor() == null) {
+      // Record a vote for the leader, so that this replica cannot vote again in this term.
+      log.vote(leader);
+    }
+    log.setDataLossState(Memory.WHOLE);
+  }
+
   /** Describes what recovery is waiting for, for status reports. */
   String reason() {
+    if (log.dataLossState().isWhole()) {
+      return "this replica cannot vote until the end of its recovery is durable";
+    }
     String lost =
         log.dataLossState() == Memory.PROMISES_LOST
             ? "the disk was lost or is missing its latest writes"

@@ -124,11 +124,13 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(1, query.nonce() + 1, 2)).assertIgnored("RepairGoal");
     replica.receive(N2, new RepairGoal(1, query.nonce(), 4));
     replica.receive(N2, append(1, 2, 3, 0, new long[] {1, 1, 1, 1})).persist();
-    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N2, append(1, 3, 0, 1, 1, 1, 1));
-    assertThat(replica.status().role()).as("not durable yet").isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role())
+        .as("the hard state is not durable yet")
+        .isEqualTo(Role.RECOVERING);
     replica.persist();
-    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.FOLLOWER);
     replica.receive(N2, new RepairGoal(1, query.nonce(), 9)).assertIgnored("RepairGoal");
   }
 
@@ -201,19 +203,21 @@ public final class RestartTest {
   @Test
   void diskLossRecoveryWaitsForAllTerms() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
-    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
     replica.receive(N3, new TermReply(2, nonce - 1)).assertIgnored("TermReply");
-    assertThat(replica.status().role()).as("n3 has not replied").isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role())
+        .as("n3 has not replied")
+        .isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("waiting for: n3");
     assertThat(replica.lastSentTo(N3, TermQuery.class).nonce()).isEqualTo(nonce);
 
     replica.receive(N3, new TermReply(2, nonce));
     answerNextTermQuery(replica, append(3, 1, 1, 3), N2, N3);
-    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.FOLLOWER);
     replica
         .persist()
         .crashAndStart()
@@ -239,11 +243,11 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(3, nonce, 2)).receive(N2, append(3, 2, 1, 2, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
     answerNextTermQuery(replica, append(3, 2, 1, 2, 3), N2, N3);
-    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.RECOVERING);
     assertThat(replica.status().roleReason()).endsWith("have committed the leader's log");
 
     replica.receive(N2, append(3, 2, 2, 2, 3));
-    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test
@@ -254,7 +258,7 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce));
     answerNextTermQuery(replica, append(3, 1, 0, 3), N2);
-    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   @Test // Rule: Query peers twice when recovering from disk loss
@@ -266,10 +270,10 @@ public final class RestartTest {
     for (int copy = 0; copy < 2; copy++) {
       replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(3, nonce));
     }
-    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.RECOVERING);
 
     answerNextTermQuery(replica, append(3, 1, 1, 3), N2, N3);
-    assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   /**
@@ -307,7 +311,7 @@ public final class RestartTest {
     long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
     replica.receive(N2, new TermReply(3, nonce)).receive(N3, new TermReply(7, nonce)).persist();
-    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(replica.persist().status().role()).isEqualTo(Role.RECOVERING);
     assertThat(replica.status().epoch()).isEqualTo(7);
   }
 

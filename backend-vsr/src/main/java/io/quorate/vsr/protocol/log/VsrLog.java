@@ -46,6 +46,10 @@ public final class VsrLog implements ReplicaLog {
   private long view;
   private long lastNormalView;
   private boolean recovering;
+
+  /** Whether the superblock records the end of the recovery, which may not be durable yet. */
+  private boolean recoveryEnding;
+
   private @Nullable LogSummary target;
   private @Nullable GroupView reportedMembers;
   private boolean superblockChanged;
@@ -74,9 +78,9 @@ public final class VsrLog implements ReplicaLog {
     entries.restore(state);
     if (state.memory() == Memory.PROMISES_LOST) {
       recoveryCounts.markDiskLost();
-      setRecovering(true);
+      beginRecovery();
     } else if ((!state.headCertain() || state.committed() > last()) && !recovering) {
-      setRecovering(true);
+      beginRecovery();
     }
     // If the disk has lost writes, truncated entries may have reappeared. The stored commit marker
     // and the summary of missing ops would then not match the log, so ignore them.
@@ -118,6 +122,7 @@ public final class VsrLog implements ReplicaLog {
     Check.that(newView > view, "new view %s must be greater than current view %s", newView, view);
     view = newView;
     superblockChanged = true;
+    recoveryEnding = false; // A recovering replica needs the log of the new view.
   }
 
   /**
@@ -128,10 +133,19 @@ public final class VsrLog implements ReplicaLog {
     return recovering;
   }
 
-  /** Sets whether this replica is excluded from all quorums. */
-  public void setRecovering(boolean value) {
-    recovering = value;
+  private void beginRecovery() {
+    recovering = true;
     superblockChanged = true;
+  }
+
+  /** Records the end of the recovery in the superblock, and returns true once that is durable. */
+  public boolean tryEndRecovery() {
+    if (!recoveryEnding) {
+      recoveryEnding = true;
+      superblockChanged = true;
+    }
+    recovering = !superblockDurable();
+    return !recovering;
   }
 
   /** Returns true if the current superblock, including view and last normal view, is durable. */
@@ -403,7 +417,7 @@ public final class VsrLog implements ReplicaLog {
     return new Superblock(
         view,
         lastNormalView,
-        recovering,
+        recovering && !recoveryEnding,
         target,
         recoveryCounts.diskLost(),
         recoveryCounts.all(),

@@ -93,16 +93,17 @@ public final class LogTailRecovery {
   /**
    * Completes recovery if possible, and returns true if this call completed it.
    *
-   * <p>Only durable ops count, because ops in memory could be lost again.
+   * <p>Only durable ops count, because ops in memory could be lost again. The superblock must be
+   * durable too, because an operator may rely on this replica once it reports the completion.
    */
   public boolean tryComplete(Effects out) {
     if (!log.isRecovering()
         || targetView != log.view()
         || log.durable() < targetOp
-        || log.last() < targetOp) {
+        || log.last() < targetOp
+        || !log.tryEndRecovery()) {
       return false;
     }
-    log.setRecovering(false);
     out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + targetOp));
     return true;
   }

@@ -4,6 +4,8 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.Role;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
@@ -13,6 +15,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +36,31 @@ public class LivenessScenariosTest {
         at 1100ms crash n4 for 100ms
         at 2s lose-disk n5 for 100ms
         """);
+  }
+
+  @Test
+  public void aCompletedRecoverySurvivesAPowerFailure() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      s.puts(1, 3, 0);
+      SimNode lost = s.follower(1);
+      lost.loseDisk();
+      s.restart(lost);
+      s.until(() -> roleOf(lost) == Role.RECOVERING, Duration.ofSeconds(1), "the recovery starts");
+      s.until(() -> roleOf(lost) == Role.FOLLOWER, Duration.ofSeconds(5), "the recovery completes");
+
+      s.crash(lost);
+      s.isolate(lost);
+      s.restart(lost);
+      s.run(Duration.ofMillis(100));
+
+      assertThat(roleOf(lost)).as("the role on " + backend).isNotIn(null, Role.RECOVERING);
+    }
+  }
+
+  private static @Nullable Role roleOf(SimNode node) {
+    ReplicaStatus status = node.status();
+    return status == null ? null : status.role();
   }
 
   @Test

@@ -79,6 +79,31 @@ class ProgressMutantsTest implements MutantSuite {
             "aRestartedReplicaKeepsTheNewAddressOfAPeer",
             "the addresses on"),
         MutantCase.story(
+            SourceMutant.named("complete a Raft recovery before it is durable")
+                .replace(
+                    "io.quorate.raft.protocol.DataLossRecovery",
+                    "log.setDataLossState(Memory.WHOLE);",
+                    "log.setDataLossState(Memory.WHOLE); state.logIntact(true);"),
+            LivenessScenariosTest.class,
+            "aCompletedRecoverySurvivesAPowerFailure",
+            "the role on raft"),
+        MutantCase.story(
+            SourceMutant.named("complete a VSR recovery before it is durable")
+                .replace(
+                    "io.quorate.vsr.protocol.log.VsrLog",
+                    "recovering = !superblockDurable();",
+                    "recovering = false;"),
+            LivenessScenariosTest.class,
+            "aCompletedRecoverySurvivesAPowerFailure",
+            "the role on vsr"),
+        MutantCase.story(
+            SourceMutant.named("complete a Paxos recovery before it is durable")
+                .replace(
+                    "io.quorate.paxos.protocol.AcceptorRecovery", "|| !log.hardStateDurable()", ""),
+            LivenessScenariosTest.class,
+            "aCompletedRecoverySurvivesAPowerFailure",
+            "the role on paxos"),
+        MutantCase.story(
             SourceMutant.named("back off further for each hung replica")
                 .replace("io.quorate.core.client.RetryingCall", "searching ? 1 :", ""),
             BrokenMinorityTest.class,

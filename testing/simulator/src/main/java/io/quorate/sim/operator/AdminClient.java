@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -137,22 +136,6 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         .filter(member -> status(member).backend().equals(inventory.backend))
         .findFirst()
         .ifPresent(fleet.provisioner()::activateLogOf);
-  }
-
-  /** Waits until the members have recovered, and would not start over after a power failure. */
-  void awaitRecovered(List<SimNode> members) {
-    for (SimNode member : members) {
-      StateMachine process;
-      do {
-        awaitCaughtUp(List.of(member));
-        process = member.stateMachine();
-        long slot = report(member).protocol().lastSlot();
-        awaitCaughtUp(List.of(member));
-        await(
-            member + " to sync",
-            () -> member.isUp() && report(member).protocol().durableSlot() > slot);
-      } while (!Objects.equals(process, member.stateMachine()));
-    }
   }
 
   private List<SimNode> leaders() {
