@@ -538,7 +538,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public boolean isIdle(Predicate<NodeId> reachable) {
-    return state.isIntact() && router.isIdle(reachable);
+    return (state.isIntact() || recovery.isBlocked(reachable)) && router.isIdle(reachable);
   }
 
   @Override

@@ -556,7 +556,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public boolean isIdle(Predicate<NodeId> reachable) {
-    return state.logIntact() && router.isIdle(reachable);
+    return (state.logIntact() || recovery.isBlocked(reachable)) && router.isIdle(reachable);
   }
 
   @Override

@@ -85,6 +85,19 @@ final class SleepMutantsTest implements MutantSuite {
             "aSleepingLeaderUpdatesALearnerThatReturns",
             "catches up"),
         MutantCase.story(
+            SourceMutant.named("stay awake while a dead voter blocks a recovery")
+                .replace(
+                    "io.quorate.raft.protocol.RaftReplica", "|| recovery.isBlocked(reachable)", ""),
+            RaftScenariosTest.class,
+            "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
+            "the group sleeps"),
+        MutantCase.story(
+            SourceMutant.named("sleep through the return of a voter that blocks a recovery")
+                .replace(CORE, "peerReturned |= isRecovering();", ""),
+            RaftScenariosTest.class,
+            "aRecoveringReplicaWakesWhenItReachesTheVoterThatBlocksIt",
+            "n5 recovers"),
+        MutantCase.story(
             SourceMutant.named("follow without a slow heartbeat")
                 .replace(CORE, "nowNanos + FOLLOWER_TIMEOUT_NANOS", "NEVER"),
             RaftScenariosTest.class,

@@ -14,7 +14,8 @@ public sealed interface SleepMessage extends ProtocolMessage {
 
   /**
    * Announces that the leader of {@code epoch}, whose log ends at {@code slot}, has stopped its
-   * regular heartbeats.
+   * regular heartbeats. A recovering follower sends it to that leader to offer to sleep. Earlier
+   * releases answer the offer with {@link Wake}.
    *
    * @param roundTripNanos how long the slowest follower took to answer a heartbeat
    */

@@ -78,14 +78,10 @@ final class SleepExtension implements SimulationExtension {
     profile.setQuiet(false);
   }
 
-  /**
-   * Checks that the group sleeps again, unless settings, timers or a recovery may keep it awake.
-   */
+  /** Checks that the group sleeps again, unless settings or a user's timers may keep it awake. */
   @Override
   public void finish() {
-    if (mustSleep
-        && cluster.nodes().stream()
-            .noneMatch(node -> HealthyQuorum.waitsForDeadVoter(cluster, node))) {
+    if (mustSleep) {
       SimulationExtension.await(
           world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
       checkFailover();
@@ -100,7 +96,7 @@ final class SleepExtension implements SimulationExtension {
     }
     Configuration members = cluster.oracle().configurationOf(leader.id());
     if (members != null
-        && members.quorumHolds(id -> !id.equals(leader.id()) && cluster.node(id).isLive())) {
+        && members.quorumHolds(id -> !id.equals(leader.id()) && canVote(cluster.node(id)))) {
       world.coverage().hit("sleep.failover");
       leader.crash();
       SimulationExtension.await(
@@ -109,5 +105,9 @@ final class SleepExtension implements SimulationExtension {
           () -> cluster.leader() != null ? null : "the sleeping group elects no new leader");
       leader.start();
     }
+  }
+
+  private boolean canVote(SimNode node) {
+    return node.isLive() && !HealthyQuorum.waitsForDeadVoter(cluster, node);
   }
 }

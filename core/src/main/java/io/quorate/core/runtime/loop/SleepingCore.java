@@ -68,6 +68,9 @@ public final class SleepingCore implements ReplicaCore {
   /** The peers that have answered a heartbeat since the last activity or sleep. */
   private final List<NodeId> answered = new ArrayList<>();
 
+  /** The recovering followers that have offered to sleep. They complete no quorum. */
+  private final List<NodeId> recovering = new ArrayList<>();
+
   private @Nullable RoleChange role;
   private long lastSlot;
   private long activityNanos;
@@ -221,6 +224,7 @@ public final class SleepingCore implements ReplicaCore {
   private void onReturned(NodeId peer, long nowNanos) {
     if (asleep) {
       peerReturned |= isLeader() || partners.contains(peer);
+      peerReturned |= isRecovering(); // The recovery may be waiting for this peer.
     } else if (isLeader()) {
       wake(nowNanos);
     }
@@ -268,6 +272,19 @@ public final class SleepingCore implements ReplicaCore {
       partners.remove(lost.peer());
       overdue.remove(lost.peer());
       scheduleWakeUp(nowNanos);
+    } else if (isRecovering() && event instanceof Event.Received received) {
+      offerSleepIfIdle(received.from(), nowNanos);
+    }
+  }
+
+  /** A recovering follower may not answer heartbeats, so the leader cannot see that it is idle. */
+  private void offerSleepIfIdle(NodeId peer, long nowNanos) {
+    if (!asleep
+        && isQuiet(nowNanos)
+        && peer.equals(dispatcher.role().leader())
+        && core.isIdle(transport::isMonitored)) {
+      ReplicaStatus status = core.status();
+      transport.send(peer, List.of(new SleepMessage.Sleep(status.epoch(), status.commitSlot(), 0)));
     }
   }
 
@@ -297,6 +314,10 @@ public final class SleepingCore implements ReplicaCore {
       }
       partners.remove(from);
       wake(nowNanos);
+    } else if (isLeader() && sleep.epoch() == dispatcher.role().epoch()) {
+      if (sleep.slot() == lastSlot && !recovering.contains(from)) {
+        recovering.add(from);
+      }
     } else if (sleep.epoch() == core.status().epoch()
         && from.equals(dispatcher.role().leader())
         && sleep.slot() == core.status().commitSlot()
@@ -338,13 +359,13 @@ public final class SleepingCore implements ReplicaCore {
       boolean responds = peer.silentNanos() < QUIET_NANOS || peer.silentNanos() / 2 < tickNanos;
       boolean current = answered.contains(peer.node()) && peer.matchSlot() == lastSlot;
       boolean monitored = transport.isMonitored(peer.node());
-      if (monitored && responds && current) {
+      if (monitored && ((responds && current) || recovering.contains(peer.node()))) {
         followers.add(peer.node());
       } else if (monitored || responds) {
         return; // Only a follower that is down can be left out.
       }
     }
-    if (core.isIdle(followers::contains)) {
+    if (core.isIdle(peer -> followers.contains(peer) && !recovering.contains(peer))) {
       long slowestNanos = followers.stream().mapToLong(core::roundTripNanos).max().orElse(0);
       // Slow heartbeats that are due at the same instant share their frames.
       long slowNanos = nowNanos - nowNanos % SLOW_HEARTBEAT_GRID_NANOS + slowHeartbeatNanos;
@@ -372,6 +393,7 @@ public final class SleepingCore implements ReplicaCore {
     }
     activityNanos = nowNanos;
     answered.clear();
+    recovering.clear();
 
     if (!partners.isEmpty()) {
       sendToPartners(new SleepMessage.Wake());
@@ -409,7 +431,11 @@ public final class SleepingCore implements ReplicaCore {
   }
 
   private boolean isAlive(NodeId peer) {
-    return partners.contains(peer) && !overdue.contains(peer);
+    return partners.contains(peer) && !overdue.contains(peer) && !recovering.contains(peer);
+  }
+
+  private boolean isRecovering() {
+    return dispatcher.role().role() == Role.RECOVERING;
   }
 
   private boolean isLeader() {

@@ -21,16 +21,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Several simulated groups on the same three machines. Only {@link #first} may be run. */
+/** Several simulated groups on the same machines. Only {@link #first} may be run. */
 final class SharedMachinesFixture {
   final List<Scenario> groups = new ArrayList<>();
   final Scenario first;
   final SimMachines machines;
 
   SharedMachinesFixture(Supplier<SimBackend> backend, int count, long seed) {
+    this(backend, count, seed, 3);
+  }
+
+  private SharedMachinesFixture(Supplier<SimBackend> backend, int count, long seed, int nodes) {
     for (int i = 0; i < count; i++) {
       groups.add(
           Scenario.of(backend.get())
+              .nodes(nodes)
               .seed(seed * 1000 + i)
               .effects(EffectOptions.DEFAULT)
               .startCold());
@@ -43,6 +48,25 @@ final class SharedMachinesFixture {
   static SharedMachinesFixture asleep(Supplier<SimBackend> backend, int count) {
     var fixture = new SharedMachinesFixture(backend, count, 1);
     fixture.first.run(ofSeconds(7));
+    fixture.awaitSleep();
+    return fixture;
+  }
+
+  /**
+   * Starts a group of five in which n4 is down and n5 has lost its disk, and waits until it sleeps.
+   * With Raft and Paxos, n5 cannot recover without n4.
+   */
+  static SharedMachinesFixture asleepWithLostDisk(Supplier<SimBackend> backend) {
+    var fixture = new SharedMachinesFixture(backend, 1, 1, 5);
+    Scenario s = fixture.first;
+    s.cluster().expectChanges();
+    fixture.awaitSleep();
+    s.puts(1, 3, 0);
+    fixture.kill(s.node(4).id());
+    fixture.kill(s.node(5).id());
+    s.node(5).loseDisk();
+    s.restart(s.node(5));
+    s.run(ofSeconds(10));
     fixture.awaitSleep();
     return fixture;
   }

@@ -11,8 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.balance.LeaderPreference;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -382,6 +385,58 @@ public interface SleepContract {
       hosts.machines.reserveWakeUps(5000);
       hosts.first.isolate(old);
       hosts.first.until(() -> !old.isLeader(), ofSeconds(1), "the leader steps down");
+    }
+
+    @Test
+    default void aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns() {
+      var hosts = SharedMachinesFixture.asleepWithLostDisk(this::withDefaultTimeouts);
+      Scenario s = hosts.first;
+      s.run(ofSeconds(45));
+      hosts.awaitSleep();
+
+      s.restart(s.node(4));
+
+      s.until(() -> statusOf(s.node(5)).role() != Role.RECOVERING, ofSeconds(1), "n5 recovers");
+      hosts.awaitSleep();
+      s.check();
+    }
+
+    @Test
+    default void removingTheVoterThatBlocksARecoveryCompletesIt() {
+      Scenario s = SharedMachinesFixture.asleepWithLostDisk(this::withDefaultTimeouts).first;
+      var removal = new ChangeRequest(new MemberChange.Remove(s.node(4).id()), null, true);
+
+      s.leader().order(new AdminCommand.ChangeMembers(removal));
+
+      s.until(() -> statusOf(s.node(5)).role() != Role.RECOVERING, ofSeconds(1), "n5 recovers");
+    }
+
+    @Test
+    default void aRecoveringReplicaWakesWhenItReachesTheVoterThatBlocksIt() {
+      var hosts = SharedMachinesFixture.asleepWithLostDisk(this::withDefaultTimeouts);
+      Scenario s = hosts.first;
+      s.cutOneWay(s.node(4), s.node(5));
+      s.cutOneWay(s.node(5), s.node(4));
+      s.restart(s.node(4));
+      s.run(ofSeconds(10));
+      hosts.awaitSleep();
+
+      s.heal();
+
+      s.until(() -> statusOf(s.node(5)).role() != Role.RECOVERING, ofSeconds(1), "n5 recovers");
+    }
+
+    @Test
+    default void aRecoveringReplicaDoesNotCompleteTheQuorumOfASleepingLeader() {
+      var hosts = SharedMachinesFixture.asleepWithLostDisk(this::withDefaultTimeouts);
+      Scenario s = hosts.first;
+      SimNode old = s.leader();
+      // Only a Paxos acceptor is silent while it recovers. Other leaders count it when awake too.
+      if (statusOf(old).peers().stream()
+          .anyMatch(peer -> peer.node().equals(s.node(5).id()) && peer.matchSlot() == 0)) {
+        hosts.kill(s.follower(1).id());
+        s.until(() -> !old.isLeader(), ofSeconds(2), "the leader steps down");
+      }
     }
 
     @Test
