@@ -216,6 +216,23 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void oneCurrentMemberInAnOutdatedFileConfirmsTheHistory() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    add("n2", "b");
+    SimNode replaced = add("n3", "c");
+    SimNode recovering = prepare(lost);
+    inventory.members.put(lost.id(), lost);
+    add("n4", "d");
+    admin.remove(replaced);
+    fleet.stop(replaced);
+    inventory.members.put(lost.id(), recovering);
+
+    fleet.start(recovering);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @Test
   void directoryPreparedAfterASwitchKnowsItsHistory() throws Backend.CannotRecover {
     SimNode lost = create("raft");
     admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
