@@ -105,6 +105,14 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   }
 
   @Override
+  public long retiredEpoch() throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      StoredRoot root = readRootOrFailQuickly(store);
+      return root != null && root.manifest.isRetired() ? root.manifest.epoch() : 0;
+    }
+  }
+
+  @Override
   public long lastSeenEpoch(byte[] hardState) {
     return HardState.decode(hardState).epoch();
   }

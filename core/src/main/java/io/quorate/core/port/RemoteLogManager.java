@@ -33,6 +33,15 @@ public interface RemoteLogManager {
   @Nullable UUID id() throws IOException;
 
   /**
+   * Returns the last epoch of the retired log at this location, or 0 if there is none.
+   *
+   * @throws IOException if the store cannot be read
+   */
+  default long retiredEpoch() throws IOException {
+    return 0;
+  }
+
+  /**
    * Returns the last epoch that a replica with this hard state has read from the store, or 0 if it
    * is unknown. Does not block.
    */

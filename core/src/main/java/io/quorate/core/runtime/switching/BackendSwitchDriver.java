@@ -337,7 +337,7 @@ final class BackendSwitchDriver implements Actor {
    * Such a replica does not know its generation, so even a peer that has missed the switch to this
    * bucket appears to be ahead. That peer would exclude it for having lost its log.
    *
-   * @throws IOException if the bucket cannot be read, and the peer may be outdated
+   * @throws IOException if the peer may be outdated, and the bucket has no state to offer
    */
   private boolean bucketOverrules(
       @Nullable Replica replica, NodeId peer, BackendSwitchStatus status) throws IOException {
@@ -349,11 +349,15 @@ final class BackendSwitchDriver implements Actor {
     long seenEpoch = Math.max(directory.storedEpoch(log), replica == null ? 0 : replica.epoch());
     // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
     boolean confirmed = (seenEpoch > 0 && seenEpoch < seal.epochFloor()) || isConfirmed(status);
-    if (replica == null ? confirmed : replica.appliedSlot() > 0 || replica.haltReason() != null) {
+    boolean running = replica != null && replica.haltReason() == null;
+    if ((confirmed && !running) || (replica != null && replica.appliedSlot() > 0)) {
       return false;
     }
     try {
       UUID id = log.id();
+      if (id == null && !confirmed && log.retiredEpoch() >= seal.epochFloor()) {
+        throw new IOException("it held a later log, which was deleted in another switch");
+      }
       return id != null && !id.equals(seal.id()) && !id.equals(seal.predecessorLog());
     } catch (IOException e) {
       if (confirmed) {

@@ -76,9 +76,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "the generation of the empty replica"),
         scenario(
             SourceMutant.named("keep waiting for a peer although the bucket has a log")
-                .replace(DRIVER, "owner.resumeStoredBackend();", ""),
+                .replace(DRIVER, "else if (replica == null)", "else if (false)"),
             "emptyS3ReplicasThatAnOutdatedPeerKeptFromStartingReturnToTheirBucket",
             "starts generation 2"),
+        scenario(
+            SourceMutant.named("follow a peer that is older than the retired log")
+                .replace(DRIVER, "log.retiredEpoch()", "0"),
+            "emptyS3ReplicaDoesNotFollowAPeerThatIsOlderThanItsRetiredLog",
+            "the generation of the empty replica"),
         new MutantCase(anyStamp, new MutantCase.Worlds(LostDisks.class, 3, 100), "lost no data"),
         new MutantCase(anyPeer, new MutantCase.Worlds(Switches.class, 2, 100), "lost no data"),
         scenario(

@@ -181,6 +181,37 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
+  void emptyS3ReplicaDoesNotFollowAPeerThatIsOlderThanItsRetiredLog() {
+    for (boolean peerStartsFirst : List.of(true, false)) {
+      try (var group = new BackendSwitchScenarioFixture("vsr")) {
+        Scenario s = group.scenario;
+        group.switchTo("raft");
+        SimNode outdated = s.follower(1);
+        outdated.crash();
+        group.switchTo("s3");
+        SimNode wiped = s.leader();
+        wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(2)));
+        group.switchTo("paxos");
+        s.cluster().nodes().forEach(SimNode::crash);
+        wiped.wipe();
+
+        for (SimNode node : peerStartsFirst ? List.of(outdated, wiped) : List.of(wiped, outdated)) {
+          node.start();
+          s.run(PAUSE);
+        }
+        s.run(TIMEOUT);
+
+        assertThat(group.status(wiped).generation())
+            .as("the generation of the empty replica")
+            .isZero();
+        s.heal();
+        group.awaitGeneration(outdated, 3);
+        group.awaitGeneration(wiped, 3);
+      }
+    }
+  }
+
+  @Test
   void recoveringReplicaKeepsItsEntriesUntilItHasASnapshot() {
     try (var group = new BackendSwitchScenarioFixture("paxos")) {
       Scenario s = group.scenario;
