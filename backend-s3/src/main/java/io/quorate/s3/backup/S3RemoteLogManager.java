@@ -120,8 +120,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public void checkVacant() throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy());
+      BlockingObjectStoreClient blockingStore = forChecks(store);
       StoredRoot root = readRootOrFailQuickly(store);
       if (root != null && !root.manifest.isRetired()) {
         throw new IOException(
@@ -151,25 +150,21 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public void writeMarker(UUID marker) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
-          .put(keys.probes() + marker, new byte[1]);
+      forChecks(store).put(keys.probes() + marker, new byte[1]);
     }
   }
 
   @Override
   public boolean hasMarker(UUID marker) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      return BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
-              .get(keys.probes() + marker)
-          != null;
+      return forChecks(store).get(keys.probes() + marker) != null;
     }
   }
 
   @Override
   public void deleteMarker(UUID marker) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient.forInspection(store, storeProvider.waitStrategy())
-          .delete(keys.probes() + marker);
+      forChecks(store).delete(keys.probes() + marker);
     }
   }
 
@@ -321,11 +316,14 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     return blockingStore.awaitResult(blockingStore.submit(write)) instanceof ObjectResult.Stored;
   }
 
+  /** Checks must fail quickly, because other switch requests to the replica wait behind them. */
+  private BlockingObjectStoreClient forChecks(ObjectStore store) {
+    return BlockingObjectStoreClient.forConnectivityCheck(store, storeProvider.waitStrategy());
+  }
+
   private @Nullable StoredRoot readRootOrFailQuickly(ObjectStore store) throws IOException {
-    var client =
-        BlockingObjectStoreClient.forConnectivityCheck(store, storeProvider.waitStrategy());
     try {
-      return read(client, keys.root());
+      return read(forChecks(store), keys.root());
     } catch (IOException e) {
       throw new IOException("cannot read from " + storeProvider.name() + ": " + e.getMessage(), e);
     }

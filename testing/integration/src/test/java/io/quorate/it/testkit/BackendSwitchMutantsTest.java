@@ -40,6 +40,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("wait a minute for the store in a check")
+                .replace(
+                    "io.quorate.s3.backup.S3RemoteLogManager",
+                    "forConnectivityCheck(",
+                    "forInspection("),
+            BackendSwitchScenariosTest.class,
+            "checkOfAHungStoreDoesNotBlockASwitchToAnotherBackend",
+            "completes its checks"),
+        MutantCase.story(
             SourceMutant.named("wait forever for the peer that reported a switch")
                 .replace(DRIVER, "!waits && bucketHasLog()", "false"),
             BackendSwitchScenariosTest.class,

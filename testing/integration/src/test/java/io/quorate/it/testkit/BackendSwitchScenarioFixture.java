@@ -157,7 +157,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     node.start();
   }
 
-  private static CompletableFuture<byte[]> send(SimNode node, BackendSwitchRequest request) {
+  static CompletableFuture<byte[]> send(SimNode node, BackendSwitchRequest request) {
     var response = new CompletableFuture<byte[]>();
     node.ask(gateway ->
         gateway.ask(Gateway.Subject.SWITCH, request.encode(), new FutureSink(response), 0));

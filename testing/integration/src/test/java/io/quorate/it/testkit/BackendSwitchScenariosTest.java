@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
@@ -16,6 +17,8 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
@@ -43,6 +46,26 @@ public class BackendSwitchScenariosTest {
 
       s.until(repeated::isDone, Duration.ofSeconds(1), "the repeated request completes");
       assertThat(repeated).isCompleted();
+    }
+  }
+
+  @Test
+  public void checkOfAHungStoreDoesNotBlockASwitchToAnotherBackend() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      SimNode leader = s.leader();
+      Hold lists =
+          s.cluster().objectStore().hold(each -> each.request() instanceof ObjectRequest.List, 100);
+      var check =
+          BackendSwitchScenarioFixture.send(
+              leader,
+              new BackendSwitchRequest.Check(
+                  new BackendSpec("s3", "a/1"), group.status(leader).members()));
+      s.until(lists::holds, TIMEOUT, "the leader checks the bucket");
+
+      group.switchTo("vsr");
+
+      assertThat(BackendSwitchCheckResponse.decode(check.join()).problem()).contains("timed out");
     }
   }
 
