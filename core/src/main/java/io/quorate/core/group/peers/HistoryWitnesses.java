@@ -57,8 +57,9 @@ final class HistoryWitnesses {
     }
     // By a member's second reply, the others have had one retry interval in which to contradict it.
     if (!repeated) {
+      // The directory keeps the names with which it was prepared, so a restart is not enough.
       return "no configured member has confirmed the group's history yet. If this persists, list"
-          + " a running member in quorate.members";
+          + " a running member in quorate.members, empty the data directory and recover it again";
     }
     return hasLeader ? null : "the group's history is not confirmed until it has a leader";
   }

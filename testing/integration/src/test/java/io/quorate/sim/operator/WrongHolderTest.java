@@ -233,6 +233,24 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void recoveryWithoutARunningMemberInItsFileMustBeRepeated() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> replaced = List.of(add("n2", "b"), add("n3", "c"));
+    SimNode recovering = prepare(lost);
+    inventory.members.put(lost.id(), lost);
+    add("n4", "d");
+    add("n5", "e");
+    replaced.forEach(admin::remove);
+    replaced.forEach(fleet::stop);
+    inventory.members.put(lost.id(), recovering);
+    fleet.start(recovering);
+    run(15 * Fleet.SECOND);
+    assertThat(recovering.membership().waitReason()).contains("recover it again");
+
+    assertThatCode(() -> loseDisk(recovering)).doesNotThrowAnyException();
+  }
+
+  @Test
   void directoryPreparedAfterASwitchKnowsItsHistory() throws Backend.CannotRecover {
     SimNode lost = create("raft");
     admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
