@@ -403,9 +403,11 @@ public final class KvCommands extends CommandGroup {
           }
         }
       } catch (EventsGone e) {
-        // The events are no longer retained. Fall back to polling the key-value store, which keeps
-        // a longer change history.
-        return e.firstIndex() > seen && !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
+        // If the events are only no longer retained, fall back to polling the key-value store,
+        // which
+        // keeps a longer change history.
+        boolean replaced = seen > 0 && e.firstIndex() <= seen + 1;
+        return !replaced && !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;
       }

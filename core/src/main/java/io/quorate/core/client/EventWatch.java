@@ -55,6 +55,8 @@ final class EventWatch implements Watch {
   private final ArrayDeque<Event> buffered = new ArrayDeque<>();
   private Origin next;
   private GroupHistory history; // The history to which the position refers.
+  private boolean positionPredatesRecovery;
+  private long resumeIndex; // The index after the last fetched event.
   private NodeId replica;
   private @Nullable PollRequest pending;
   private long pauseUntilNanos;
@@ -114,6 +116,7 @@ final class EventWatch implements Watch {
     this.attemptNanos = options.attemptTimeout().toNanos();
     this.backoff = backoff;
     this.next = from;
+    this.resumeIndex = from.index();
     this.history = history;
     this.replica = client.calls().router().readReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
@@ -265,8 +268,8 @@ final class EventWatch implements Watch {
 
   /**
    * Ends the watch and returns false if the client has moved to a history in which the position
-   * means something else. A descendant marks where it departs from its ancestor with a gap, so the
-   * watch can still deliver the events that both share.
+   * means something else. In a descendant, the next response ends the watch and gives the index at
+   * which a new one can start.
    */
   private boolean followHistory() {
     GroupHistory current = directory.history();
@@ -280,6 +283,9 @@ final class EventWatch implements Watch {
               1));
       return false;
     }
+    if (relation == Relation.DESCENDANT && !next.equals(new Origin(1, 0))) {
+      positionPredatesRecovery = true;
+    }
     if (current.id().isKnown()) {
       history = current;
     }
@@ -289,6 +295,21 @@ final class EventWatch implements Watch {
   private void accept(EventPage page) {
     if (!followHistory()) { // It may have changed while the request was being sent.
       return;
+    }
+    if (!page.events().isEmpty()) {
+      if (positionPredatesRecovery) {
+        // The histories can differ before the gap: a forced recovery keeps uncommitted entries,
+        // although the lost majority may have committed others at their indexes.
+        terminate(
+            new EventsGone(
+                "a restore or forced recovery replaced the history, and events before index "
+                    + resumeIndex
+                    + " may have been undone. Read the current state, then watch from the next"
+                    + " index",
+                resumeIndex));
+        return;
+      }
+      resumeIndex = page.events().getLast().index() + 1;
     }
     next = page.next();
     buffered.addAll(page.events());

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -131,6 +132,31 @@ class EventWatchTest {
 
       assertThatThrownBy(next::get).hasCauseInstanceOf(EventsGone.class);
     }
+  }
+
+  @Test
+  void newWatchDeliversTheRemainingEventsOfARecoveredGroup() throws InterruptedException {
+    replicas.history = GroupHistory.of(new GroupIdentity(GroupIdentity.MIN));
+    Watch running = client.watch(5);
+    Watch fromStart = client.watch(1);
+    assertThat(answer(running, page(new Origin(5, 1), event(5, 0)))).isNotNull();
+    assertThat(answer(running, page(new Origin(8, 0)))).isNull();
+    replicas.takeAll().forEach(request -> request.replyWithPage(page(new Origin(8, 0))));
+
+    replicas.history = replicas.history.child(new GroupIdentity(GroupIdentity.MIN + 1));
+
+    EventPage recovered = page(new Origin(9, 1), event(9, 0));
+    EventsGone gone = catchThrowableOfType(EventsGone.class, () -> answer(running, recovered));
+    assertThat(gone.firstIndex()).isEqualTo(6);
+    assertThat(answer(client.watch(6), recovered)).isNotNull();
+    assertThat(answer(fromStart, recovered)).isNotNull();
+  }
+
+  /** Answers the next request of a watch, and returns its next event. */
+  private @Nullable Event answer(Watch on, EventPage page) throws InterruptedException {
+    assertThat(on.next(Duration.ZERO)).isNull();
+    replicas.at("n1").takeOne().replyWithPage(page);
+    return on.next(Duration.ZERO);
   }
 
   @Test

@@ -118,6 +118,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "aProxyCallerRetriesAcrossAForcedRecovery",
             "not applied exactly once"),
         MutantCase.story(
+            SourceMutant.named("continue a watch up to the gap of a forced recovery")
+                .replace(
+                    "io.quorate.core.client.EventWatch",
+                    "if (positionPredatesRecovery)",
+                    "if (false)"),
+            RecoveredWatchTest.class,
+            "raftWatchDoesNotContinueWithOverwrittenEntries",
+            "events of both histories"),
+        MutantCase.story(
             SourceMutant.named("do not answer an old machine whose name is connected")
                 .replace(Handshake.class, "known != null", "false"),
             ReusedNameTest.class,
