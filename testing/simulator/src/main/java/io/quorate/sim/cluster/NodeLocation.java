@@ -3,6 +3,8 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.sim.net.PeerConnections;
+import io.quorate.sim.net.SimTransport;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,6 +74,16 @@ public final class NodeLocation {
   public SortedMap<NodeId, String> known() {
     PeerConnector connector = node.backend().connector();
     return connector == null ? listed() : connector.addresses();
+  }
+
+  /** Returns the machine that is connected under a name, or this one for its own name, or null. */
+  public @Nullable SimNode holderOf(NodeId name) {
+    if (name.equals(node.id())) {
+      return node;
+    }
+    SimTransport transport = node.backend().transport();
+    NodeId machine = transport == null ? null : PeerConnections.of(transport).destinationOf(name);
+    return machine == null ? null : cluster.node(machine);
   }
 
   /** Returns the running machine that answers this one at an address, or null. */

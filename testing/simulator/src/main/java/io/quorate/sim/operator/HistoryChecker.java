@@ -305,7 +305,17 @@ final class HistoryChecker {
 
   private static boolean dials(SimNode from, SimNode to) {
     NodeLocation location = NodeLocation.of(from);
-    return to.equals(location.reach(location.known().get(to.id())));
+    String address = location.known().get(to.id());
+    SimNode holder = location.holderOf(to.id());
+    // A replica dials neither itself nor a connected peer, so it cannot notice that an outdated DNS
+    // record leads from their address to another machine.
+    if (holder != null
+        && holder.isUp()
+        && !holder.equals(to)
+        && Replicas.address(holder).equals(address)) {
+      return false;
+    }
+    return to.equals(location.reach(address));
   }
 
   private static String marker(int history) {
