@@ -24,12 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in order, reading them from disk if they are no longer in memory. While
- * an entry is damaged or waits for verification, later entries are held back, but other tasks still
- * run. No entry is ever skipped. Confined to the apply loop.
+ * an entry is unreadable or waits for verification, later entries are held back, but other tasks
+ * still run. No entry is ever skipped. Confined to the apply loop.
  */
 public final class CommittedEntryProcessor {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedEntryProcessor.class);
   private static final long RETRY_PAUSE_NANOS = 5_000_000_000L;
+  private static final long SNAPSHOT_TIMEOUT_NANOS = 5_000_000_000L;
   private static final int ENTRIES_PER_TURN_MAX = 64;
 
   /** Ends a turn early, so that a slow state machine does not delay replies and timers. */
@@ -58,6 +59,9 @@ public final class CommittedEntryProcessor {
   private boolean unverified;
 
   private long retryNanos = Long.MAX_VALUE;
+
+  /** If the next entry was compacted, the time by which its snapshot must have been queued. */
+  private long snapshotDueNanos = Long.MAX_VALUE;
 
   public CommittedEntryProcessor(
       ApplyQueue queue,
@@ -90,7 +94,7 @@ public final class CommittedEntryProcessor {
     lapStartNanos = clock.now().monotonicNanos();
     long endNanos = lapStartNanos + TURN_NANOS_MAX;
     for (int entries = 0; entries < ENTRIES_PER_TURN_MAX && lapStartNanos < endNanos; ) {
-      boolean unreadable = stalled || retryNanos != Long.MAX_VALUE;
+      boolean unreadable = stalled || retryNanos() != Long.MAX_VALUE;
       queue.setUnreadable(unreadable);
       boolean blocked = unreadable || unverified;
       if (range != null && !blocked) {
@@ -99,6 +103,9 @@ public final class CommittedEntryProcessor {
       }
       Task task = blocked || deferred.isEmpty() ? queue.poll() : deferred.poll();
       if (task == null) {
+        Check.that(
+            now.monotonicNanos() < snapshotDueNanos,
+            "committed entries were compacted before they were applied");
         return false;
       }
       if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
@@ -124,7 +131,9 @@ public final class CommittedEntryProcessor {
         }
         case Task.Install install -> {
           if (applier.install(install.snapshot())) {
-            stalled = false; // Resume applying, because the snapshot may cover the damaged entry.
+            // Resume applying, because the snapshot may cover the unreadable entry.
+            stalled = false;
+            snapshotDueNanos = Long.MAX_VALUE;
           }
         }
         case Task.Reads reads -> {
@@ -144,14 +153,14 @@ public final class CommittedEntryProcessor {
     return lapStartNanos - start;
   }
 
-  /** Returns when to repeat a read for which no file descriptor was free, or Long.MAX_VALUE. */
+  /** Returns when the wait for a file descriptor or a snapshot ends, or Long.MAX_VALUE. */
   long retryNanos() {
-    return retryNanos;
+    return Math.min(retryNanos, snapshotDueNanos);
   }
 
   private int applyRange(Task.Range work, Now now) {
     while (rangeDone < work.batches().length
-        && applier.skipIfCovered(work.fromSlot() + rangeDone, work.batches()[rangeDone])) {
+        && applier.skipIfObsolete(work.fromSlot() + rangeDone, work.batches()[rangeDone])) {
       rangeDone++;
     }
     if (rangeDone == work.batches().length) {
@@ -179,16 +188,10 @@ public final class CommittedEntryProcessor {
       return 0;
     }
     if (entries.isEmpty()) {
-      // The entries have been compacted, so a snapshot covers them, and the task that installs it
-      // should be later in the queue. If that task is missing, applying the next entry fails the
-      // slot order check.
-      for (int i = rangeDone; i < work.batches().length; i++) {
-        Check.that(
-            work.batches()[i] == null,
-            "the entries from slot %s were compacted while clients were waiting for their results",
-            from);
-      }
-      rangeDone = work.batches().length;
+      // A received snapshot has replaced the entries. Later entries may be queued before the task
+      // that installs it, so they must be held back.
+      snapshotDueNanos = now.monotonicNanos() + SNAPSHOT_TIMEOUT_NANOS;
+      return 0;
     }
     for (Entry entry : entries) {
       if (!healthChecker.canApply(entry)) {

@@ -64,20 +64,15 @@ public final class EntryApplier {
   }
 
   /**
-   * Returns true if an installed snapshot already covers the slot, and fails any commands that were
-   * waiting for it. Such commands exist only if their entry was queued behind a damaged entry.
+   * Returns true if an installed snapshot covers the slot or the log is sealed, and fails any
+   * commands that were waiting for the slot.
    */
-  boolean skipIfCovered(long slot, @Nullable Batch batch) {
-    boolean covered = slot <= applier.appliedSlot();
-    if (covered && batch != null) {
-      replies.failIndeterminate(batch, "a snapshot replaced the command's log entry");
-    }
-    return covered;
-  }
-
-  void apply(Entry entry, @Nullable Batch batch, Now now) {
-    if (skipIfCovered(entry.slot(), batch)) {
-      return;
+  boolean skipIfObsolete(long slot, @Nullable Batch batch) {
+    if (slot <= applier.appliedSlot()) {
+      if (batch != null) {
+        replies.failIndeterminate(batch, "a snapshot replaced the command's log entry");
+      }
+      return true;
     }
     if (applier.seal().isSealed()) {
       // A backend switch has closed the log. The old backend may still commit entries, but no
@@ -85,6 +80,13 @@ public final class EntryApplier {
       if (batch != null) {
         replies.rejectSealed(batch);
       }
+      return true;
+    }
+    return false;
+  }
+
+  void apply(Entry entry, @Nullable Batch batch, Now now) {
+    if (skipIfObsolete(entry.slot(), batch)) {
       return;
     }
     String withheld = batch == null ? null : healthChecker.withholdReason();

@@ -90,6 +90,31 @@ public class LivenessScenariosTest {
     }
   }
 
+  @Test
+  public void aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      s.puts(1, 30, 0);
+      s.run(Duration.ofSeconds(1));
+      SimNode slow = s.follower(1);
+      s.crash(slow);
+      s.happens("rot-entry " + slow.id() + " by 5");
+      for (int i = 0; i < 3; i++) {
+        s.puts(1, 5, 0);
+        s.happens("snapshot leader");
+        s.happens("snapshot " + s.follower(2).id());
+        s.run(Duration.ofSeconds(15));
+      }
+
+      // The damaged entry is read from disk, and those behind it are queued from memory.
+      s.slowApply(slow, Duration.ofMillis(100));
+      s.restart(slow);
+
+      s.untilEqual();
+      s.check();
+    }
+  }
+
   private static void assertPasses(String backend, String script) {
     SimResult result = Simulation.of(backend).run(SimScript.parse("level 1\n" + script));
 

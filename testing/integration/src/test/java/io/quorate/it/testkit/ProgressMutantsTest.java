@@ -70,6 +70,15 @@ class ProgressMutantsTest implements MutantSuite {
             "s3FollowerWaitsForSpaceToStoreASnapshot",
             "does not match the checksum"),
         MutantCase.story(
+            SourceMutant.named("skip compacted entries before their snapshot is installed")
+                .replace(
+                    "io.quorate.core.runtime.apply.CommittedEntryProcessor",
+                    "snapshotDueNanos = now.monotonicNanos() + SNAPSHOT_TIMEOUT_NANOS;",
+                    "endRange();"),
+            LivenessScenariosTest.class,
+            "aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet",
+            "does not follow slot"),
+        MutantCase.story(
             SourceMutant.named("return to outdated addresses after a restart")
                 .replace(
                     "io.quorate.core.runtime.shared.MembershipTracker",

@@ -324,6 +324,17 @@ public final class Scenario {
     }
   }
 
+  /** Makes each command take the given time on one replica, and no time on the others. */
+  public void slowApply(SimNode node, Duration time) {
+    workload
+        .profile()
+        .setApplyListener(machine -> {
+          if (machine.equals(node.machine())) {
+            node.clock().spend(time.toNanos());
+          }
+        });
+  }
+
   /** Writes {@code count} values, waiting for each acknowledgement. */
   public void puts(int client, int count, int padding) {
     for (int i = 1; i <= count; i++) {
