@@ -45,7 +45,12 @@ final class NodeDataLoss {
   void wipe() {
     node.crash();
     world.coverage().hit("node.wiped");
-    disk.wipe();
+    if (cluster.bucket() == null) {
+      disk.wipe();
+    } else {
+      // The leader of a sealed log may still count an acknowledgement from before the switch.
+      disk.wipeAndRecordLostEntries();
+    }
     rolledBack = cluster.bucket() == null;
     dead = false;
   }

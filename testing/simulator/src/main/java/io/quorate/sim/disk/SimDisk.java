@@ -252,7 +252,8 @@ public final class SimDisk {
     copyFrom(copy.held);
   }
 
-  private void wipeAndRecordLostEntries() {
+  /** Empties the disk. The oracle still treats the old entries as durable. */
+  public void wipeAndRecordLostEntries() {
     countLogAsLost();
     List<ChainHash> held = new ArrayList<>(lost);
     wipe();
