@@ -69,6 +69,13 @@ final class S3MutantsTest implements MutantSuite {
             "aCleanlyStoppedReplicaDelaysTheActivation",
             "the active version"),
         story(
+            SourceMutant.named("keep leading while the state cannot be hashed")
+                .replace(
+                    "io.quorate.core.runtime.apply.ResultVerifier", "hasher.isQueued()", "false"),
+            S3ScenariosTest.class,
+            "aNewLeaderThatCannotHashItsStateStepsDown",
+            "the call completes"),
+        story(
             SourceMutant.named("log results that no peer has confirmed")
                 .replace(
                     "io.quorate.core.runtime.apply.ResultVerifier",

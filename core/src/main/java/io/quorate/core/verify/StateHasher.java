@@ -125,6 +125,15 @@ public final class StateHasher {
     return slot <= reachedSlot && valueAt(slot) == StateHash.PENDING;
   }
 
+  /** Returns true if a captured state waits for the snapshot thread, which is not hashing. */
+  public synchronized boolean isQueued() {
+    List<Job> open =
+        jobs.values().stream()
+            .filter(job -> job.captured && job.value == StateHash.PENDING)
+            .toList();
+    return !open.isEmpty() && open.stream().allMatch(job -> job.source != null);
+  }
+
   /** Returns true if a hash is scheduled at or after this slot. */
   public synchronized boolean needs(long slot) {
     return jobs.ceilingKey(slot) != null;

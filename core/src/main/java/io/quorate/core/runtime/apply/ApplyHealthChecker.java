@@ -124,7 +124,7 @@ public final class ApplyHealthChecker {
       RoleChange current = role.get();
       if (current.role() != Role.LEADER
           || current.epoch() != unverifiedEpoch
-          || verifier.allows(unverifiedIndex)) {
+          || verifier.allowsLeading(unverifiedIndex)) {
         unverifiedEpoch = 0;
       }
     }

@@ -64,6 +64,9 @@ public final class ResultVerifier implements Actor {
    */
   private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
 
+  /** How long a new leader keeps the group waiting if it cannot start to hash its state. */
+  private static final long HASH_START_TIMEOUT_NANOS = 10_000_000_000L;
+
   /** How long a replica whose replay differs waits for a peer with which to compare its state. */
   private static final long REPLAY_PEER_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -128,6 +131,9 @@ public final class ResultVerifier implements Actor {
    * leader.
    */
   private volatile long inheritedIndex = NEVER;
+
+  /** Whether this replica has served no client since it most recently became the leader. */
+  private volatile boolean leaderWaits;
 
   // The apply loop wakes the verifier when it reaches either wakeSlot or wakeIndex.
   private volatile long wakeSlot = NEVER;
@@ -270,7 +276,9 @@ public final class ResultVerifier implements Actor {
    */
   boolean allowsLeading(long index) {
     inheritedIndex = index;
-    return allows(index);
+    boolean allowed = allows(index);
+    leaderWaits = !allowed;
+    return allowed;
   }
 
   private boolean isAllowed(long index) {
@@ -559,7 +567,7 @@ public final class ResultVerifier implements Actor {
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
       suspensionReason = null;
-    } else if (!wasDisputed || comparing) {
+    } else if (!wasDisputed || (comparing && !blocksGroup(nowNanos))) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
     } else if (nowNanos >= suspendNanos && suspensionReason == null) {
       LOG.error("this replica is rejecting client requests: {}", mismatchMessage);
@@ -569,6 +577,17 @@ public final class ResultVerifier implements Actor {
     if (mismatchMessage == null && (wasDisputed || (wasWaitedFor && allowedIndex > before))) {
       onChange.run();
     }
+  }
+
+  /**
+   * Returns true if this new leader waits for a snapshot thread that is busy or hangs. A hash that
+   * has started gets more time, because the next leader might have to start one as well.
+   */
+  private boolean blocksGroup(long nowNanos) {
+    return leaderWaits
+        && role.get().role() == Role.LEADER
+        && nowNanos - comparingSinceNanos >= HASH_START_TIMEOUT_NANOS
+        && hasher.isQueued();
   }
 
   private String describeMismatch(MajorityResultChecker.UnresolvedMismatch mismatch) {

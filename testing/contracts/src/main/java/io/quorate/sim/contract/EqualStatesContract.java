@@ -167,6 +167,20 @@ public interface EqualStatesContract {
   }
 
   @Test
+  default void aNewLeaderThatCannotHashItsStateStepsDown() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    SimNode hung = group.follower(0);
+    machineOf(hung).setVariant(Variant.UNSTABLE_RESULT);
+    group.add(TRIGGER);
+    hung.disk().stallUntil(Long.MAX_VALUE / 2);
+    group.leader().order(new AdminCommand.TransferLeadership(hung.id()));
+    group.run(Duration.ofSeconds(1));
+
+    group.add(1);
+    assertThat(group.read()).isEqualTo(9);
+  }
+
+  @Test
   default void aSuspendedGroupAcknowledgesNothingUntilAStateIsAccepted() {
     SumStateMachineFixture group = start(Variant.UNSTABLE_STATE);
     group.add(TRIGGER);
