@@ -22,6 +22,12 @@ final class SleepMutantsTest implements MutantSuite {
             "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
             "the group sleeps"),
         MutantCase.story(
+            SourceMutant.named("wake for a caller that is not a member")
+                .replace(CORE, "isLeader() && !isFollower(peer)", "false"),
+            PaxosScenariosTest.class,
+            "aReplicaWhoseAdditionWasLostDoesNotKeepTheLeaderAwake",
+            "the group sleeps"),
+        MutantCase.story(
             SourceMutant.named("count a recovering acceptor toward the quorum")
                 .replace(
                     CORE,

@@ -440,6 +440,24 @@ public interface SleepContract {
     }
 
     @Test
+    default void aReplicaWhoseAdditionWasLostDoesNotKeepTheLeaderAwake() {
+      Scenario s = Scenario.of(withDefaultTimeouts()).nodes(1).startCold();
+      var unused = new SimMachines(List.of(s.cluster()));
+      s.puts(1, 3, 0);
+      SimNode leader = s.leader();
+      s.stallDisk(leader, ofSeconds(1));
+      s.happens("add n2");
+      s.run(ofMillis(500));
+      s.crash(leader);
+      s.run(ofSeconds(1));
+      s.restart(leader);
+      s.run(ofSeconds(10));
+
+      s.until(
+          () -> statusOf(leader).details().containsKey("asleep"), ofSeconds(5), "the group sleeps");
+    }
+
+    @Test
     default void aLearnerFindsItsSleepingLeaderAfterAPartition() {
       Scenario s = asleep(this::withDefaultTimeouts, 1).first;
       s.happens("add-learner n4");
