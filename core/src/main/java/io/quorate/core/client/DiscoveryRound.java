@@ -69,6 +69,10 @@ final class DiscoveryRound {
   private final Set<NodeId> listed = new TreeSet<>();
 
   private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+  /** Whether a replica that knows the group has listed its members. An empty one lists itself. */
+  private boolean informed;
+
   private boolean replacesMembers;
   private @Nullable MemberRoute wanted;
   private long graceEndNanos = Long.MAX_VALUE;
@@ -234,6 +238,11 @@ final class DiscoveryRound {
     return expected.excludes(found.history()) ? Match.OTHER_HISTORY : Match.FULL;
   }
 
+  private boolean lacksHistory(Identity found) {
+    GroupHistory history = expected.current();
+    return history != null && history.id().isKnown() && !found.history().id().isKnown();
+  }
+
   private void updateRoutes(long nowNanos) {
     for (Probe probe : allProbes()) {
       Identity found = probe.identity;
@@ -250,6 +259,7 @@ final class DiscoveryRound {
   private void merge(Identity found) {
     boolean first = listed.isEmpty();
     listed.addAll(found.members().keySet());
+    informed |= !found.members().isEmpty() && !lacksHistory(found);
     if (first || !replacesMembers) {
       table.addMembers(found.members());
     } else {
@@ -312,7 +322,7 @@ final class DiscoveryRound {
     route.clearSuspicion();
     // The configured name of a load balancer is not a member, but it leads to one.
     boolean alias = match == Match.OTHER_NAME && current.merged && route.isConfigured();
-    if (!listed.isEmpty() && !listed.contains(route.node) && !alias) {
+    if (informed && !listed.contains(route.node) && !alias) {
       table.remove(route);
     }
   }

@@ -288,6 +288,17 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void emptyReplicaDoesNotReplaceTheMembers() {
+    run(3_000);
+    listeners.clear();
+    listeners.put("a", new Identity(N1, GroupHistory.UNKNOWN, Map.of(N1, "a"), Map.of()));
+
+    fail(N2);
+
+    assertThat(locator.nodes()).containsExactly(N1, N2, N3);
+  }
+
+  @Test
   void closingEndsTheSearch() {
     listeners.remove("c");
     logged.put(N3, "x");

@@ -4,17 +4,22 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.Backends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +118,30 @@ public class LivenessScenariosTest {
       s.untilEqual();
       s.check();
     }
+  }
+
+  @Test
+  public void aClientKeepsItsMembersIfOnlyAnEmptyReplicaResponds() {
+    Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).nodes(1).level(1).start();
+    for (int i = 2; i <= 10; i++) { // More than the former members that a client remembers.
+      s.happens("add-learner n" + i);
+      s.run(Duration.ofSeconds(1));
+    }
+    SimNode empty = s.node(2);
+    Map<NodeId, String> configured = Map.of(empty.id(), NodeLocation.of(empty).address());
+    LogClient client = SimClients.remote(s.cluster(), "c9", ClientOptions.DEFAULT, configured);
+    s.until(client.openSession()::isDone, Duration.ofSeconds(5), "the client finds the leader");
+
+    s.cluster().nodes().forEach(s::crash);
+    empty.wipe();
+    s.isolate(empty);
+    s.restart(empty);
+    var opened = client.openSession();
+    s.run(Duration.ofSeconds(10));
+    s.restart(s.node(1));
+
+    s.until(opened::isDone, Duration.ofSeconds(15), "the client finds the leader again");
+    assertThat(opened).isCompleted();
   }
 
   private static void assertPasses(String backend, String script) {

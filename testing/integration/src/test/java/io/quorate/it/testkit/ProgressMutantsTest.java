@@ -79,6 +79,12 @@ class ProgressMutantsTest implements MutantSuite {
             "aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet",
             "does not follow slot"),
         MutantCase.story(
+            SourceMutant.named("drop the members that an empty replica does not list")
+                .replace("io.quorate.core.client.DiscoveryRound", "!lacksHistory(found)", "true"),
+            LivenessScenariosTest.class,
+            "aClientKeepsItsMembersIfOnlyAnEmptyReplicaResponds",
+            "the client finds the leader again"),
+        MutantCase.story(
             SourceMutant.named("return to outdated addresses after a restart")
                 .replace(
                     "io.quorate.core.runtime.shared.MembershipTracker",
