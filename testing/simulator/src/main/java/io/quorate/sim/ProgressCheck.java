@@ -93,6 +93,7 @@ final class ProgressCheck implements SimulationExtension {
         if (endsInDispute(outage)) {
           return false;
         }
+        RecoveryCheck.traceHealth(cluster);
         world.fail(
             Violation.Kind.NO_PROGRESS,
             "no progress within "

@@ -4,9 +4,11 @@ package io.quorate.sim;
 
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.workload.IdleSessionClient;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.Violation;
@@ -64,6 +66,7 @@ final class RecoveryCheck {
       if (pending != null) {
         what = what == null ? pending : pending + "; " + what;
       }
+      traceHealth(cluster);
       world.fail(
           Violation.Kind.NO_PROGRESS,
           "no recovery within " + timeoutNanos / 1_000_000_000 + " s: " + what + describeHalts());
@@ -98,6 +101,18 @@ final class RecoveryCheck {
       world.fail(
           Violation.Kind.NO_PROGRESS,
           "a membership change never completed: " + cluster.oracle().members());
+    }
+  }
+
+  /** Ends the trace of a run without progress with what an operator would see. */
+  static void traceHealth(SimCluster cluster) {
+    for (SimNode node : cluster.nodes()) {
+      ReplicaReport report = node.report();
+      if (report != null && cluster.world().failure() == null) {
+        cluster
+            .world()
+            .tell(TraceKind.LIFE, node.toString(), null, "health: " + report.health(), 0);
+      }
     }
   }
 
