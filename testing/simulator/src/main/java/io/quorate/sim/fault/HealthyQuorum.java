@@ -26,10 +26,11 @@ public final class HealthyQuorum {
             .filter(node -> !broken.contains(node) && !node.isDead() && !node.isLeaving())
             .filter(node -> !cluster.expended().contains(node.id()))
             .toList();
+    if (healthy.stream().noneMatch(node -> cluster.isOperated() || canFindLog(cluster, node))) {
+      return false;
+    }
     if (cluster.bucket() != null) {
-      // Only a peer can report a switch that a replica has missed, because old logs are deleted.
-      return healthy.stream()
-          .anyMatch(node -> cluster.isOperated() || node.generation() >= cluster.switches());
+      return true;
     }
     List<NodeId> ids = healthy.stream().map(SimNode::id).toList();
     int commitQuorum = cluster.oracle().traits().committedOnDisks();
@@ -49,6 +50,19 @@ public final class HealthyQuorum {
         && cluster.expended().contains(node.machine())
         && cluster.nodes().stream()
             .anyMatch(other -> other.isDead() && !cluster.oracle().isRemoved(other.id()));
+  }
+
+  /**
+   * Returns false if a replica has missed a switch to or from a bucket. One replica can complete
+   * such a switch alone, and then deletes the old log, so no other healthy one need know of it.
+   */
+  private static boolean canFindLog(SimCluster cluster, SimNode node) {
+    for (int missed = node.generation(); missed < cluster.switches(); missed++) {
+      if (cluster.bucket() != null || cluster.spec(missed).name().equals("s3")) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isQuorum(List<NodeId> ids, Configuration members, int commitQuorum) {
