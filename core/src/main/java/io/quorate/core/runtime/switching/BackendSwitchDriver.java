@@ -43,6 +43,13 @@ final class BackendSwitchDriver implements Actor {
   /** The maximum time that the old backend keeps running so that the peers can apply the seal. */
   private static final long PEER_WAIT_NANOS = 300_000_000;
 
+  /** How long a sealed replica tries to verify its state before it fetches that of a peer. */
+  private static final long VERIFY_WAIT_NANOS = 5_000_000_000L;
+
+  /** How long each replica with a lower name has to create the new log, plus time at 10 MB/s. */
+  private static final long CREATE_WAIT_NANOS = 3_000_000_000L;
+
+  private static final long CREATE_NANOS_PER_BYTE = 100;
   private static final long NOT_SET = Long.MAX_VALUE;
 
   private final NodeId self;
@@ -154,21 +161,29 @@ final class BackendSwitchDriver implements Actor {
   /** Starts the new backend as soon as the snapshot and the new log are durable. */
   private long leaveOldBackend(
       @Nullable Replica replica, @Nullable SnapshotRef snapshot, long nowNanos) throws IOException {
-    download = null;
     if (sealedAtNanos == NOT_SET) {
       sealedAtNanos = nowNanos;
       wasLeader = replica != null && replica.role().role() == Role.LEADER;
       peers.reset();
     }
+    long sealedNanos = nowNanos - sealedAtNanos;
+    if (snapshot == null
+        && replica != null
+        && sealedNanos >= VERIFY_WAIT_NANOS
+        && !replica.isVerified()) {
+      followPeers(replica, nowNanos); // Peers that have switched no longer settle a dispute.
+      return nowNanos + SLOW_POLL_NANOS;
+    }
+    download = null;
     // Poll less often as the switch goes on, so that polling does not slow down a large snapshot.
-    long intervalNanos = Math.max(FAST_POLL_NANOS, (nowNanos - sealedAtNanos) / 30);
+    long intervalNanos = Math.max(FAST_POLL_NANOS, sealedNanos / 30);
     peers.poll(owner.identity(), nowNanos, Math.min(intervalNanos, SLOW_POLL_NANOS));
-    if (snapshot == null || (peersNeedOldBackend() && nowNanos - sealedAtNanos < PEER_WAIT_NANOS)) {
+    if (snapshot == null || (peersNeedOldBackend() && sealedNanos < PEER_WAIT_NANOS)) {
       return nowNanos + FAST_POLL_NANOS;
     }
     LogSeal seal = Objects.requireNonNull(LogSeal.of(snapshot));
     BackendSpec target = withCurrentSettings(seal, chooseTarget(seal));
-    if (createRemoteLog(seal, target, snapshot)) {
+    if (createRemoteLog(seal, target, snapshot, sealedNanos)) {
       switchTo(seal, target, snapshot);
     }
     return nowNanos + FAST_POLL_NANOS;
@@ -244,12 +259,12 @@ final class BackendSwitchDriver implements Actor {
 
   /**
    * Creates the new log if it belongs in an object store. Concurrent uploads are safe but slow, so
-   * the upload is left to the healthy replica with the lowest name.
+   * the upload is left to the healthy replica with the lowest name, unless that takes too long.
    *
    * @return false if another replica is still creating the log
    */
-  private boolean createRemoteLog(LogSeal seal, BackendSpec target, SnapshotRef snapshot)
-      throws IOException {
+  private boolean createRemoteLog(
+      LogSeal seal, BackendSpec target, SnapshotRef snapshot, long sealedNanos) throws IOException {
     RemoteLogManager log = environment.remoteLog(target);
     if (log == null
         || snapshot.slot() > seal.slot()
@@ -258,11 +273,16 @@ final class BackendSwitchDriver implements Actor {
       return true;
     }
     // An outdated configuration may list a former member, at whose address another replica answers.
-    if (peers.statuses().headMap(self).entrySet().stream()
-        .filter(peer -> seal.members().has(peer.getKey()))
-        .map(Map.Entry::getValue)
-        .anyMatch(peer ->
-            isReadyToSwitch(peer) && seal.equals(peer.seal()) && peer.problem().isEmpty())) {
+    long preferred =
+        peers.statuses().headMap(self).entrySet().stream()
+            .filter(peer -> seal.members().has(peer.getKey()))
+            .map(Map.Entry::getValue)
+            .filter(peer ->
+                isReadyToSwitch(peer) && seal.equals(peer.seal()) && peer.problem().isEmpty())
+            .count();
+    // A replica whose disk hangs reports no problem.
+    if (sealedNanos
+        < preferred * (CREATE_WAIT_NANOS + snapshot.sizeBytes() * CREATE_NANOS_PER_BYTE)) {
       return false;
     }
     log.create(

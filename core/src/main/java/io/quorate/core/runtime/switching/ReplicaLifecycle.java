@@ -334,6 +334,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
       replica = null;
     }
     Applier applier = null;
+    boolean verified = old != null && old.isVerified();
     if (old != null) {
       // Do not hold the lock here. This call waits for the replica's threads, and application code
       // on one of them may be closing the node.
@@ -344,13 +345,14 @@ public final class ReplicaLifecycle implements AutoCloseable {
         throw new StorageFault("a call to the state machine did not return. Restart the replica");
       }
     }
-    convertAndStart(plan, snapshot, applier, wasLeader);
+    convertAndStart(plan, snapshot, applier, verified, wasLeader);
   }
 
   private synchronized void convertAndStart(
       BackendMetadata plan,
       @Nullable SnapshotRef snapshot,
       @Nullable Applier applier,
+      boolean verified,
       boolean wasLeader)
       throws IOException {
     if (isStopped()) {
@@ -362,7 +364,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
       return; // The old backend changed the state before it stopped, so the driver must plan again.
     }
     boolean reusable =
-        applier != null && snapshot != null && applier.appliedSlot() == snapshot.slot();
+        verified && applier != null && snapshot != null && applier.appliedSlot() == snapshot.slot();
     try {
       directory.convert(plan);
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {

@@ -40,6 +40,18 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("wait for peers that have switched to settle a dispute")
+                .replace(DRIVER, "!replica.isVerified()", "false"),
+            BackendSwitchScenariosTest.class,
+            "replicaWhoseResultsAreDisputedAtTheSealFollowsItsPeers",
+            "starts generation 1"),
+        MutantCase.story(
+            SourceMutant.named("wait without a limit for the replica with the lowest name")
+                .replace(DRIVER, "(sealedNanos < preferred", "(0 < preferred"),
+            BackendSwitchScenariosTest.class,
+            "anotherReplicaCreatesTheLogIfTheDiskOfTheFirstHangs",
+            "starts generation 1"),
+        MutantCase.story(
             SourceMutant.named("wait a minute for the store in a check")
                 .replace(
                     "io.quorate.s3.backup.S3RemoteLogManager",

@@ -70,6 +70,48 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  public void replicaWhoseResultsAreDisputedAtTheSealFollowsItsPeers() {
+    // The peers must leave after they have sent their results, but before their states.
+    for (int events = 0; events < 40; events += 4) {
+      try (var group = new BackendSwitchScenarioFixture("raft")) {
+        Scenario s = group.scenario;
+        SimNode leader = s.leader();
+        SimNode disputed = s.follower(1);
+        s.restartWithOtherResults(disputed);
+        s.puts(1, 1, 0);
+        s.cutOneWay(disputed, s.follower(2));
+        group.requestSwitch("vsr");
+        group.awaitPhase(disputed, BackendSwitchStatus.Phase.VERIFYING);
+        long until = s.world().events() + events;
+        s.until(() -> s.world().events() >= until, TIMEOUT, "the verification starts");
+        s.isolate(disputed);
+        group.awaitGeneration(leader, 1);
+        s.run(Duration.ofSeconds(1));
+
+        s.heal();
+
+        group.awaitGeneration(disputed, 1);
+        s.puts(1, 1, 0);
+        s.untilEqual();
+      }
+    }
+  }
+
+  @Test
+  public void anotherReplicaCreatesTheLogIfTheDiskOfTheFirstHangs() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      group.requestSwitch("s3");
+      group.awaitPhase(s.node(1), BackendSwitchStatus.Phase.CREATING);
+
+      s.stallDisk(s.node(1), Duration.ofHours(1));
+
+      group.awaitGeneration(s.node(2), 1);
+      assertThat(s.node(1).generation()).isZero();
+    }
+  }
+
+  @Test
   public void emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone() {
     try (var group = new BackendSwitchScenarioFixture("raft")) {
       Scenario s = group.scenario;

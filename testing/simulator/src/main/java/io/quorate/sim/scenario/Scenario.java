@@ -247,6 +247,14 @@ public final class Scenario {
     node.start();
   }
 
+  /** Restarts a replica with code that returns other results, but keeps the same state. */
+  public void restartWithOtherResults(SimNode node) {
+    workload.rewordResults(node.id()::equals);
+    cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
+    node.crash();
+    node.start();
+  }
+
   /** Pauses a process. */
   public void pause(SimNode node) {
     node.pause(false);
