@@ -90,9 +90,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             anyStamp, "lateHandshakeOfALostReplacementDoesNotTakeTheNameBack", "directory records"),
         scenario(
             SourceMutant.named("let an abandoned replacement raise its creation stamp")
-                .replace(DETECTOR, "&& !replica.hasMet(witness)", ""),
+                .replace(DETECTOR, "!replica.hasMet(witness)", "true"),
             "abandonedReplacementDoesNotTakeTheNameBack",
             "directory records"),
+        scenario(
+            SourceMutant.named("raise an equal creation stamp only before the first call")
+                .replace(DETECTOR, "isTie ||", ""),
+            "lateCallsDoNotKeepAReplacementFromRaisingAnEqualCreationStamp",
+            "the peers have recorded the new disk"),
         scenario(
             SourceMutant.named("keep a creation stamp from a wrong clock")
                 .replace(ADMISSION, "stored.with(stored.starts().inGeneration(stamp))", "stored"),
