@@ -115,6 +115,9 @@ record AdmissionPolicy(
     if (ours.cannotAdmit(theirs) || theirs.cannotAdmit(ours)) {
       return new Rejected("a replica that is still joining cannot admit another one");
     }
+    if (ours.cannotAdmitWiped(theirs) || theirs.cannotAdmitWiped(ours)) {
+      return new Rejected("a voter that has lost its data directory must first reach the leader");
+    }
     if (DataLossDetector.needsNewCreationStamp(ours, theirs)) {
       long stamp = theirs.receiver().creationStamp() + 1;
       return new Waiting(stored.with(stored.starts().inGeneration(stamp)), newStampMessage(self));

@@ -80,6 +80,23 @@ record PeerState(
   }
 
   /**
+   * Returns true if the other side was wiped after the checks for a switch, and this side has
+   * neither a record of that name nor a log to offer. The original disk may still come back, and a
+   * record of the wiped one would exclude it.
+   */
+  boolean cannotAdmitWiped(PeerState other) {
+    // The earliest releases send no address and do not report that they lead, so they are exempt.
+    return !leads
+        && !address.isEmpty()
+        && receiver.equals(PeerRecord.NONE)
+        && other.greeting.recovering()
+        && other.asMember().isKnown()
+        && other.asMember().creationStamp() == 0
+        && other.directory.status() == LocalDirectory.Status.INITIAL
+        && other.greeting.admission().word() == Admission.Word.UNDECIDED;
+  }
+
+  /**
    * Returns this side without a slot that was reported in a history which the other side has
    * replaced, because slots of different histories cannot be compared.
    */

@@ -142,6 +142,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor",
             "leads alone"),
         MutantCase.story(
+            SourceMutant.named("let any peer admit a wiped voter")
+                .replace(
+                    ADMISSION,
+                    "ours.cannotAdmitWiped(theirs) || theirs.cannotAdmitWiped(ours)",
+                    "false"),
+            ReusedNameTest.class,
+            "voterThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter",
+            "the intact member"),
+        MutantCase.story(
             SourceMutant.named("stay connected to a displaced machine")
                 .replace(ControlStateTracker.class, "!displaced.isEmpty()", "false"),
             WrongHolderTest.class,

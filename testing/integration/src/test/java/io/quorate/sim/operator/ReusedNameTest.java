@@ -8,6 +8,7 @@ import static io.quorate.sim.operator.Replicas.hasRole;
 import static io.quorate.sim.operator.Replicas.report;
 import static io.quorate.sim.operator.Replicas.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
@@ -96,6 +97,36 @@ final class ReusedNameTest extends OperatorFixture {
 
     assertThat(inventory.substitutes.values())
         .allMatch(empty -> generation(empty) == 1 && !hasRole(empty, Role.LEADER));
+  }
+
+  @Test
+  void voterThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter() {
+    SimNode original = create("s3");
+    SimNode checked = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(original, checked));
+    fleet.stop(original);
+    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
+    inventory.substitutes.put(empty.id(), empty);
+    World world = fleet.world();
+    for (SimNode machine : List.of(empty, skipped)) {
+      fleet.start(machine);
+      assertThat(world.runUntil(() -> generation(machine) == 1, world.now() + 30 * Fleet.SECOND))
+          .isTrue();
+      fleet.stop(machine);
+    }
+    fleet.stop(checked);
+    fleet.start(empty);
+    fleet.start(skipped);
+    admin.sleep(Fleet.SECOND);
+    assertThat(hasRole(empty, Role.RECOVERING)).isTrue();
+
+    fleet.stop(empty);
+    inventory.substitutes.clear();
+    fleet.start(original);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
   }
 
   @Test
