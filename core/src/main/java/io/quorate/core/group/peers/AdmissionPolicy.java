@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.Member;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,17 @@ record AdmissionPolicy(
     return ours.history().id().isKnown() && theirs.history().id().isKnown()
         ? histories().decide()
         : null;
+  }
+
+  /** Returns true if the peer took its name in this history after the recorded directory did. */
+  boolean isLaterHolder() {
+    return !isMisdirected()
+        && ours.history().relationTo(theirs.history()) == GroupHistory.Relation.SAME
+        && !theirs.excluded()
+        && !theirs.directory().isWaiting()
+        && theirs.asMember().isKnown()
+        && theirs.asMember().id() != ours.receiver().directory().id()
+        && theirs.asMember().slot() > DataLossDetector.knownAt(theirs, ours);
   }
 
   /** Returns true if the peer's claims are about another replica, which had this IP address. */

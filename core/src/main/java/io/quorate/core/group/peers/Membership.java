@@ -366,7 +366,7 @@ public final class Membership {
   }
 
   /**
-   * Returns the accepted peers whose name the log has given to another directory, and forgets their
+   * Returns the accepted peers whose name has passed to another directory, and forgets their
    * handshakes.
    */
   public synchronized List<NodeId> dropDisplacedPeers() {
@@ -375,7 +375,10 @@ public final class Membership {
         .peers()
         .forEach((name, known) -> {
           PeerState peer = accepted.get(name);
-          if (peer != null && !holdsName(peer, known.directory())) {
+          // A peer without a members file would be accepted again at once.
+          if (peer != null
+              && !peer.greeting().starts().isEmpty()
+              && !holdsName(peer, known.directory())) {
             displaced.add(name);
           }
         });
@@ -659,6 +662,13 @@ public final class Membership {
             self, record, latest, stateFor(from), from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
+      // A removed machine may be connected under this name. The log would displace it, but this
+      // replica may get no log without the successor.
+      PeerState holder = accepted.get(from);
+      MemberDirectory claimed = theirs.asMember();
+      if (holder != null && policy.isLaterHolder() && !holdsName(holder, claimed)) {
+        persist(record.with(from, record.peer(from).afterApplied(claimed.slot(), claimed)));
+      }
       return null;
     }
     return switch (verdict) {

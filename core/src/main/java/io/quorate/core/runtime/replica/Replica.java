@@ -391,6 +391,7 @@ public final class Replica implements AutoCloseable {
 
   private void onHandshake() {
     excludeIfRequired();
+    shared.control.disconnectDisplacedPeers();
     shared.control.wakeIfDue();
   }
 

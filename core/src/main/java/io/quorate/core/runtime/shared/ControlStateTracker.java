@@ -104,10 +104,7 @@ public final class ControlStateTracker {
       membership.requireFeatureLevel(state.level());
       if (replayed) {
         membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
-        List<NodeId> displaced = membership.dropDisplacedPeers();
-        if (!displaced.isEmpty()) {
-          group.reconnect(displaced::contains);
-        }
+        disconnectDisplacedPeers();
         onDirectories.run();
       }
     }
@@ -117,6 +114,14 @@ public final class ControlStateTracker {
     applied =
         new Base(applier.appliedSlot(), applier.appliedEpoch(), state, configuration, members);
     wakeIfDue();
+  }
+
+  /** Closes the connections of the peers whose name has passed to another directory. */
+  public void disconnectDisplacedPeers() {
+    List<NodeId> displaced = membership.dropDisplacedPeers();
+    if (!displaced.isEmpty()) {
+      group.reconnect(displaced::contains);
+    }
   }
 
   /** Wakes the leader's loop if it has something to propose. Call this after each handshake. */

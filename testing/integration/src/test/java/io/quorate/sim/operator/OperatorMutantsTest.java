@@ -157,6 +157,12 @@ final class OperatorMutantsTest implements MutantSuite {
             "laggingReplicaDropsTheOldMachineWhenItCatchesUp",
             "locked out"),
         MutantCase.story(
+            SourceMutant.named("let only the log displace a connected machine")
+                .replace(Membership.class, "policy.isLaterHolder()", "false"),
+            WrongHolderTest.class,
+            "recoveringReplicaDropsARemovedMachineWhenItsSuccessorCalls",
+            "locked out"),
+        MutantCase.story(
             SourceMutant.named("admit a joining directory while recovering")
                 .replace(Membership.class, "!record.memberState().isConfirmed()", "!isMember()")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),

@@ -63,6 +63,30 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void recoveringReplicaDropsARemovedMachineWhenItsSuccessorCalls() throws Backend.CannotRecover {
+    SimNode first = create("vsr");
+    SimNode old = add("n2", "b");
+    SimNode lost = add("n3", "c");
+    fleet.stop(old);
+    admin.remove(old);
+    SimNode successor = add("n2", "d");
+    SimNode recovering = fleet.provision(lost.id(), "c", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+    List.of(first, successor, lost).forEach(fleet::stop);
+    fleet.start(old);
+    fleet.start(recovering);
+    run(Fleet.SECOND);
+    assertThat(haveConnected(old, recovering)).isTrue();
+
+    fleet.start(successor);
+    run(2 * Fleet.SECOND);
+
+    assertThat(haveConnected(successor, recovering)).as("the successor is locked out").isTrue();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
   void recoveringReplicaRejectsALeftoverJoiningDirectory() throws Backend.CannotRecover {
     create("raft");
     add("n2", "b");
