@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
  * @param catchingUp see {@link Membership#isCatchingUp}
- * @param witnesses the recent replies to this replica's own calls
+ * @param witnesses the histories that peers have recently reported
  */
 record AdmissionPolicy(
     NodeId self,
@@ -102,7 +102,7 @@ record AdmissionPolicy(
 
   /** Returns true if the peer's claims are about another replica, which had this IP address. */
   private boolean isMisdirected() {
-    return !theirs.addressee().isEmpty() && !theirs.addressee().equals(self.value());
+    return !theirs.isAddressedTo(self);
   }
 
   /**

@@ -5,62 +5,95 @@ package io.quorate.core.group.peers;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
-import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.Set;
+import io.quorate.core.group.GroupIdentity;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which history the replacement of a lost disk may join, from the recent replies at the
- * configured addresses. The choice is final, and a caller proves nothing, because old machines
- * still call this address.
+ * Decides which history the replacement of a lost disk may join. The choice is final, and old
+ * machines still call this address, so the replies at the configured addresses come first.
  *
  * <p>A majority of the replies cannot be required, because the configuration file may list members
  * that no longer exist. A leader shows instead that its history has a quorum, and no recovery can
- * advance without one.
+ * advance without one. If the file lists no running member, a leader's calls are the only evidence.
  */
 final class HistoryWitnesses {
-  /** Enough for several replies from each member. The reply of a stopped machine thus expires. */
-  private static final int REPLIES_MAX = 32;
+  /** Covers several attempts to reach each member, because the transport retries within 5 s. */
+  private static final long WINDOW_NANOS = 15_000_000_000L;
 
-  private record Reply(NodeId peer, GroupHistory history, boolean leads) {}
+  /** Consecutive handshakes that have reported the same history. */
+  private record Report(
+      NodeId peer, GroupHistory history, boolean leads, long firstNanos, long lastNanos) {}
 
-  private final ArrayDeque<Reply> replies = new ArrayDeque<>();
+  // A report expires when it has not been repeated within the window.
+  private final Map<NodeId, Report> replies = new LinkedHashMap<>();
+  private final Map<GroupIdentity, Report> leaderCalls = new LinkedHashMap<>();
 
-  /** Records the reply of a peer that this replica has dialed. */
-  void record(NodeId peer, PeerState theirs) {
-    replies.removeIf(each ->
-        each.peer().equals(peer)
-            && (theirs.excluded() || !each.history().id().equals(theirs.history().id())));
-    if (!theirs.excluded()) {
-      replies.addLast(new Reply(peer, theirs.history(), theirs.leads()));
+  /** Records a handshake that was received at the given monotonic time. */
+  void record(NodeId peer, PeerState theirs, boolean dialed, long nowNanos) {
+    replies.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
+    leaderCalls.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
+    if (dialed && theirs.excluded()) {
+      replies.remove(peer);
+    } else if (dialed) {
+      replies.put(peer, extend(replies.get(peer), peer, theirs, nowNanos));
+    } else if (theirs.leads() && theirs.admitsAt() >= 0) {
+      GroupIdentity id = theirs.history().id();
+      leaderCalls.put(id, extend(leaderCalls.get(id), peer, theirs, nowNanos));
     }
-    if (replies.size() > REPLIES_MAX) {
-      replies.removeFirst();
-    }
+  }
+
+  private static Report extend(
+      @Nullable Report earlier, NodeId peer, PeerState theirs, long nowNanos) {
+    long firstNanos = earlier != null && isSame(earlier, theirs) ? earlier.firstNanos() : nowNanos;
+    return new Report(peer, theirs.history(), theirs.leads(), firstNanos, nowNanos);
   }
 
   /** Returns why the history of a peer cannot be joined yet, or null if it can. */
   @Nullable String objectionTo(PeerState theirs) {
-    Set<NodeId> witnesses = new HashSet<>();
     boolean repeated = false;
     boolean hasLeader = theirs.leads();
-    for (Reply reply : replies) {
-      Relation relation = theirs.history().relationTo(reply.history());
-      if (relation == Relation.ANCESTOR || relation == Relation.UNRELATED) {
-        return reply.peer() + " reports another history. Stop the machines of the wrong one";
+    for (Report reply : replies.values()) {
+      if (contradicts(reply, theirs)) {
+        return otherHistoryMessage(reply);
       }
-      if (reply.history().id().equals(theirs.history().id())) {
-        repeated |= !witnesses.add(reply.peer());
+      if (isSame(reply, theirs)) {
+        repeated |= reply.lastNanos() != reply.firstNanos();
         hasLeader |= reply.leads();
       }
     }
     // By a member's second reply, the others have had one retry interval in which to contradict it.
     if (!repeated) {
-      // The directory keeps the names with which it was prepared, so a restart is not enough.
-      return "no configured member has confirmed the group's history yet. If this persists, list"
-          + " a running member in quorate.members, empty the data directory and recover it again";
+      return objectionToCaller(theirs);
     }
     return hasLeader ? null : "the group's history is not confirmed until it has a leader";
+  }
+
+  private @Nullable String objectionToCaller(PeerState theirs) {
+    Report calls = leaderCalls.get(theirs.history().id());
+    if (!theirs.leads() || calls == null || calls.lastNanos() - calls.firstNanos() < WINDOW_NANOS) {
+      return "no configured member has confirmed the group's history yet. If none does, this"
+          + " replica follows a leader that keeps calling it";
+    }
+    for (Report rival : leaderCalls.values()) {
+      if (contradicts(rival, theirs)) {
+        return otherHistoryMessage(rival);
+      }
+    }
+    return null;
+  }
+
+  private static boolean isSame(Report report, PeerState theirs) {
+    return report.history().id().equals(theirs.history().id());
+  }
+
+  private static boolean contradicts(Report report, PeerState theirs) {
+    Relation relation = theirs.history().relationTo(report.history());
+    return relation == Relation.ANCESTOR || relation == Relation.UNRELATED;
+  }
+
+  private static String otherHistoryMessage(Report report) {
+    return report.peer() + " reports another history. Stop the machines of the wrong one";
   }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class Membership {
   private volatile boolean levelZeroPeer;
   private boolean historyDigests;
   private volatile String address = "";
+  private LongSupplier monotonicNanos = () -> 0;
   private @Nullable Supplier<ReplicaStatus> status;
   private volatile @Nullable Configuration latestConfiguration;
   private long lastSlot;
@@ -425,6 +427,11 @@ public final class Membership {
     address = announced;
   }
 
+  /** Sets the monotonic clock that times the handshakes after a lost disk. */
+  public synchronized void setClock(LongSupplier nanos) {
+    monotonicNanos = nanos;
+  }
+
   /** Returns the addresses that this replica and its connected peers announce. Never blocks. */
   public Map<NodeId, String> announcedAddresses() {
     Map<NodeId, String> addresses = new TreeMap<>();
@@ -651,8 +658,8 @@ public final class Membership {
     } catch (IllegalArgumentException e) {
       return from + " sent an invalid handshake: " + e.getMessage();
     }
-    if (dialed && record.directory().isWaiting()) {
-      witnesses.record(from, theirs);
+    if (record.directory().isWaiting() && (dialed || theirs.isAddressedTo(self))) {
+      witnesses.record(from, theirs, dialed, monotonicNanos.getAsLong());
     }
     Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
     boolean catchingUp =

@@ -2,6 +2,7 @@
 
 package io.quorate.core.group.peers;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Handshake;
@@ -49,6 +50,11 @@ record PeerState(
 
   MemberDirectory asMember() {
     return new MemberDirectory(directory.id(), greeting.starts().generation(), directory.slot());
+  }
+
+  /** Returns false if the sender expected another replica. */
+  boolean isAddressedTo(NodeId name) {
+    return addressee.isEmpty() || addressee.equals(name.value());
   }
 
   /** Returns true if this side has recorded a startup of the other side's directory. */

@@ -365,6 +365,7 @@ public final class Replica implements AutoCloseable {
       loop.startEarlyElection(components.clock().now());
     }
     shared.control.onRestored(shared.applier);
+    components.storage().members().setClock(() -> components.clock().now().monotonicNanos());
     components.storage().members().recordStartup(loop::status);
     shared.identity.onApplied(shared.applier);
   }

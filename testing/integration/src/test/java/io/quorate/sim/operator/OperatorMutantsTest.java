@@ -58,7 +58,7 @@ final class OperatorMutantsTest implements MutantSuite {
     return List.of(
         new MutantCase(
             SourceMutant.named("believe a caller that expected another replica")
-                .replace(ADMISSION, "!theirs.addressee().equals(self.value())", "false"),
+                .replace(ADMISSION, "!theirs.isAddressedTo(self)", "false"),
             new MutantCase.Worlds(MinimizedSeeds.class, 14, 100),
             "the intact member"),
         detected(
@@ -200,6 +200,27 @@ final class OperatorMutantsTest implements MutantSuite {
             "recoveringReplicaRejectsTheLeaderOfAnOldHistoryThatCallsIt",
             "logs diverge"),
         MutantCase.story(
+            SourceMutant.named("never follow a calling leader")
+                .replace(WITNESSES, "calls == null", "true"),
+            WrongHolderTest.class,
+            "laterOfTwoCallingLeadersGetsTheRecoveringReplica",
+            "no progress"),
+        MutantCase.story(
+            SourceMutant.named("follow the leader that called first")
+                .replace(WITNESSES, "if (contradicts(rival, theirs))", "if (false)"),
+            WrongHolderTest.class,
+            "laterOfTwoCallingLeadersGetsTheRecoveringReplica",
+            "Expecting code not to raise"),
+        MutantCase.story(
+            SourceMutant.named("keep the objection of a stopped machine")
+                .replace(
+                    WITNESSES,
+                    "replies.values().removeIf(each ->",
+                    "replies.values().removeIf(each -> false &&"),
+            WrongHolderTest.class,
+            "objectionOfAStoppedMachineExpires",
+            "has recovered"),
+        MutantCase.story(
             SourceMutant.named("follow a history without a leader")
                 .replace(WITNESSES, "hasLeader = theirs.leads()", "hasLeader = true"),
             WrongHolderTest.class,
@@ -216,7 +237,7 @@ final class OperatorMutantsTest implements MutantSuite {
                 .replace(LostDiskRecovery.class, ": historyOf(peer);", ": GroupHistory.UNKNOWN;"),
             WrongHolderTest.class,
             "directoryPreparedAfterASwitchKnowsItsHistory",
-            "no progress"),
+            "waits for a calling leader"),
         MutantCase.story(
             SourceMutant.named("prepare a directory without the confirmed history")
                 .replace(LostDiskRecovery.class, "? reported.getFirst()", "? GroupHistory.UNKNOWN"),

@@ -21,8 +21,12 @@ import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The wrong machine reaches a replica that does not know the right holder of its name yet. */
 final class WrongHolderTest extends OperatorFixture {
@@ -256,9 +260,60 @@ final class WrongHolderTest extends OperatorFixture {
     assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void recoveryWithoutARunningMemberInItsFileFollowsTheLeader(String backend)
+      throws Backend.CannotRecover {
+    SimNode recovering = prepareAndReplaceTheOthers(create(backend));
+
+    fleet.start(recovering);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
   @Test
-  void recoveryWithoutARunningMemberInItsFileMustBeRepeated() throws Backend.CannotRecover {
+  void laterOfTwoCallingLeadersGetsTheRecoveringReplica() throws Backend.CannotRecover {
     SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "f"), add("n3", "g"));
+    force(lost);
+    SimNode recovering = prepareAndReplaceTheOthers(lost);
+    List<SimNode> current = inventory.intact();
+    current.forEach(fleet::stop);
+    old.forEach(fleet::start);
+    fleet.start(recovering);
+    run(8 * Fleet.SECOND);
+    assertThat(old).anyMatch(SimNode::isLeader);
+
+    current.forEach(fleet::start);
+
+    assertThatCode(() -> admin.awaitCaughtUp(current)).doesNotThrowAnyException();
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+  }
+
+  @Test
+  void objectionOfAStoppedMachineExpires() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    SimNode recovering = prepareAndReplaceTheOthers(lost);
+    SimNode foreign =
+        fleet.provision(
+            NodeId.of("n2"),
+            "b",
+            new ConfigFile(
+                new TreeMap<>(Map.of(NodeId.of("n2"), "b")), false, inventory.backend, 0));
+    fleet.start(foreign);
+    run(2 * Fleet.SECOND);
+    fleet.start(recovering);
+    run(20 * Fleet.SECOND);
+    assertThat(Replicas.hasRole(recovering, Role.RECOVERING)).as("ignores the objection").isTrue();
+
+    fleet.stop(foreign);
+    run(20 * Fleet.SECOND);
+
+    assertThat(Replicas.hasRole(recovering, Role.FOLLOWER)).as("has recovered").isTrue();
+  }
+
+  /** Returns a prepared directory whose file lists only n2 and n3, which n4 and n5 replace. */
+  private SimNode prepareAndReplaceTheOthers(SimNode lost) throws Backend.CannotRecover {
     List<SimNode> replaced = List.of(add("n2", "b"), add("n3", "c"));
     SimNode recovering = prepare(lost);
     inventory.members.put(lost.id(), lost);
@@ -266,12 +321,9 @@ final class WrongHolderTest extends OperatorFixture {
     add("n5", "e");
     replaced.forEach(admin::remove);
     replaced.forEach(fleet::stop);
+    fleet.stop(lost);
     inventory.members.put(lost.id(), recovering);
-    fleet.start(recovering);
-    run(15 * Fleet.SECOND);
-    assertThat(recovering.membership().waitReason()).contains("recover it again");
-
-    assertThatCode(() -> loseDisk(recovering)).doesNotThrowAnyException();
+    return recovering;
   }
 
   @Test
@@ -282,7 +334,12 @@ final class WrongHolderTest extends OperatorFixture {
     add("n3", "c");
 
     // The seal lists no other member, so the directory has no peer to dial.
+    long startNanos = fleet.world().now();
     assertThatCode(() -> loseDisk(lost)).doesNotThrowAnyException();
+
+    assertThat(fleet.world().now() - startNanos)
+        .as("waits for a calling leader")
+        .isLessThan(10 * Fleet.SECOND);
   }
 
   @Test

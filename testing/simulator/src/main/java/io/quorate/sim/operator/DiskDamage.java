@@ -9,8 +9,10 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.cluster.ClusterOperator;
+import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +29,11 @@ final class DiskDamage implements ClusterOperator {
     REPAIRABLE,
     ANY
   }
+
+  private static final long POLL_NANOS = 100 * Fleet.MILLI;
+
+  /** Just below the 15 s after which a replica follows a calling leader, to allow for drift. */
+  private static final long CALLS_NANOS_MAX = 14 * Fleet.SECOND;
 
   private final Fleet fleet;
   private final Inventory inventory;
@@ -102,6 +109,7 @@ final class DiskDamage implements ClusterOperator {
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) {
     machine.disk().heal();
     stopImpostorsFor(machine);
+    fleet.world().after(POLL_NANOS, () -> stopPersistentCallers(machine, new HashMap<>()));
     try {
       tools.recoverLostDisk(machine, clockErrorSeconds);
     } catch (Backend.CannotRecover e) {
@@ -112,11 +120,45 @@ final class DiskDamage implements ClusterOperator {
   /** Protects the members that have lost their disks and do not know their history yet. */
   void stopImpostors() {
     for (SimNode member : inventory.intact()) {
-      Membership stored = stored(member);
-      if (stored == null || (stored.isMembershipUnconfirmed() && !stored.identity().isKnown())) {
+      if (lacksHistory(member)) {
         stopImpostorsFor(member);
       }
     }
+  }
+
+  private boolean lacksHistory(SimNode member) {
+    Membership stored = stored(member);
+    return stored == null || (stored.isMembershipUnconfirmed() && !stored.identity().isKnown());
+  }
+
+  /**
+   * Stops the callers from another history shortly before an empty directory would follow their
+   * leader. It sees the same as in a recovery of that history with an outdated member list.
+   */
+  private void stopPersistentCallers(SimNode empty, Map<GroupIdentity, Long> sinceNanos) {
+    if (!inventory.members.containsValue(empty) || !lacksHistory(empty)) {
+      return;
+    }
+    long now = fleet.world().now();
+    List<SimNode> others = otherHistories();
+    for (SimNode other : others) {
+      if (Replicas.address(empty).equals(NodeLocation.of(other).known().get(empty.id()))
+          && canHaveLeader(other, others)
+          && now - sinceNanos.computeIfAbsent(identity(other), id -> now) >= CALLS_NANOS_MAX) {
+        fleet.world().coverage().hit("operator.stops a persistent caller");
+        fleet.stop(other);
+      }
+    }
+    fleet.world().after(POLL_NANOS, () -> stopPersistentCallers(empty, sinceNanos));
+  }
+
+  private List<SimNode> otherHistories() {
+    List<GroupIdentity> current =
+        inventory.intact().stream().map(this::identity).filter(GroupIdentity::isKnown).toList();
+    return fleet.machines(machine ->
+        SimProvisioner.isPoweredOn(machine)
+            && !inventory.members.containsValue(machine)
+            && !current.contains(identity(machine)));
   }
 
   /**
@@ -125,13 +167,7 @@ final class DiskDamage implements ClusterOperator {
    * real members are silent, an empty directory sees the same as in a recovery of that history.
    */
   private void stopImpostorsFor(SimNode empty) {
-    List<GroupIdentity> current =
-        inventory.intact().stream().map(this::identity).filter(GroupIdentity::isKnown).toList();
-    List<SimNode> others =
-        fleet.machines(machine ->
-            SimProvisioner.isPoweredOn(machine)
-                && !inventory.members.containsValue(machine)
-                && !current.contains(identity(machine)));
+    List<SimNode> others = otherHistories();
     Map<NodeId, String> listed = new TreeMap<>(fleet.file(empty).members());
     listed.remove(empty.id());
     boolean holdAll = others.stream().map(Replicas::address).toList().containsAll(listed.values());
