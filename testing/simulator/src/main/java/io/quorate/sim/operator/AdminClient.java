@@ -131,6 +131,8 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                 .allMatch(member ->
                     member.isUp()
                         && !hasRole(member, Role.RECOVERING)
+                        // A halted replica may resume its recovery when it restarts.
+                        && !hasRole(member, Role.HALTED)
                         && writes(member).startsWith(written)));
     members.stream()
         .filter(member -> status(member).backend().equals(inventory.backend))
