@@ -24,8 +24,10 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -48,6 +50,7 @@ final class RandomOperator {
   private final DiskDamage damage;
   private final boolean switches;
   private final List<RecoveryTools.Backup> backups = new ArrayList<>();
+  private final Set<String> restores = new HashSet<>();
 
   RandomOperator(Fleet fleet, Inventory inventory, HistoryChecker checker, boolean switches) {
     this.fleet = fleet;
@@ -456,6 +459,12 @@ final class RandomOperator {
                     : random.pick(fleet.backends().names()));
     List<SimNode> machines = provisionGroup(random.pick(OperatorRun.GROUP_SIZES));
     int backup = random.coin() ? backups.size() - 1 : random.below(backups.size());
+    // Clocks differ, so the second may have been used already. The same number and backup would
+    // prepare more members of the earlier restore instead of a new history.
+    while (!usesObjectStore()
+        && !restores.add(backups.get(backup).restoreId(machines.getFirst()))) {
+      admin.sleep(SECOND);
+    }
     trace("restores", "backup " + (backup + 1) + " to " + machines);
     admin.retry("the restore", () -> tryRestore(backups.get(backup), machines));
     // A bucket is restored from one machine. The others get the new file, but keep their

@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -48,6 +49,11 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
+    }
+
+    /** Returns the restore number and the checksum, from which a restore derives the group id. */
+    String restoreId(SimNode machine) {
+      return wallSecond(machine) + "/" + HexFormat.of().formatHex(snapshot.sha256());
     }
   }
 
