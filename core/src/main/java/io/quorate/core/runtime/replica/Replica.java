@@ -559,6 +559,12 @@ public final class Replica implements AutoCloseable {
     return apply.verifier.allows(shared.progress.appliedIndex());
   }
 
+  /** Takes a snapshot soon, because the stored one was found to be damaged. */
+  public void replaceLostSnapshot() {
+    shared.disk.onSnapshotLost();
+    shared.tasks.wake();
+  }
+
   /** Appends a seal to the log if this replica is the leader, and replies when it is applied. */
   public void proposeSeal(LogSeal seal, ReplySink sink, long tag) {
     commands.seal(seal, sink, tag);

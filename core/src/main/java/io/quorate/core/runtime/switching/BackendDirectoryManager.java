@@ -120,6 +120,12 @@ final class BackendDirectoryManager {
     return newest != null && isOfSuccessor(newest) ? newest : null;
   }
 
+  /** Returns true if no snapshot is left from which a peer could start the current backend. */
+  boolean lacksSnapshotOfSwitch() {
+    SnapshotRef newest = newestSnapshot();
+    return LogSeal.generationOf(newest == null ? null : LogSeal.of(newest)) < generation();
+  }
+
   boolean isOfSuccessor(SnapshotRef snapshot) {
     return LogSeal.generationOf(LogSeal.of(snapshot)) > generation();
   }

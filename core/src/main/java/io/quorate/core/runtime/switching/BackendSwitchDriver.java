@@ -149,6 +149,9 @@ final class BackendSwitchDriver implements Actor {
     if (nowNanos - leaderLostAtNanos < SLOW_POLL_NANOS) {
       return Math.min(due, leaderLostAtNanos + SLOW_POLL_NANOS);
     }
+    if (replica != null && replica.appliedSlot() > 0 && directory.lacksSnapshotOfSwitch()) {
+      replica.replaceLostSnapshot(); // The quorum may need a peer that has missed the switch.
+    }
     followPeers(replica, nowNanos);
     if (replica == null && download == null && directory.successorSnapshot() == null) {
       owner.retryStart();

@@ -40,6 +40,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         MutantCase.story(
+            SourceMutant.named("do not replace the snapshot that a late peer needs")
+                .replace(DRIVER, "replica.replaceLostSnapshot();", ""),
+            BackendSwitchScenariosTest.class,
+            "damagedSnapshotIsReplacedForAPeerThatMissedTheSwitch",
+            "starts generation 1"),
+        MutantCase.story(
             SourceMutant.named("wait for peers that have switched to settle a dispute")
                 .replace(DRIVER, "!replica.isVerified()", "false"),
             BackendSwitchScenariosTest.class,

@@ -112,6 +112,26 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  public void damagedSnapshotIsReplacedForAPeerThatMissedTheSwitch() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture("raft")) {
+        Scenario s = group.scenario;
+        SimNode late = s.follower(1);
+        late.crash();
+        group.switchTo(backend);
+        SimNode source = s.leader();
+        s.cluster().nodes().stream().filter(node -> node != source).forEach(SimNode::crash);
+        source.disk().rotSnapshot();
+
+        late.start();
+
+        group.awaitGeneration(late, 1);
+        s.puts(1, 1, 0);
+      }
+    }
+  }
+
+  @Test
   public void emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone() {
     try (var group = new BackendSwitchScenarioFixture("raft")) {
       Scenario s = group.scenario;
