@@ -31,8 +31,8 @@ final class StorageActors {
     writer =
         new LogWriter(
             log, releases, shared.halt, metrics, shared.queue, shared.tasks, shared.disk, clock);
-    snapshotServer = new SnapshotServer(store, leases, shared.halt);
     snapshotScrubber = new SnapshotScrubber(store, shared.disk, shared.tasks::wake, shared.halt);
+    snapshotServer = new SnapshotServer(store, leases, shared.halt, snapshotScrubber);
     reader =
         new LogReader(
             log,

@@ -29,12 +29,18 @@ public final class SnapshotServer {
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
   private final HaltController halt;
+  private final SnapshotScrubber scrubber;
   private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // Guarded by this.
 
   /** Wakes the log reader. */
   final ActorWaker reader = new ActorWaker();
 
-  public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltController halt) {
+  public SnapshotServer(
+      SnapshotStore snapshots,
+      SnapshotLeases leases,
+      HaltController halt,
+      SnapshotScrubber scrubber) {
+    this.scrubber = scrubber;
     this.snapshots = snapshots;
     this.leases = leases;
     this.halt = halt;
@@ -110,7 +116,12 @@ public final class SnapshotServer {
       return new SnapshotDownloadInfo(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
     }
     int limit = Math.clamp(query.bytesMax(), 0, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
-    return snapshots.readChunk(wanted, query.offset(), limit);
+    try {
+      return snapshots.readChunk(wanted, query.offset(), limit);
+    } catch (StorageFault e) {
+      scrubber.replaceIfLost(wanted);
+      throw e;
+    }
   }
 
   /** Rejects all waiting requests after the replica has halted. */
