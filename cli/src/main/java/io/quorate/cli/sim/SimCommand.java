@@ -447,10 +447,7 @@ public final class SimCommand extends Subcommand {
     boolean capture = single && file != null;
     List<SimResult> captured = new ArrayList<>();
     long runCount = seeds.count() * simulations.size();
-    // Blocking actors run on virtual threads. Another virtual thread can pass control to them
-    // without a context switch.
-    ExecutorService pool =
-        Executors.newFixedThreadPool((int) Math.min(jobs, runCount), Thread.ofVirtual().factory());
+    ExecutorService pool = Executors.newFixedThreadPool((int) Math.min(jobs, runCount));
     try {
       ArrayDeque<SimulationTask> tasks = new ArrayDeque<>();
       ArrayDeque<Future<SimResult>> running = new ArrayDeque<>();
