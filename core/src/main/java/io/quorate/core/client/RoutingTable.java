@@ -105,7 +105,10 @@ final class RoutingTable {
 
   /** Stops sending calls to a member, unless it is the last one. */
   void remove(MemberRoute route) {
-    if (members.size() == 1 || !members.contains(route.node)) {
+    // A discovery round may still hold a route that was forgotten and then replaced.
+    if (members.size() == 1
+        || !members.contains(route.node)
+        || !route.equals(routes.get(route.node))) {
       return;
     }
     members = members.stream().filter(node -> !node.equals(route.node)).toList();

@@ -288,6 +288,32 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void removingAForgottenRouteKeepsItsReplacement() {
+    var expected = ExpectedHistory.ofRemoteClient(Set.of(N1));
+    var table = new RoutingTable(Map.of(N1, "a"), null, this::connect, expected, () -> {});
+    table.addMembers(Map.of(N2, "b"));
+    MemberRoute forgotten = table.route(N2);
+    table.remove(forgotten);
+    replaceManyMembers(table);
+    table.addMembers(Map.of(N2, "b"));
+
+    table.remove(forgotten);
+    table.addMembers(Map.of(N2, "b"));
+    replaceManyMembers(table);
+
+    assertThat(table.members()).containsExactly(N1, N2);
+    assertThat(table.route(N2)).isNotNull().isNotSameAs(forgotten);
+  }
+
+  private static void replaceManyMembers(RoutingTable table) {
+    for (int i = 0; i < 20; i++) {
+      NodeId node = NodeId.of("m" + i);
+      table.addMembers(Map.of(node, node.value()));
+      table.remove(table.route(node));
+    }
+  }
+
+  @Test
   void emptyReplicaDoesNotReplaceTheMembers() {
     run(3_000);
     listeners.clear();

@@ -8,6 +8,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
+import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.SessionExpired;
@@ -258,6 +259,9 @@ final class SimClient {
     } else {
       ConsensusException error = unwrap(failure);
       ledger.onFailure(operation, error.outcome(), error.getClass().getSimpleName());
+      if (error instanceof Closed && activeSession.equals(session)) {
+        world.fail("the session of " + name + " ended by itself: " + error.getMessage());
+      }
       if (error instanceof SessionExpired
           || (error.outcome() == Outcome.INDETERMINATE && random.chance(0.3))) {
         if (activeSession.equals(session)) {
