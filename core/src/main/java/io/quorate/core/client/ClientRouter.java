@@ -25,6 +25,7 @@ final class ClientRouter {
   private final Consumer<NodeId> onLeaderReplaced;
   private volatile NodeId leader;
   private final AtomicInteger readReplicaIndex = new AtomicInteger();
+  private volatile @Nullable NodeId watchReplica;
   private @Nullable NodeId lastFailed;
   private long lastProbeNanos = Long.MIN_VALUE / 2;
 
@@ -104,8 +105,23 @@ final class ClientRouter {
     return false;
   }
 
-  /** Returns the replica to try after the given one. */
-  NodeId after(NodeId contacted) {
+  /** Returns the replica on which a new watch starts. */
+  NodeId watchReplica() {
+    NodeId last = watchReplica;
+    return last != null && nodes().contains(last) ? last : readReplica();
+  }
+
+  /**
+   * Returns the next replica for a watch that has failed on one. New watches start there too.
+   * Otherwise, short-lived watches might never get past a long list of former members.
+   */
+  NodeId failOverWatch(NodeId contacted) {
+    NodeId next = after(contacted);
+    watchReplica = next;
+    return next;
+  }
+
+  private NodeId after(NodeId contacted) {
     List<NodeId> nodes = nodes();
     return nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
   }

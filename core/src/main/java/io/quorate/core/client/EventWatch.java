@@ -118,7 +118,7 @@ final class EventWatch implements Watch {
     this.next = from;
     this.resumeIndex = from.index();
     this.history = history;
-    this.replica = client.calls().router().readReplica();
+    this.replica = client.calls().router().watchReplica();
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
 
@@ -344,7 +344,7 @@ final class EventWatch implements Watch {
    * unreachable replicas for twice the attempt timeout.
    */
   private void failOver(long now) {
-    replica = client.calls().router().after(replica);
+    replica = client.calls().router().failOverWatch(replica);
     pauseUntilNanos = now + backoff.next();
     if (replicasMissingEvents.containsAll(directory.nodes())
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {

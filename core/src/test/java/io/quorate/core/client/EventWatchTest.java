@@ -107,6 +107,18 @@ class EventWatchTest {
   }
 
   @Test
+  void newWatchContinuesTheSearchOfAnEarlierOne() throws InterruptedException {
+    assertThat(take()).isEmpty();
+    replicas.at("n1").takeOne().reject(RefusalCode.NOT_READY, null);
+    assertThat(take()).isEmpty();
+    watch.close();
+
+    assertThat(client.watch(5).next(Duration.ZERO)).isNull();
+
+    assertThat(replicas.at("n2").takeOne().payload()).isEqualTo("EVENTS 5.0");
+  }
+
+  @Test
   void brokenConnectionAndTimeoutStartASearchForMembers() throws InterruptedException {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
