@@ -2,8 +2,10 @@
 
 package io.quorate.sim;
 
+import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
@@ -13,6 +15,7 @@ import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Interrupts the load with quiet periods, in which the group can sleep. */
 final class SleepExtension implements SimulationExtension {
@@ -82,6 +85,9 @@ final class SleepExtension implements SimulationExtension {
   @Override
   public void finish() {
     if (mustSleep) {
+      // A replica that has lost data counts as failed, so the leader must not fail before that
+      // ends.
+      SimulationExtension.await(world, TIMEOUT_NANOS, this::describeRecoveringReplica);
       SimulationExtension.await(
           world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
       checkFailover();
@@ -105,6 +111,19 @@ final class SleepExtension implements SimulationExtension {
           () -> cluster.leader() != null ? null : "the sleeping group elects no new leader");
       leader.start();
     }
+  }
+
+  private @Nullable String describeRecoveringReplica() {
+    for (SimNode node : cluster.nodes()) {
+      ReplicaStatus status = node.status();
+      if (status != null
+          && status.role() == Role.RECOVERING
+          && canVote(node)
+          && !cluster.oracle().isRemoved(node.id())) {
+        return node.id() + " does not complete its recovery in an idle group";
+      }
+    }
+    return null;
   }
 
   private boolean canVote(SimNode node) {
