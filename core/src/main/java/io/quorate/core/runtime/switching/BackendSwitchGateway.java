@@ -33,17 +33,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers requests about a backend switch, and forwards all others to the running replica. */
+/**
+ * Answers requests about a backend switch, and forwards all others to the running replica.
+ *
+ * @param memberChanges the number of membership changes that have been forwarded
+ */
 record BackendSwitchGateway(
     GroupId group,
     NodeId self,
     ReplicaLifecycle owner,
     BackendSwitchValidator validator,
-    BackendSwitchWorker worker)
+    BackendSwitchWorker worker,
+    AtomicLong memberChanges)
     implements ReplicaDoor, SessionGateway, ProxyClient.Source {
+  private static final Refusal OVERTAKEN =
+      Refusal.of(RefusalCode.OVERLOADED, "another membership change came first; try again");
 
   @Override
   public @Nullable ProxyClient proxy() {
@@ -117,8 +125,21 @@ record BackendSwitchGateway(
     if (replica == null) {
       return;
     }
-    Runnable forward = () -> replica.gateway().admin(command, sink, tag);
-    if (command instanceof AdminCommand.ChangeMembers && replica.isApplyingInheritedEntries()) {
+    if (!(command instanceof AdminCommand.ChangeMembers)) {
+      replica.gateway().admin(command, sink, tag);
+      return;
+    }
+    long earlier = memberChanges.get();
+    Runnable forward =
+        () -> {
+          // A change that has waited must not undo one that has overtaken it.
+          if (memberChanges.compareAndSet(earlier, earlier + 1)) {
+            replica.gateway().admin(command, sink, tag);
+          } else {
+            ReplyUtils.reject(sink, tag, OVERTAKEN);
+          }
+        };
+    if (replica.isApplyingInheritedEntries()) {
       // Wait until those entries are applied. If one of them is a seal, the protocol would
       // acknowledge a change that never takes effect.
       replica.readBarrier(ReadConsistency.LINEARIZABLE, new AfterBarrier(forward, sink, tag));

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +100,12 @@ public final class ReplicaLifecycle implements AutoCloseable {
     driver = new BackendSwitchDriver(self, this, environment, directory, cleanup, waker::wake);
     gateway =
         new BackendSwitchGateway(
-            config.group(), self, this, new BackendSwitchValidator(environment, directory), worker);
+            config.group(),
+            self,
+            this,
+            new BackendSwitchValidator(environment, directory),
+            worker,
+            new AtomicLong());
     if (directory.successorSnapshot() != null || !startStoredBackend()) {
       LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
       transitionTo(LifecycleState.SWITCHING);

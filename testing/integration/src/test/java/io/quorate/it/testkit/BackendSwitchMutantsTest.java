@@ -201,6 +201,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "membershipChangeBehindAnInheritedSealIsRejected",
             "the change is acknowledged"),
         MutantCase.story(
+            SourceMutant.named("forward a membership change that another one has overtaken")
+                .replace(GATEWAY, "memberChanges.compareAndSet(earlier, earlier + 1)", "true"),
+            BackendSwitchScenariosTest.class,
+            "membershipChangeThatHasWaitedDoesNotUndoALaterOne",
+            "the overtaken change is acknowledged"),
+        MutantCase.story(
             SourceMutant.named("keep the old backend running on an emptied bucket")
                 .replace(DRIVER, "oldLog.id() == null", "oldLog.id() == null && false"),
             BackendSwitchScenariosTest.class,

@@ -434,6 +434,38 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  void membershipChangeThatHasWaitedDoesNotUndoALaterOne() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      SimNode old = s.leader();
+      SimNode next = s.follower(1);
+      s.slowApply(next, Duration.ofMillis(300));
+      s.puts(1, 2, 0);
+      old.order(new AdminCommand.TransferLeadership(next.id()));
+      s.until(next::isLeader, TIMEOUT, "the slow replica leads");
+      long inherited = next.disk().lastSlot();
+      for (int i = 0; i < 5; i++) {
+        var unused = s.client(1).put(i, i);
+      }
+      s.run(Duration.ofMillis(100));
+
+      // The removal waits until the new commands are applied, but the addition does not.
+      var acknowledged = new CompletableFuture<Boolean>();
+      AdminCommand removal = forced(new MemberChange.Remove(old.id()));
+      next.ask(gateway -> gateway.admin(removal, ReplyUtils.onReply(acknowledged::complete), 0));
+      s.until(() -> next.report().appliedSlot() > inherited, TIMEOUT, "the takeover is applied");
+      next.order(forced(new MemberChange.Add(NodeId.of("n4"), "n4:1", true)));
+      s.until(acknowledged::isDone, TIMEOUT, "the leader responds");
+
+      assertThat(acknowledged.join()).as("the overtaken change is acknowledged").isFalse();
+    }
+  }
+
+  private static AdminCommand forced(MemberChange change) {
+    return new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true));
+  }
+
+  @Test
   void slowDownloadSurvivesAnEmptiedBucket() {
     try (var group = new BackendSwitchScenarioFixture("s3")) {
       Scenario s = group.scenario;
