@@ -208,6 +208,9 @@ final class CommandHandler {
     } else if (kind == CommandKind.OPEN_SESSION) {
       openSession(payload, offset, bytes, sink, tag);
     } else {
+      if (kind.isUserCommand()) {
+        identity.proposeIfNone();
+      }
       batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
     }
     return true;

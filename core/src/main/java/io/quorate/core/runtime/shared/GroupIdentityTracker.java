@@ -82,6 +82,16 @@ public final class GroupIdentityTracker implements ReplySink {
   }
 
   /**
+   * Proposes the first group id. Called before a command without a session, because a snapshot can
+   * store the command's events only in the row of an id.
+   */
+  public void proposeIfNone() {
+    if (!rows.current().isKnown()) {
+      propose();
+    }
+  }
+
+  /**
    * Proposes a group id if the group has none, without waiting for a client to open a session. The
    * leader calls this only after applying its first entry, because earlier entries may already
    * contain the id.

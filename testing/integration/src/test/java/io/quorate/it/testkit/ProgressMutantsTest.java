@@ -140,6 +140,15 @@ class ProgressMutantsTest implements MutantSuite {
             "readsWithAShortTimeoutLeaveAHungReplica",
             "the last read"),
         MutantCase.story(
+            SourceMutant.named("publish events before the group has an id")
+                .replace(
+                    "io.quorate.core.runtime.replica.CommandHandler",
+                    "identity.proposeIfNone();",
+                    ""),
+            RecreatedGroupTest.class,
+            "groupGetsItsIdBeforeItsFirstCommand",
+            "the index of the first command"),
+        MutantCase.story(
             SourceMutant.named("continue a watch in a recreated group")
                 .replace("io.quorate.core.client.EventWatch", "relation.differs()", "false"),
             RecreatedGroupTest.class,

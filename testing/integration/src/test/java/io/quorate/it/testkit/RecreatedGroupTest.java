@@ -10,6 +10,9 @@ import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimCluster;
@@ -20,6 +23,7 @@ import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +45,40 @@ public class RecreatedGroupTest {
 
     assertThat(world.failure()).isNull();
     assertThat(seen).as("events of both groups").containsExactly("a", "b", "gone", "x", "y", "z");
+  }
+
+  /** A snapshot between the command and the id would lose the command's events. */
+  @Test
+  public void groupGetsItsIdBeforeItsFirstCommand() {
+    world.runUntil(() -> group.leader() != null, 10_000_000_000L);
+    var index = new CompletableFuture<Long>();
+    byte[] command = ContractTestStateMachine.bytes("tell a");
+    group
+        .leader()
+        .ask(gateway -> {
+          gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, indexTo(index), 0);
+          gateway.flush();
+        });
+    world.runUntil(index::isDone, world.now() + 10_000_000_000L);
+
+    assertThat(index).as("the index of the first command").isCompletedWithValue(2L);
+  }
+
+  private static ReplySink indexTo(CompletableFuture<Long> future) {
+    return new ReplySink() {
+      @Override
+      public void done(long tag, long index, long epoch, byte[] result) {
+        future.complete(index);
+      }
+
+      @Override
+      public void refused(long tag, Refusal refusal) {
+        future.completeExceptionally(new AssertionError(refusal));
+      }
+
+      @Override
+      public void flush() {}
+    };
   }
 
   @Test
