@@ -52,6 +52,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final LeadershipTransferNotifier transferNotifier;
   private final PushFlowControl flowControl;
   private final PeerCommitPoll peerPoll;
+  private final BucketSignal bucketHeartbeat;
+  private final BucketSignal bucketPing;
   private long round;
   private @Nullable LeaderLivenessCheck livenessCheck;
   private @Nullable TakeoverAttempt takeover;
@@ -77,10 +79,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.log = log;
     this.state = state;
     this.roles = roles;
-    this.detector = new LeaderFailureDetector(context, memberView, registry, log);
+    this.detector = new LeaderFailureDetector(store, memberView, registry, log);
     this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEndOfLog);
     this.reads = new FollowerReadHandler(context, rootCache, state);
     this.peerPoll = new PeerCommitPoll(store, registry, memberView);
+    this.bucketHeartbeat = BucketSignal.heartbeat(store);
+    this.bucketPing = BucketSignal.ping(store);
     this.transferNotifier = new LeadershipTransferNotifier(timers);
     this.flowControl = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
@@ -229,6 +233,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
    */
   private void onLeaderAlive(String reason, Now now) {
     detector.markAlive(now);
+    endSuspicion(reason);
+  }
+
+  private void endSuspicion(String reason) {
     if (state.phase() == ReplicaPhase.SUSPECT) {
       cancelPending();
       state.setPhase(ReplicaPhase.FOLLOWER, reason);
@@ -238,6 +246,28 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private void onLeaderMessage(String reason, Now now) {
     detector.onLeaderMessage(now);
     onLeaderAlive(reason, now);
+  }
+
+  private boolean isFollowing() {
+    return state.phase() == ReplicaPhase.FOLLOWER || state.phase() == ReplicaPhase.SUSPECT;
+  }
+
+  private void onBucketHeartbeat(long epoch, long clientRequests, Now now, Effects out) {
+    if (isFollowing()
+        && epoch == state.epoch()
+        && detector.onBucketHeartbeat(clientRequests, rootCache.requireRoot(), now)) {
+      endSuspicion("found a heartbeat of the leader in the bucket");
+    }
+  }
+
+  /** Records a client's request that only a leader can serve. */
+  void onClientRequest(Now now) {
+    detector.onClientRedirected(now);
+  }
+
+  /** Returns the leader if it is alive but cannot reach this replica, or null otherwise. */
+  @Nullable NodeId unreachableLeader() {
+    return isFollowing() && detector.isLeaderUnreachable() ? state.leader() : null;
   }
 
   void startTakeover(String reason, Now now, Effects out) {
@@ -323,7 +353,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
       running.onNewRoot(now, out);
       return;
     }
-    if (state.phase() != ReplicaPhase.FOLLOWER && state.phase() != ReplicaPhase.SUSPECT) {
+    if (!isFollowing()) {
       // In the other phases, the code that requested the root manifest handles the change.
       return;
     }
@@ -468,6 +498,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
+    NodeId unreachable = unreachableLeader();
+    if (unreachable != null && !(consistency instanceof ReadConsistency.Bounded)) {
+      out.rejectRead(readId, Refusal.notLeader(unreachable));
+      return;
+    }
     boolean waits = reads.add(readId, consistency, log.committed().slot(), now, out);
     if (waits && state.phase() == ReplicaPhase.FOLLOWER && !receiver.download().isActive()) {
       receiver.readToEnd(now, out);
@@ -486,6 +521,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
       refreshRoot(now, out);
     }
     updateKnownLeader(now, out);
+    if (isFollowing() && detector.needsBucketHeartbeats(now)) {
+      bucketPing.writeIfDue(state.epoch(), 0, now, out);
+      bucketHeartbeat.poll(this::onBucketHeartbeat, now, out);
+    }
     if (state.phase() != ReplicaPhase.FOLLOWER) {
       return;
     }
@@ -536,7 +575,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   boolean isIdle() {
-    return reads.isEmpty() && !detector.isDisconnected();
+    return reads.isEmpty() && !detector.isDisconnected() && !detector.isLeaderUnreachable();
   }
 
   void onSleepingLeaderAlive(long atNanos) {

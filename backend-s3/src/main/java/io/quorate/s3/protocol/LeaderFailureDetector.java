@@ -10,6 +10,8 @@ import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
 
 /**
  * A follower's failure detector. It tracks the last contact with the leader and decides when the
@@ -18,7 +20,11 @@ import io.quorate.s3.protocol.store.ReplicaContext;
 final class LeaderFailureDetector {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
+  /** A ping and its heartbeat are each written and read. */
+  private static final int REQUESTS_PER_BUCKET_PING = 4;
+
   private final ReplicaContext context;
+  private final StoreRequestTracker requests;
   private final S3Config.Timing timing;
   private final MembershipView memberView;
   private final MemberRegistry registry;
@@ -29,9 +35,20 @@ final class LeaderFailureDetector {
   private long lastLogGrowthNanos;
   private boolean disconnected;
 
+  /** The last heartbeat in the bucket that reset the failure timeout. */
+  private long bucketHeartbeatNanos = NEVER;
+
+  private long leaderClientRequests;
+
+  /** The first request that this replica redirected since the leader last had a client. */
+  private long clientWaitingSinceNanos = Long.MAX_VALUE;
+
+  private long lastRedirectNanos = NEVER;
+
   LeaderFailureDetector(
-      ReplicaContext context, MembershipView memberView, MemberRegistry registry, S3Log log) {
-    this.context = context;
+      StoreContext store, MembershipView memberView, MemberRegistry registry, S3Log log) {
+    this.context = store.context();
+    this.requests = store.requests();
     this.timing = context.config().timing();
     this.memberView = memberView;
     this.registry = registry;
@@ -45,6 +62,9 @@ final class LeaderFailureDetector {
     directContactNanos = NEVER;
     lastLogGrowthNanos = now.monotonicNanos();
     disconnected = false;
+    bucketHeartbeatNanos = NEVER;
+    leaderClientRequests = 0;
+    clientWaitingSinceNanos = Long.MAX_VALUE;
   }
 
   /**
@@ -64,6 +84,49 @@ final class LeaderFailureDetector {
     directContactNanos = now.monotonicNanos();
   }
 
+  /**
+   * Returns true if the leader's heartbeats are overdue, and none has ever arrived. A follower that
+   * has lost contact takes over instead of waiting for the bucket, which would slow every failover.
+   */
+  boolean needsBucketHeartbeats(Now now) {
+    long sinceNanos = Math.max(followingSinceNanos, registry.discoveryFinishedNanos());
+    return directContactNanos == NEVER
+        && sinceNanos < now.monotonicNanos() - 2 * timing.heartbeatInterval().toNanos();
+  }
+
+  /** Returns true if the leader has sent heartbeats through the bucket, but never directly. */
+  boolean isLeaderUnreachable() {
+    return directContactNanos == NEVER && bucketHeartbeatNanos != NEVER;
+  }
+
+  /** Records that a client was redirected to the leader, which it may be unable to reach. */
+  void onClientRedirected(Now now) {
+    clientWaitingSinceNanos = Math.min(clientWaitingSinceNanos, now.monotonicNanos());
+    lastRedirectNanos = now.monotonicNanos();
+  }
+
+  /**
+   * Resets the failure timeout, unless this replica has redirected clients for {@code
+   * step-down-after} and none has reached the leader. The leader is then cut off from the clients
+   * too.
+   *
+   * @return true if the timeout was reset
+   */
+  boolean onBucketHeartbeat(long clientRequests, RootManifest root, Now now) {
+    if (clientRequests != leaderClientRequests) {
+      leaderClientRequests = clientRequests;
+      clientWaitingSinceNanos = Long.MAX_VALUE;
+    }
+    long limitNanos =
+        timing.stepDownAfter().toNanos() + context.config().leaseWaitNanos(root.leaseMillis());
+    if (clientWaitingSinceNanos <= lastRedirectNanos - limitNanos) {
+      return false;
+    }
+    bucketHeartbeatNanos = now.monotonicNanos();
+    disconnected = false;
+    return true;
+  }
+
   /** Records that the log has grown. */
   void onLogGrowth(Now now) {
     lastLogGrowthNanos = now.monotonicNanos();
@@ -72,13 +135,15 @@ final class LeaderFailureDetector {
   /**
    * Records that the connection to the leader was lost. Disconnects are ignored during the first
    * failure timeout after this replica starts following a leader, so that a flapping connection
-   * does not cause repeated takeovers.
+   * does not cause repeated takeovers. They are also ignored if the leader is known to be
+   * unreachable.
    *
    * @return false if the disconnect is ignored
    */
   boolean onDisconnect(Now now) {
     boolean counts =
-        now.monotonicNanos() - followingSinceNanos >= timing.failureTimeout().toNanos();
+        now.monotonicNanos() - followingSinceNanos >= timing.failureTimeout().toNanos()
+            && !isLeaderUnreachable();
     disconnected |= counts;
     return counts;
   }
@@ -120,6 +185,7 @@ final class LeaderFailureDetector {
     if (timeoutStartNanos > now.monotonicNanos()) {
       return Long.MAX_VALUE;
     }
+    timeoutStartNanos = Math.max(timeoutStartNanos, bucketHeartbeatNanos);
     long logIdleAtNanos = lastLogGrowthNanos + timing.tailQuiet().toNanos();
     return Math.max(timeoutStartNanos + timeoutNanos(root), logIdleAtNanos) - now.monotonicNanos();
   }
@@ -129,7 +195,12 @@ final class LeaderFailureDetector {
     // The rank is the number of replicas that time out before this one.
     long rank = memberView.rank(leader);
     long timeoutNanos = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
-    if (directContactNanos == NEVER && registry.isRegistered(leader)) {
+    if (directContactNanos == NEVER) {
+      timeoutNanos += REQUESTS_PER_BUCKET_PING * requests.latencyNanos();
+    }
+    if (isLeaderUnreachable()) {
+      timeoutNanos += BucketSignal.heartbeatIntervalNanos(timing);
+    } else if (directContactNanos == NEVER && registry.isRegistered(leader)) {
       // Extend the timeout if the leader is registered but has never contacted this replica. It may
       // have crashed, but it may also still be connecting because this process has only just
       // started.

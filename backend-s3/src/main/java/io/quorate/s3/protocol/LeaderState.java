@@ -62,6 +62,7 @@ final class LeaderState implements AppendPipeline.Listener {
   private final StoreOutageDetector outage;
   private final LeadershipTransfer transfer;
   private final WriteProbe probe;
+  private final BucketHeartbeatWriter bucketHeartbeats;
   private final long stepDownNanos;
   private long nextSendNanos = Long.MAX_VALUE;
   private long resolvingSinceNanos;
@@ -112,6 +113,7 @@ final class LeaderState implements AppendPipeline.Listener {
     this.outage = new StoreOutageDetector(store, pipeline);
     this.transfer = new LeadershipTransfer(store, this::onOwnFenceMarker);
     this.probe = new WriteProbe(store);
+    this.bucketHeartbeats = new BucketHeartbeatWriter(store, epoch, this::pollRoot);
     this.stepDownNanos = context.config().timing().stepDownAfter().toNanos();
   }
 
@@ -125,6 +127,7 @@ final class LeaderState implements AppendPipeline.Listener {
       publisher.offer(newest);
     }
     pusher.sendHeartbeat(out);
+    bucketHeartbeats.start(now);
     long wait = context.config().leaseWaitNanos(leaseMillis);
     if (wait == 0) {
       startLeading(now, out);
@@ -299,7 +302,7 @@ final class LeaderState implements AppendPipeline.Listener {
   /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
     switch (state.phase()) {
-      case WAIT_LEASE -> pusher.sendHeartbeat(out);
+      case WAIT_LEASE -> sendHeartbeats(now, out);
       case LEADING, DRAINING -> {
         if (transfer.hasTimedOut(now)) {
           transfer.fail(
@@ -316,7 +319,7 @@ final class LeaderState implements AppendPipeline.Listener {
         if (isLeading() && recoveredNanos != Long.MAX_VALUE && tryRenewEpoch(now, out)) {
           return;
         }
-        pusher.sendHeartbeat(out);
+        sendHeartbeats(now, out);
         publisher.tick(now, out);
       }
       case STALLED -> {
@@ -340,6 +343,16 @@ final class LeaderState implements AppendPipeline.Listener {
     if (rootAgeNanos >= context.config().timing().rootPollInterval().toNanos()) {
       pollRoot(now, out);
     }
+  }
+
+  private void sendHeartbeats(Now now, Effects out) {
+    pusher.sendHeartbeat(out);
+    bucketHeartbeats.tick(peers(now.monotonicNanos()), now, out);
+  }
+
+  /** Records a client's request that only a leader can serve. */
+  void onClientRequest() {
+    bucketHeartbeats.onClientRequest();
   }
 
   private void pollRoot(Now now, Effects out) {
@@ -549,6 +562,7 @@ final class LeaderState implements AppendPipeline.Listener {
     return isLeading()
         && recoveredNanos == Long.MAX_VALUE
         && pipeline.isEmpty()
+        && !bucketHeartbeats.isActive(nowNanos)
         && peers(nowNanos).stream()
             .allMatch(peer -> reachable.test(peer.node()) || peer.silentNanos() > checkedNanos);
   }

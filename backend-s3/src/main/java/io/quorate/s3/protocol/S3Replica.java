@@ -242,11 +242,24 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
               "lease reads are disabled; set quorate.s3.lease to enable them"));
       return;
     }
+    if (!(consistency instanceof ReadConsistency.Bounded)) {
+      onClientRequest(now);
+    }
     LeaderState leaderState = leadership;
     if (leaderState != null) {
       leaderState.onRead(readId, consistency, now, out);
     } else {
       followerState.onRead(readId, consistency, now, out);
+    }
+  }
+
+  @Override
+  public void onClientRequest(Now now) {
+    LeaderState leaderState = leadership;
+    if (leaderState != null) {
+      leaderState.onClientRequest();
+    } else {
+      followerState.onClientRequest(now);
     }
   }
 
@@ -373,7 +386,10 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
         log.committed().slot(),
         leaderState == null ? List.of() : leaderState.peers(nowNanos),
         details.format(
-            rootCache.root(), leaderState == null ? null : leaderState.pipeline(), lastError));
+            rootCache.root(),
+            leaderState == null ? null : leaderState.pipeline(),
+            lastError,
+            followerState.unreachableLeader()));
   }
 
   @Override

@@ -2,6 +2,8 @@
 
 package io.quorate.s3.protocol;
 
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.append.AppendPipeline;
 import java.util.Collections;
@@ -16,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatusDetailsFormatter {
   private record CacheKey(
-      @Nullable RootManifest root, int inFlight, int window, @Nullable String lastError) {
+      @Nullable RootManifest root,
+      int inFlight,
+      int window,
+      @Nullable String lastError,
+      @Nullable NodeId unreachableLeader) {
     /**
      * Returns true if both cache keys are equal. Root manifests are compared by identity, because
      * comparing all their fields is slow.
@@ -27,7 +33,8 @@ final class StatusDetailsFormatter {
           && root == other.root
           && inFlight == other.inFlight
           && window == other.window
-          && Objects.equals(lastError, other.lastError);
+          && Objects.equals(lastError, other.lastError)
+          && Objects.equals(unreachableLeader, other.unreachableLeader);
     }
   }
 
@@ -40,15 +47,20 @@ final class StatusDetailsFormatter {
    * @param root the latest known root, or null if none has been read
    * @param pipeline the pipeline of this replica's epoch, or null if it owns none
    * @param lastError the latest store error, or null if there is none
+   * @param unreachableLeader the leader if its heartbeats arrive only through the bucket
    */
   SortedMap<String, String> format(
-      @Nullable RootManifest root, @Nullable AppendPipeline pipeline, @Nullable String lastError) {
+      @Nullable RootManifest root,
+      @Nullable AppendPipeline pipeline,
+      @Nullable String lastError,
+      @Nullable NodeId unreachableLeader) {
     CacheKey key =
         new CacheKey(
             root,
             pipeline == null ? 0 : pipeline.inFlight(),
             pipeline == null ? 0 : pipeline.window(),
-            lastError);
+            lastError,
+            unreachableLeader);
     if (!key.sameAs(cachedKey)) {
       cachedKey = key;
       details = Collections.unmodifiableSortedMap(format(key));
@@ -69,6 +81,14 @@ final class StatusDetailsFormatter {
     }
     if (key.lastError != null) {
       details.put("trouble", key.lastError);
+    }
+    if (key.unreachableLeader != null) {
+      details.put(
+          ReplicaStatus.LEADER_UNREACHABLE,
+          "no connection to the leader "
+              + key.unreachableLeader
+              + ", which is running and reaches the bucket. Check the replicas' addresses and the"
+              + " network between them");
     }
     return details;
   }

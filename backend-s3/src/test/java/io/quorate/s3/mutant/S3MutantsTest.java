@@ -15,6 +15,7 @@ import io.quorate.s3.scenario.ResumedEpochScenariosTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
+import io.quorate.s3.scenario.UnreachablePeersTest;
 import io.quorate.s3.world.BucketLossSimulation;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.Simulation;
@@ -45,6 +46,30 @@ final class S3MutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            SourceMutant.named("write no heartbeats to the bucket")
+                .replace(
+                    "io.quorate.s3.protocol.BucketHeartbeatWriter",
+                    "heartbeat.writeIfDue(epoch, clientRequests, now, out);",
+                    ""),
+            UnreachablePeersTest.class,
+            "idleGroupKeepsItsLeaderAndFollowersReportTheCause",
+            "the epoch after the links were cut"),
+        story(
+            SourceMutant.named("keep a leader that no client reaches")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderFailureDetector",
+                    "clientWaitingSinceNanos <= lastRedirectNanos - limitNanos",
+                    "false"),
+            UnreachablePeersTest.class,
+            "followerTakesOverForAWaitingWriter",
+            "the client is served"),
+        story(
+            SourceMutant.named("depose an unreachable leader that has clients")
+                .replace("io.quorate.s3.protocol.BucketHeartbeatWriter", "clientRequests++;", ""),
+            UnreachablePeersTest.class,
+            "leaderWithAReaderIsKeptAlthoughOthersWait",
+            "the epoch"),
         story(
             SourceMutant.named("do not retire a log whose root is briefly missing")
                 .replace(
@@ -106,8 +131,8 @@ final class S3MutantsTest implements MutantSuite {
             SourceMutant.named("count a probe as a write to the log")
                 .replace(
                     "io.quorate.s3.protocol.store.StoreRequestTracker",
-                    "!done.request.key().startsWith(probePrefix)",
-                    "true"),
+                    "done.request.key().startsWith(probePrefix)",
+                    "false"),
             DegradedStorageScenariosTest.class,
             "probesDoNotHideFailingLogWrites",
             "a leader that cannot append"),

@@ -144,6 +144,7 @@ public final class LostObjectTest {
 
   @Test
   void replicaRejectsEpochThatEndsBeforeItsCommitSlot() {
+    harness.run(Duration.ofSeconds(15)); // The leader stops looking for pings, so B takes over.
     bucket.remove(keys.slot(1, 30));
     leader.partitioned = true;
     harness.start(B);

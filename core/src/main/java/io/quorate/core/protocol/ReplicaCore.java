@@ -35,6 +35,12 @@ public interface ReplicaCore {
   default void expediteElection(Now now) {}
 
   /**
+   * Hints that clients have sent commands since the last call. The runtime has queued them if this
+   * replica leads, and redirected them otherwise. The default implementation does nothing.
+   */
+  default void onClientRequest(Now now) {}
+
+  /**
    * Called by the runtime before {@link #saturated}, with the number of commands that are waiting
    * to be proposed. The core can use this number to decide whether to wait for a larger batch. The
    * default implementation does nothing.

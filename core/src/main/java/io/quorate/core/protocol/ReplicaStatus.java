@@ -42,6 +42,9 @@ public record ReplicaStatus(
    */
   public static final String ASIDE = "aside";
 
+  /** The key of the detail that explains why a follower cannot reach its running leader. */
+  public static final String LEADER_UNREACHABLE = "leader_unreachable";
+
   /** The phase of a replica that has stopped its old backend and not yet started the new one. */
   public static final String SWITCHING = "switching";
 

@@ -77,6 +77,11 @@ public final class StoreRequestTracker {
     warning = null;
   }
 
+  /** Returns the latency of the slowest recent request. */
+  public long latencyNanos() {
+    return latencyNanos;
+  }
+
   /** Returns the backoff after the given failed attempt. Attempts are numbered from 1. */
   public long backoffNanos(int attempt) {
     return backoff.afterAttempt(attempt);
@@ -257,11 +262,14 @@ public final class StoreRequestTracker {
     if (isDefinite(result)) {
       latencyNanos = Math.max(now.monotonicNanos() - done.sentNanos, latencyNanos / 2);
     }
-    // A successful probe must not hide that the writes to the log fail.
-    if (!done.request.key().startsWith(probePrefix)) {
+    // A successful probe must not hide that other requests fail.
+    boolean probe = done.request.key().startsWith(probePrefix);
+    if (!probe) {
       (done.request.mutates() ? writes : reads).recordResult(result, now.monotonicNanos());
     }
-    recordError(done.request, result, out);
+    if (!probe || !isDefinite(result)) {
+      recordError(done.request, result, out);
+    }
     done.handler.accept(result, done.sentNanos, now, out);
   }
 

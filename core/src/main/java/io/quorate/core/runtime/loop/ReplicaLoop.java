@@ -46,6 +46,7 @@ public final class ReplicaLoop implements Actor {
   private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
 
+  private volatile boolean clientCommandSeen;
   private long appliedSeen;
   private boolean refused;
   private int completionsGathered;
@@ -97,6 +98,13 @@ public final class ReplicaLoop implements Actor {
    */
   public void startEarlyElection(Now now) {
     earlyElection.start(status.epoch(), now);
+  }
+
+  /** Records that a client's command was queued or redirected to the leader. Thread-safe. */
+  public void onClientCommand() {
+    if (!clientCommandSeen) {
+      clientCommandSeen = true;
+    }
   }
 
   /**
@@ -195,6 +203,10 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, maintenance.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
     due = Math.min(due, earlyElection.turn(core, out.role(), now));
+    if (clientCommandSeen) {
+      clientCommandSeen = false;
+      core.onClientRequest(now);
+    }
     if (out.deadlineNanos(core) <= now.monotonicNanos()) {
       core.step(Event.Tick.INSTANCE, now, out);
     }

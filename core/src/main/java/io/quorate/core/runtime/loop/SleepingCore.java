@@ -478,6 +478,11 @@ public final class SleepingCore implements ReplicaCore {
   }
 
   @Override
+  public void onClientRequest(Now now) {
+    core.onClientRequest(now);
+  }
+
+  @Override
   public void expediteElection(Now now) {
     core.expediteElection(now);
   }

@@ -195,6 +195,9 @@ final class CommandHandler {
     if (!admit(refusal, bytes, sink, tag)) {
       return false;
     }
+    if (kind != CommandKind.UNDER_EPOCH) {
+      loop.onClientCommand(); // A leader task does not show that clients can reach this replica.
+    }
     if (kind == CommandKind.SESSION) {
       long repeated =
           batcher.appendUnlessDuplicate(
@@ -350,6 +353,9 @@ final class CommandHandler {
       loop.sleep().onCallerWaiting();
       if (loop.isAwaitingLeader() && kind != CommandKind.UNDER_EPOCH) {
         return null;
+      }
+      if (kind != CommandKind.UNDER_EPOCH) {
+        loop.onClientCommand();
       }
       return Refusal.notLeader(role.leader());
     }

@@ -147,6 +147,9 @@ final class ReplicaHealthReporter {
           waitReason == null
               ? "no leader known: " + status.roleReason()
               : "waiting to join: " + waitReason;
+    } else if (status.details().containsKey(ReplicaStatus.LEADER_UNREACHABLE)) {
+      healthy = false;
+      health = status.details().getOrDefault(ReplicaStatus.LEADER_UNREACHABLE, "");
     } else if (loop.isStalled()) {
       // It stays healthy, because it may be receiving a snapshot, which a restart would abort.
       health = "behind the leader, and waiting for entries or a snapshot";

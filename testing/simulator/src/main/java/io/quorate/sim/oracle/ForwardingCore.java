@@ -18,6 +18,11 @@ public abstract class ForwardingCore implements ReplicaCore {
   }
 
   @Override
+  public void onClientRequest(Now now) {
+    core.onClientRequest(now);
+  }
+
+  @Override
   public void expediteElection(Now now) {
     core.expediteElection(now);
   }

@@ -1,0 +1,169 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.s3.S3Config;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
+import io.quorate.sim.objectstore.StoreOptions;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicas that reach the bucket but not each other, with the default settings. */
+public final class UnreachablePeersTest {
+  private static final Duration SETTLE = Duration.ofSeconds(20);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final S3ScenarioFixture b =
+      S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+  private final Scenario s = b.scenario();
+
+  /** Cuts all links, and waits until the first leader has learned of its successor. */
+  private SimNode cutAllLinks() {
+    s.cluster().nodes().forEach(s::isolate);
+    s.run(SETTLE);
+    assertThat(b.root().epoch()).as("the epoch after the links were cut").isEqualTo(2);
+    return s.leader();
+  }
+
+  private static ReplicaReport reportOf(SimNode node) {
+    return Objects.requireNonNull(node.report());
+  }
+
+  private void assertLeaderKept() {
+    assertThat(b.root().epoch()).as("the epoch").isEqualTo(2);
+    s.check();
+  }
+
+  @Test
+  void idleGroupKeepsItsLeaderAndFollowersReportTheCause() {
+    SimNode leader = cutAllLinks();
+    s.run(Duration.ofMinutes(12)); // Longer than member-timeout.
+    assertThat(reportOf(leader).healthy()).isTrue();
+    ReplicaReport follower = reportOf(s.follower(1));
+    assertThat(follower.healthy()).isFalse();
+    assertThat(follower.health()).startsWith("no connection to the leader " + leader.id());
+    s.heal();
+    s.run(Duration.ofSeconds(5));
+    assertThat(s.cluster().nodes()).allMatch(node -> reportOf(node).healthy());
+    assertLeaderKept();
+  }
+
+  @Test
+  void newClientsWriteAndReadWithoutATakeover() {
+    cutAllLinks();
+    for (int client = 3; client < 9; client++) {
+      s.await(s.client(client).put(1, client));
+      s.run(SETTLE);
+      Pending read = s.client(client + 6).get(1);
+      s.await(read);
+      assertThat(read.value()).isEqualTo(client);
+      s.run(SETTLE);
+    }
+    assertLeaderKept();
+  }
+
+  @Test
+  void requestThatIsNotRetriedCausesNoTakeover() {
+    cutAllLinks();
+    s.happens("read-from " + s.follower(1).id());
+    s.run(MINUTE);
+    assertLeaderKept();
+  }
+
+  @Test
+  void isolatedReplicaDoesNotDeposeItsSuccessor() {
+    s.isolate(s.leader());
+    s.run(MINUTE);
+    assertLeaderKept();
+  }
+
+  @Test
+  void slowStoreCausesNoTakeover() {
+    cutAllLinks();
+    s.happens("store-slow - by 800ms for 100s");
+    s.run(MINUTE);
+    assertLeaderKept();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"crash", "pause", "store-cut"})
+  void failedLeaderIsReplacedWithinThreeSeconds(String fault) {
+    SimNode leader = cutAllLinks();
+    s.happens(fault + " " + leader.id() + " for 1000s");
+    s.untilAnotherLeads(Duration.ofSeconds(3), leader);
+    s.run(MINUTE);
+    assertThat(b.root().epoch()).isEqualTo(3);
+    s.check();
+  }
+
+  @Test
+  void followerTakesOverForAWaitingWriter() {
+    callWithoutReachingTheLeader(true);
+  }
+
+  @Test
+  void followerTakesOverForAWaitingReader() {
+    callWithoutReachingTheLeader(false);
+  }
+
+  private void callWithoutReachingTheLeader(boolean write) {
+    SimNode leader = cutAllLinks();
+    s.happens("cut-client c1 " + leader.id());
+    s.happens("cut-client c2 " + leader.id());
+    Pending call = write ? s.client(1).put(1, 11) : s.client(1).get(1);
+    s.until(call::succeeded, Duration.ofSeconds(30), "the client is served");
+    s.check();
+  }
+
+  @Test
+  void leaderWithAWriterIsKeptAlthoughOthersWait() {
+    callTheLeaderWhileAnotherClientWaits(true);
+  }
+
+  @Test
+  void leaderWithAReaderIsKeptAlthoughOthersWait() {
+    callTheLeaderWhileAnotherClientWaits(false);
+  }
+
+  private void callTheLeaderWhileAnotherClientWaits(boolean write) {
+    SimNode leader = cutAllLinks();
+    s.happens("cut-client c1 " + leader.id());
+    s.client(1).put(1, 11);
+    for (int i = 0; i < 12; i++) {
+      s.await(write ? s.client(2).put(2, i) : s.client(2).get(2));
+      s.run(Duration.ofSeconds(5));
+    }
+    assertLeaderKept();
+  }
+
+  @Test
+  void connectedGroupDoesNotSignalThroughTheBucket() {
+    Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
+    SimNode old = s.leader();
+    b.transfer(null);
+    b.awaitNewLeader(old);
+    s.run(MINUTE);
+    s.crash(s.follower(1));
+    s.run(MINUTE);
+    assertThat(signals.holds()).isFalse();
+  }
+
+  @Test
+  void signalsEndAfterTheLinksAreRepaired() {
+    cutAllLinks();
+    s.heal();
+    s.run(SETTLE);
+    Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
+    s.run(MINUTE);
+    assertThat(signals.holds()).isFalse();
+  }
+}
