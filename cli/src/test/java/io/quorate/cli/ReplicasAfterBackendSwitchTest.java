@@ -405,6 +405,34 @@ final class ReplicasAfterBackendSwitchTest {
   }
 
   @Test
+  void stoppedGroupMovesToTheAddressesInItsFile() throws IOException {
+    startGroup("s3", 3);
+    switchTo("raft");
+    List<String> names = List.of("n1", "n2", "n3");
+    for (String name : names) {
+      cluster.stop(name);
+      configure("raft", "members.%s = \"%s\"".formatted(name, FreePorts.address()));
+    }
+
+    start("n1", "raft");
+    for (String name : List.of("n2", "n3")) {
+      // S3 replicas are often started with --join, which must not hide the edit.
+      Endpoint listed =
+          QuorateConfig.load(file("raft"), NodeId.of(name)).members().get(NodeId.of(name));
+      cluster.start(
+          QuorateConfig.joining(file("raft"), NodeId.of(name), Optional.of(listed), Map.of()));
+    }
+    awaitServing("raft");
+
+    for (String name : names) {
+      String address = cluster.node(name).address().toString();
+      runWithRetries("raft", "admin", "move", name, address);
+      assertThat(members()).contains(address);
+      awaitServing("raft");
+    }
+  }
+
+  @Test
   void preferredLeaderTakesOverAfterASwitch() throws IOException {
     settings = "leader { preferred = [n2], transfer-delay = 1 s }";
     startGroup("raft", 2);

@@ -200,8 +200,9 @@ final class ConfigReader {
       boolean membersRequired) {
     GroupId group = readGroupId();
     SortedMap<NodeId, Endpoint> members = readMembers(membersRequired);
+    boolean listsOwnAddress = true;
     if (requested != null && address != null) {
-      members.put(requested, address);
+      listsOwnAddress = address.equals(members.put(requested, address));
     }
     Optional<TlsSettings> tls = readTls();
     if (tls.isPresent()) {
@@ -266,6 +267,7 @@ final class ConfigReader {
         node,
         new GroupConfig(group, backend, members, tls, document.agreement(), transport),
         joins,
+        listsOwnAddress,
         bootstrap,
         document,
         dataDir.resolve(group.value()).resolve(node.value()),

@@ -376,7 +376,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   SortedMap<NodeId, Endpoint> addresses() {
     InitialMembership initial = members();
     SortedMap<NodeId, Endpoint> known =
-        new MemberAddresses<>(config.members(), Endpoint::parse)
+        memberAddresses()
             .atStart(
                 config.node(), initial.contacts(), initial.directory().members().configuration());
     if (!known.containsKey(config.node())) {
@@ -388,12 +388,16 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     return Collections.unmodifiableSortedMap(known);
   }
 
+  private MemberAddresses<Endpoint> memberAddresses() {
+    return new MemberAddresses<>(config.members(), config.listsOwnAddress(), Endpoint::parse);
+  }
+
   @Override
   public List<NodeId> peers() {
     List<SnapshotRef> snapshots = files.snapshots().found();
     InitialMembership current = members;
     SortedMap<NodeId, Endpoint> known =
-        new MemberAddresses<>(config.members(), Endpoint::parse)
+        memberAddresses()
             .ofPossiblePeers(
                 config.node(),
                 snapshots.isEmpty() ? new byte[0] : snapshots.getLast().configuration(),

@@ -33,6 +33,7 @@ public final class QuorateConfig {
   private final NodeId node;
   private final GroupConfig group;
   private final boolean joins;
+  private final boolean listsOwnAddress;
   private final Bootstrap bootstrap;
   private final ConfigDocument document;
   private final Path dataDirectory;
@@ -55,6 +56,7 @@ public final class QuorateConfig {
       NodeId node,
       GroupConfig group,
       boolean joins,
+      boolean listsOwnAddress,
       Bootstrap bootstrap,
       ConfigDocument document,
       Path dataDirectory,
@@ -79,6 +81,7 @@ public final class QuorateConfig {
     this.node = node;
     this.group = group;
     this.joins = joins;
+    this.listsOwnAddress = listsOwnAddress;
     this.bootstrap = bootstrap;
     this.document = document;
     this.dataDirectory = dataDirectory;
@@ -291,6 +294,11 @@ public final class QuorateConfig {
     return document.effective(ConfigSource.ROOT);
   }
 
+  /** Returns false if {@code --join} has added or replaced this replica's entry in the members. */
+  boolean listsOwnAddress() {
+    return listsOwnAddress;
+  }
+
   /** Returns the settings that decide how the replica starts. */
   StartupConfig startup() {
     return new StartupConfig(
@@ -321,6 +329,7 @@ public final class QuorateConfig {
         node,
         new GroupConfig(group(), name, members(), tls(), settings.agreement(), group.transport()),
         joins,
+        listsOwnAddress,
         bootstrap,
         settings,
         dataDirectory,

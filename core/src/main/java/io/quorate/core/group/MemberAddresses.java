@@ -12,14 +12,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides at which address a replica looks for each member. An address in the log takes precedence
- * over the configuration file. The log usually has no addresses for the initial members.
+ * over the configuration file. However, a file that lists the replica itself at a new address was
+ * edited for a move or a copy, so it takes precedence over the addresses that were logged before
+ * the start. The log usually has no addresses for the initial members.
  *
  * @param <A> the transport's type for addresses
  * @param listed the addresses in the configuration file
+ * @param listsOwnAddress false if the replica's own address comes from {@code --join} only, so that
+ *     it is no evidence that the file is up to date
  * @param parser converts an address in the log, or returns null to ignore it
  */
 public record MemberAddresses<A>(
-    SortedMap<NodeId, A> listed, Function<String, @Nullable A> parser) {
+    SortedMap<NodeId, A> listed, boolean listsOwnAddress, Function<String, @Nullable A> parser) {
+  /** Creates an instance for a transport, from the result of {@link #atStart}. */
+  public MemberAddresses(SortedMap<NodeId, A> initial, Function<String, @Nullable A> parser) {
+    this(initial, false, parser);
+  }
+
   /**
    * Returns the addresses with which a backend starts. For the replica's own address, the file
    * takes precedence, so that it can move.
@@ -34,6 +43,7 @@ public record MemberAddresses<A>(
       }
     });
     putLogged(stored.members(), known);
+    preferFileIfMoved(self, known);
     A own = listed.get(self);
     if (own != null) {
       known.put(self, own);
@@ -67,8 +77,16 @@ public record MemberAddresses<A>(
       putLogged(Configuration.decode(inSnapshot).members(), known);
     }
     putLogged(current.members(), known);
+    preferFileIfMoved(self, known);
     known.remove(self);
     return known;
+  }
+
+  private void preferFileIfMoved(NodeId self, SortedMap<NodeId, A> known) {
+    A logged = known.get(self);
+    if (listsOwnAddress && logged != null && !logged.equals(listed.get(self))) {
+      known.replaceAll(listed::getOrDefault);
+    }
   }
 
   private void putLogged(List<Member> members, Map<NodeId, A> known) {

@@ -60,7 +60,7 @@ final class SharedState {
     Seat seat = components.seat();
     Clock clock = components.clock();
     boolean onObjectStore = components.backend().needs().objects();
-    group = new MembershipTracker(storage.members(), components.transport(), seat.members());
+    group = new MembershipTracker(storage.members(), components.transport(), seat);
     if (restored != null) {
       group.onSnapshotInstalled(restored);
     }

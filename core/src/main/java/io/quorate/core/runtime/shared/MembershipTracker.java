@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
@@ -15,8 +16,10 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.Seat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +42,24 @@ public final class MembershipTracker {
   private final List<List<Member>> upToDate = new ArrayList<>();
 
   /**
+   * The stored addresses, if this replica started at another address than its stored one. They are
+   * withheld from the transport, which keeps those from {@link MemberAddresses#atStart} until the
+   * log changes them. Guarded by this.
+   */
+  private final Map<NodeId, String> beforeMove = new TreeMap<>();
+
+  /**
    * Creates the tracker.
    *
-   * @param initialVoters the voters to use until a configuration is found in the log or the data
-   *     directory
+   * @param seat supplies the voters until a configuration is found in the log or the data directory
    */
-  public MembershipTracker(Membership members, Transport transport, List<NodeId> initialVoters) {
+  public MembershipTracker(Membership members, Transport transport, Seat seat) {
     Configuration stored = members.configuration();
-    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(initialVoters) : stored;
+    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(seat.members()) : stored;
+    Member own = stored.member(seat.self());
+    if (own != null && !own.address().isEmpty() && !own.address().equals(seat.address())) {
+      stored.members().forEach(member -> beforeMove.put(member.node(), member.address()));
+    }
     this.members = members;
     this.transport = transport;
   }
@@ -106,8 +119,10 @@ public final class MembershipTracker {
   private void onCommitted(long slot, byte[] configuration) {
     if (configuration.length > 0
         && members.onCommitted(slot, Configuration.decode(configuration))) {
+      Configuration committed = members.configuration();
       synchronized (this) {
         upToDate.clear();
+        beforeMove.keySet().removeIf(node -> !isFromBeforeMove(committed.member(node)));
       }
       connect();
     }
@@ -136,7 +151,15 @@ public final class MembershipTracker {
       }
     }
     wanted.keySet().removeIf(skipped);
+    wanted.replaceAll((node, member) ->
+        isFromBeforeMove(member)
+            ? new Member(node, member.part(), "", member.inPlaceOf())
+            : member);
     transport.members(List.copyOf(wanted.values()));
+  }
+
+  private boolean isFromBeforeMove(@Nullable Member member) {
+    return member != null && member.address().equals(beforeMove.get(member.node()));
   }
 
   /**

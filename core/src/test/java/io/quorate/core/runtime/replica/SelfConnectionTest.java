@@ -40,7 +40,9 @@ final class SelfConnectionTest {
   private final ScriptedStateMachine machine = new ScriptedStateMachine();
   private final Applier applier = machine.newApplier();
   private final Membership members = Membership.unknown(SELF, 1);
-  private final MembershipTracker group = new MembershipTracker(members, null, List.of(SELF));
+  private final Seat seat =
+      new Seat(GroupId.of("g"), SELF, List.of(SELF), "", new SplittableRandom(1));
+  private final MembershipTracker group = new MembershipTracker(members, null, seat);
   private final StateMachineVersionManager versions =
       new StateMachineVersionManager(
           SELF, machine, true, true, group, new ApplyProgress(applier), new Batcher(1024, 1));
@@ -63,15 +65,7 @@ final class SelfConnectionTest {
   private final ReplicaEventQueue queue =
       new ReplicaEventQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
-      new PeerListener(
-          new Seat(GroupId.of("g"), SELF, List.of(SELF), "", new SplittableRandom(1)),
-          members,
-          versions,
-          verifier,
-          queue,
-          signal -> {},
-          () -> {},
-          () -> {});
+      new PeerListener(seat, members, versions, verifier, queue, signal -> {}, () -> {}, () -> {});
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {

@@ -25,6 +25,9 @@ class BackendSwitchMutantsTest implements MutantSuite {
   private static final String VALIDATOR =
       "io.quorate.core.runtime.switching.BackendSwitchValidator";
 
+  private static final String ADDRESSES = "io.quorate.core.group.MemberAddresses";
+  private static final String TRACKER = "io.quorate.core.runtime.shared.MembershipTracker";
+
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -39,6 +42,30 @@ class BackendSwitchMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        MutantCase.story(
+            SourceMutant.named("prefer logged addresses to an edited file")
+                .replace(ADDRESSES, "known.replaceAll(listed::getOrDefault);", ""),
+            BackendSwitchScenariosTest.class,
+            "stoppedGroupMovesAfterASwitchFromS3",
+            "the moved group elects a leader"),
+        MutantCase.story(
+            SourceMutant.named("return to logged addresses once the core has started")
+                .replace(TRACKER, "beforeMove.put(member.node(), member.address())", "{}"),
+            BackendSwitchScenariosTest.class,
+            "stoppedGroupMovesAfterASwitchFromS3",
+            "the moved group elects a leader"),
+        MutantCase.story(
+            SourceMutant.named("prefer an edited file to an address that is logged again")
+                .replace(TRACKER, "!isFromBeforeMove(committed.member(node))", "false"),
+            BackendSwitchScenariosTest.class,
+            "addressThatIsLoggedLaterOverridesAnEditedFile",
+            "the leader's addresses"),
+        MutantCase.story(
+            SourceMutant.named("prefer an outdated file after a move with --join")
+                .replace(ADDRESSES, "listsOwnAddress &&", ""),
+            BackendSwitchScenariosTest.class,
+            "replicaThatMovesWithJoinIgnoresItsOutdatedFile",
+            "the dialed addresses"),
         MutantCase.story(
             SourceMutant.named("do not replace the snapshot that a late peer needs")
                 .replace(DRIVER, "replica.replaceLostSnapshot();", ""),

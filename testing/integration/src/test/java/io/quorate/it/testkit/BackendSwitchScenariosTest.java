@@ -21,6 +21,7 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
@@ -152,6 +153,74 @@ public class BackendSwitchScenariosTest {
       s.until(empty::isLeader, TIMEOUT, "the empty replica leads");
       s.puts(1, 1, 0);
     }
+  }
+
+  @Test
+  public void stoppedGroupMovesAfterASwitchFromS3() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        group.switchTo(backend);
+        s.puts(1, 1, 0);
+
+        moveAllAndEditFiles(s);
+
+        s.until(() -> s.cluster().leader() != null, TIMEOUT, "the moved group elects a leader");
+        s.puts(1, 1, 0);
+        s.untilEqual();
+      }
+    }
+  }
+
+  @Test
+  public void addressThatIsLoggedLaterOverridesAnEditedFile() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      group.switchTo("raft");
+      moveAllAndEditFiles(s);
+      s.until(() -> s.cluster().leader() != null, TIMEOUT, "the moved group elects a leader");
+      s.puts(1, 1, 0);
+      SimNode leader = s.leader();
+      NodeId moved = s.follower(1).id();
+
+      // The second address is the one that the log had at the start.
+      for (String address : List.of("10.0.8.8:1", moved + ":1")) {
+        var request = new ChangeRequest(new MemberChange.Move(moved, address), null, false);
+        leader.order(new AdminCommand.ChangeMembers(request));
+        s.run(Duration.ofSeconds(1));
+
+        assertThat(NodeLocation.of(leader).known())
+            .as("the leader's addresses")
+            .containsEntry(moved, address);
+      }
+    }
+  }
+
+  @Test
+  public void replicaThatMovesWithJoinIgnoresItsOutdatedFile() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      group.switchTo("raft");
+      SimNode moved = s.follower(1);
+      NodeId peer = s.leader().id();
+      NodeLocation location = NodeLocation.of(moved);
+      location.relist(peer, "outdated:1");
+
+      location.moveTo("10.0.9.9:1", "10.0.9.9");
+      s.restart(moved);
+      s.run(Duration.ofSeconds(1));
+
+      assertThat(location.known()).as("the dialed addresses").containsEntry(peer, peer + ":1");
+    }
+  }
+
+  private static void moveAllAndEditFiles(Scenario s) {
+    for (SimNode node : s.cluster().nodes()) {
+      String ip = SimAddresses.of(s.cluster()).newIp();
+      NodeLocation.of(node).moveTo(ip + ":1", ip);
+      s.cluster().nodes().forEach(other -> NodeLocation.of(other).relist(node.id(), ip + ":1"));
+    }
+    s.cluster().nodes().forEach(s::restart);
   }
 
   @Test

@@ -3,6 +3,7 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.MemberAddresses;
 import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.net.SimTransport;
 import java.util.Map;
@@ -68,6 +69,29 @@ public final class NodeLocation {
   /** Replaces the addresses in the configuration file, which is read at the next start. */
   public void list(Map<NodeId, String> addresses) {
     listed = new TreeMap<>(addresses);
+  }
+
+  /** Changes one address in the configuration file, if it lists that member or is its own file. */
+  public void relist(NodeId member, String newAddress) {
+    if (listed.containsKey(member) || member.equals(node.id())) {
+      listed.put(member, newAddress);
+    }
+  }
+
+  /** Returns true if the addresses in the file have changed since the process started. */
+  public boolean isFileEdited() {
+    MemberAddresses<String> read = node.process().addresses();
+    return !read.listed().equals(listed()) || read.listsOwnAddress() != listsOwnAddress();
+  }
+
+  MemberAddresses<String> readFile() {
+    return new MemberAddresses<>(listed(), listsOwnAddress(), text -> text);
+  }
+
+  private boolean listsOwnAddress() {
+    // The operator merges the address of --join into the listed ones.
+    return address.equals(listed.get(node.id()))
+        && !(cluster.isOperated() && node.configFile().joins());
   }
 
   /** Returns the member addresses that the replica's transport dials and reports to clients. */

@@ -22,7 +22,6 @@ import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,8 @@ final class NodeProcess {
   private boolean mayHalt;
   private boolean staysHalted;
   private CrashSwitch crashSwitch = new CrashSwitch();
-  private SortedMap<NodeId, String> listed = new TreeMap<>();
+  private MemberAddresses<String> addresses =
+      new MemberAddresses<>(new TreeMap<>(), address -> address);
   private List<ServerConnection> connections = new ArrayList<>();
   private final List<LogClient> clients = new ArrayList<>();
   private @Nullable ReplicaLifecycle replica;
@@ -87,7 +87,7 @@ final class NodeProcess {
 
   /** Returns the addresses that the configuration file had when the process started. */
   MemberAddresses<String> addresses() {
-    return new MemberAddresses<>(listed, address -> address);
+    return addresses;
   }
 
   void expectHalt(boolean withoutRestart) {
@@ -108,7 +108,7 @@ final class NodeProcess {
       return;
     }
     runNumber++;
-    listed = node.location().listed();
+    addresses = node.location().readFile();
     crashSwitch = new CrashSwitch();
     // The label determines the random stream, so changing it would invalidate recorded seeds.
     SimRandom own = random.child("incarnation/" + runNumber);

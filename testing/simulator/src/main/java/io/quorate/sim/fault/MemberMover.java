@@ -107,7 +107,10 @@ final class MemberMover {
       Member member = members == null ? null : members.member(id);
       String address = NodeLocation.of(cluster.node(id)).address();
       if (world.now() >= dueNanos) {
-        updateConfigFiles(id, address);
+        cluster.nodes().forEach(node -> NodeLocation.of(node).relist(id, address));
+        if (leader == null && cluster.bucket() == null) {
+          restartIfSeveralMoved(cluster.node(id));
+        }
       }
       // S3 replicas register their own addresses.
       if (leader == null
@@ -126,13 +129,18 @@ final class MemberMover {
     });
   }
 
-  private void updateConfigFiles(NodeId moved, String address) {
-    for (SimNode node : cluster.nodes()) {
-      Map<NodeId, String> listed = NodeLocation.of(node).listed();
-      if (listed.containsKey(moved)) {
-        listed.put(moved, address);
-        NodeLocation.of(node).list(listed);
-      }
+  /**
+   * Moves that only a sealed bucket has registered can leave the group without a leader to which
+   * they could be announced. The manual then asks for a restart with the updated file.
+   */
+  private void restartIfSeveralMoved(SimNode node) {
+    Configuration known = committedAt(node);
+    if (known != null
+        && known.members().stream().filter(member -> !hasCurrentAddress(member)).count() > 1
+        && NodeLocation.of(node).isFileEdited()) {
+      world.coverage().hit("move.restarted with the updated file");
+      node.crash();
+      node.start();
     }
   }
 }
