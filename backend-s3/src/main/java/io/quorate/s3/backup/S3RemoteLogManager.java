@@ -178,7 +178,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       throws IOException {
     try (ObjectStore store = storeProvider.open()) {
       BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forBackups(store, storeProvider.waitStrategy());
+          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
       StoredRoot previous = read(blockingStore, keys.root());
       if (lastRootOf(id, previous, blockingStore) != null) {
         return;
@@ -250,7 +250,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   public void retire(UUID id, String successor) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
       BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forBackups(store, storeProvider.waitStrategy());
+          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
       RootManifest tombstone = writeTombstone(id, successor, blockingStore);
       if (tombstone != null) {
         new RetiredLogCleaner(blockingStore, keys, tombstone).run();

@@ -69,6 +69,17 @@ public final class BlockingObjectStoreClient {
   }
 
   /**
+   * Returns a wrapper for the steps of a backend switch. Its timeout does not grow, because a
+   * request that is lost at the end of an outage keeps the group waiting for that long. The store
+   * has passed a check with a shorter timeout, and allows more time for a large transfer.
+   */
+  public static BlockingObjectStoreClient forBackendSwitch(
+      ObjectStore store, WaitStrategy waitStrategy) {
+    return new BlockingObjectStoreClient(
+        store, waitStrategy, new RetryPolicy(10, ofSeconds(15), 0, ofMillis(100), ofHours(1)));
+  }
+
+  /**
    * Returns a wrapper for interactive commands, which retries without pausing and gives up after
    * about a minute.
    */

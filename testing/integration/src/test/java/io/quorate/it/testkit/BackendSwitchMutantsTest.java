@@ -94,6 +94,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "checkOfAHungStoreDoesNotBlockASwitchToAnotherBackend",
             "completes its checks"),
         MutantCase.story(
+            SourceMutant.named("let the store timeout of a switch grow")
+                .replace(
+                    "io.quorate.s3.request.BlockingObjectStoreClient",
+                    "ofSeconds(15), 0,",
+                    "ofSeconds(15), 2,"),
+            BackendSwitchScenariosTest.class,
+            "switchToS3ContinuesSoonAfterALongOutage",
+            "the switch continues"),
+        MutantCase.story(
             SourceMutant.named("wait forever for the peer that reported a switch")
                 .replace(DRIVER, "!waits && bucketHasLog()", "false"),
             BackendSwitchScenariosTest.class,

@@ -113,6 +113,21 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  public void switchToS3ContinuesSoonAfterALongOutage() {
+    try (var group = new BackendSwitchScenarioFixture("raft")) {
+      Scenario s = group.scenario;
+      LogSeal seal = group.checkSwitch("s3", List.of());
+      Hold outage = s.cluster().objectStore().hold(each -> true, 1_000);
+      var unused = group.requestSeal(seal);
+      s.run(Duration.ofSeconds(55));
+
+      outage.drop();
+
+      s.until(() -> s.node(1).generation() == 1, Duration.ofSeconds(20), "the switch continues");
+    }
+  }
+
+  @Test
   public void damagedSnapshotIsReplacedForAPeerThatMissedTheSwitch() {
     for (String backend : List.of("raft", "vsr", "paxos")) {
       try (var group = new BackendSwitchScenarioFixture("raft")) {
