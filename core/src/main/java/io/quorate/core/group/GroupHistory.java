@@ -32,7 +32,10 @@ public record GroupHistory(GroupIdentity id, List<GroupIdentity> ancestors) {
 
   /** Makes an immutable copy of the ancestors, without duplicates and without the id itself. */
   public GroupHistory {
-    ancestors = ancestors.stream().filter(other -> !other.equals(id)).distinct().toList();
+    ancestors =
+        ancestors.isEmpty()
+            ? List.of()
+            : ancestors.stream().filter(other -> !other.equals(id)).distinct().toList();
   }
 
   /** Returns a history without known ancestors. */

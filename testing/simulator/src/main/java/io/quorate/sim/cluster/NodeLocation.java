@@ -127,7 +127,7 @@ public final class NodeLocation {
    */
   @Nullable String addressOf(NodeId peer, Map<NodeId, String> addresses) {
     String found = addresses.get(peer);
-    return found == null && !cluster.isOperated() && cluster.machines().contains(peer)
+    return found == null && !cluster.isOperated() && cluster.hasMachine(peer)
         ? cluster.node(peer).location().address
         : found;
   }

@@ -127,12 +127,11 @@ public final class SimMachines {
   }
 
   private static boolean carriesHeartbeat(SimCluster group, NodeId from, NodeId to) {
+    if (!group.hasMachine(from) || !group.node(from).isUp() || group.node(from).isPaused()) {
+      return false;
+    }
     Link link = group.network().link(from.value(), to.value());
-    return group.hasMachine(from)
-        && group.node(from).isUp()
-        && !group.node(from).isPaused()
-        && !link.isCut()
-        && !link.isClogged();
+    return !link.isCut() && !link.isClogged();
   }
 
   /** Lets a live process report which of its replicas have stopped or started. */
