@@ -256,6 +256,22 @@ record AdmissionPolicy(
     return theirs.history().id().isKnown() ? null : peer + " does not know the group id yet";
   }
 
+  /**
+   * Returns true if the call may have been delayed, so that the caller never gets the reply. A
+   * record of it would keep this directory from {@linkplain DataLossDetector#needsNewCreationStamp
+   * raising its stamp}. A caller that gets the reply records this directory, even if it is
+   * rejected.
+   */
+  private boolean isFirstCallToReplacement() {
+    // Earlier releases send no addressee, and a peer without a members file records nothing.
+    return !dialed
+        && ours.isUnrecordedReplacement()
+        && !theirs.addressee().isEmpty()
+        && !theirs.greeting().starts().isEmpty()
+        && !theirs.hasMet(ours)
+        && !ours.hasMet(theirs);
+  }
+
   private Verdict checkOwnDirectory() {
     DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
     LocalDirectory own = ours.directory();
@@ -279,6 +295,9 @@ record AdmissionPolicy(
     if (loss == null && catchingUp && knowsEarlierHolder()) {
       // The peer would count this replica's vote as that of the earlier holder, whose log it lacks.
       return new Rejected(self + " is still catching up, and " + peer + " has missed its addition");
+    }
+    if (loss == null && isFirstCallToReplacement()) {
+      return new Rejected(self + " replaces a lost disk, and accepts the next call of " + peer);
     }
     if (loss == null) {
       return new Accepted(updatedRecord());

@@ -128,21 +128,12 @@ final class DataLossDetector {
   static boolean needsNewCreationStamp(PeerState replica, PeerState witness) {
     MemberDirectory own = replica.asMember();
     PeerRecord known = witness.receiver();
-    boolean isReplacement =
-        replica.greeting().recovering()
-            && own.creationStamp() > 0
-            && replica.directory().status() != LocalDirectory.Status.RECORDED;
     boolean isKnown =
         known.met() == null ? own.id() == known.directory().id() : witness.hasMet(replica);
-    // If the two have connected before, the witness's record is the later one. A successor would
-    // then have a higher stamp, so an equal one shows that the witness never got this side's reply.
-    boolean isTie =
-        own.creationStamp() == known.creationStamp()
-            && known.directory().isKnown()
-            && own.id() != known.directory().id();
-    return isReplacement
+    // If the two have connected before, the witness's record is the later one.
+    return replica.isUnrecordedReplacement()
         && !isKnown
         && own.creationStamp() <= known.creationStamp()
-        && (isTie || !replica.hasMet(witness));
+        && !replica.hasMet(witness);
   }
 }

@@ -63,6 +63,13 @@ record PeerState(
     return known != null && other.greeting.starts().contain(known.last());
   }
 
+  /** Returns true if the sender replaces a lost disk, and the log has not recorded it yet. */
+  boolean isUnrecordedReplacement() {
+    return greeting.recovering()
+        && asMember().creationStamp() > 0
+        && directory.status() != LocalDirectory.Status.RECORDED;
+  }
+
   /** Returns a slot at which the sender counts the receiver as a member, or -1. */
   long admitsAt() {
     Admission admission = greeting.admission();

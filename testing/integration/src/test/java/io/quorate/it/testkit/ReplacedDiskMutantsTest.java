@@ -94,9 +94,9 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "abandonedReplacementDoesNotTakeTheNameBack",
             "directory records"),
         scenario(
-            SourceMutant.named("raise an equal creation stamp only before the first call")
-                .replace(DETECTOR, "isTie ||", ""),
-            "lateCallsDoNotKeepAReplacementFromRaisingAnEqualCreationStamp",
+            SourceMutant.named("record a caller that may never get the reply")
+                .replace(ADMISSION, "loss == null && isFirstCallToReplacement()", "false"),
+            "lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp",
             "the peers have recorded the new disk"),
         scenario(
             SourceMutant.named("keep a creation stamp from a wrong clock")

@@ -79,30 +79,36 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void lateCallsDoNotKeepAReplacementFromRaisingAnEqualCreationStamp() {
+  void lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp() {
     for (String backend : BACKENDS) {
-      Scenario s = startAtLevelOne(backend);
-      SimNode node = s.follower(1);
-      List<SimNode> peers = s.cluster().nodes().stream().filter(each -> each != node).toList();
-      List<Handshake> delayed =
-          peers.stream().map(peer -> peer.membership().handshake(node.id())).toList();
-      long firstNanos = node.clock().now().wallNanos();
-      replaceDisk(s, node);
-      s.isolate(node);
-      node.clock().step(firstNanos - node.clock().now().wallNanos());
-      node.loseDisk();
-      node.start();
-      for (int i = 0; i < peers.size(); i++) {
-        assertThat(node.membership().admit(peers.get(i).id(), delayed.get(i), false, true))
-            .isNull();
-      }
-
-      s.heal();
-      s.run(PAUSE);
-
-      assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
-      s.check();
+      replaceTwiceWithLateCalls(backend, Duration.ofDays(1));
+      replaceTwiceWithLateCalls(backend, Duration.ZERO);
     }
+  }
+
+  private static void replaceTwiceWithLateCalls(String backend, Duration stampBehind) {
+    Scenario s = startAtLevelOne(backend);
+    SimNode node = s.follower(1);
+    List<SimNode> peers = s.cluster().nodes().stream().filter(each -> each != node).toList();
+    List<Handshake> delayed =
+        peers.stream().map(peer -> peer.membership().handshake(node.id())).toList();
+    s.run(PAUSE);
+    node.clock().step(stampBehind.toNanos());
+    long firstNanos = node.clock().now().wallNanos();
+    replaceDisk(s, node);
+    s.isolate(node);
+    node.clock().step(firstNanos - stampBehind.toNanos() - node.clock().now().wallNanos());
+    node.loseDisk();
+    node.start();
+    for (int i = 0; i < peers.size(); i++) {
+      var unused = node.membership().admit(peers.get(i).id(), delayed.get(i), false, true);
+    }
+
+    s.heal();
+    s.run(PAUSE);
+
+    assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
+    s.check();
   }
 
   @Test
