@@ -9,6 +9,7 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.recovery.LostDiskRecovery.Reply;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -161,15 +163,15 @@ final class PeerProbe implements StartupProbe {
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
   private static @Nullable BackendSwitchStatus findLatestSwitch(
       QuorateConfig config, Network network) {
-    return BackendSwitchStatus.latestSwitch(queryStatuses(config, network));
+    return Reply.latestSwitch(queryStatuses(config, network));
   }
 
   /** Returns the statuses of the other configured members that respond. */
-  static List<BackendSwitchStatus> queryStatuses(QuorateConfig config, Network network) {
+  static List<Reply> queryStatuses(QuorateConfig config, Network network) {
     List<NodeId> others =
         config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
     byte[] request = new BackendSwitchRequest.Status().encode();
-    NavigableMap<NodeId, BackendSwitchStatus> responses =
+    NavigableMap<NodeId, Map.Entry<NodeId, BackendSwitchStatus>> responses =
         queryAll(
             config,
             network::connectAsReplica,
@@ -177,11 +179,15 @@ final class PeerProbe implements StartupProbe {
             replica ->
                 replica
                     .introduction(BOOTSTRAP_TIMEOUT.toNanos())
-                    .thenCompose(unused ->
+                    .thenCompose(sender ->
                         new AdminRequestSender(replica.gateway())
-                            .query(Gateway.Subject.SWITCH, request))
-                    .thenApply(BackendSwitchStatus::decode));
-    return List.copyOf(responses.values());
+                            .query(Gateway.Subject.SWITCH, request)
+                            .thenApply(BackendSwitchStatus::decode)
+                            .thenApply(status -> Map.entry(sender.node(), status))));
+    List<Reply> replies = new ArrayList<>();
+    responses.forEach((expected, response) ->
+        replies.add(new Reply(expected, response.getKey(), response.getValue())));
+    return replies;
   }
 
   private static <T> NavigableMap<NodeId, T> queryAll(

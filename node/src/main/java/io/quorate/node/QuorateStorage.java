@@ -172,8 +172,8 @@ public final class QuorateStorage {
    */
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    List<BackendSwitchStatus> peers = PeerProbe.queryStatuses(config, plugins.network());
-    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
+    List<LostDiskRecovery.Reply> peers = PeerProbe.queryStatuses(config, plugins.network());
+    BackendSwitchStatus peer = LostDiskRecovery.Reply.latestSwitch(peers);
     Backend backend =
         peer == null
             ? plugins.backend()

@@ -15,7 +15,9 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,37 +30,60 @@ public final class LostDiskRecovery {
   private final GroupHistory history;
   private final byte[] hardState;
 
+  /** The status of the replica that answered at the configured address of {@code expected}. */
+  public record Reply(NodeId expected, NodeId sender, BackendSwitchStatus status) {
+    /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
+    public static @Nullable BackendSwitchStatus latestSwitch(Collection<Reply> replies) {
+      return BackendSwitchStatus.latestSwitch(replies.stream().map(Reply::status).toList());
+    }
+  }
+
   /**
    * Plans the recovery without writing anything.
    *
    * @param backend the group's current backend
-   * @param peers the statuses of the other configured members that have responded
+   * @param replies the replies from the addresses of the other configured members
    * @throws Backend.CannotRecover if the backend cannot recover a disk in a group of this size
    * @throws IllegalStateException if the group is switching its backend
    */
   public LostDiskRecovery(
-      NodeId self, List<NodeId> configured, Backend backend, Collection<BackendSwitchStatus> peers)
+      NodeId self, List<NodeId> configured, Backend backend, Collection<Reply> replies)
       throws Backend.CannotRecover {
     this.self = self;
     this.configured = configured;
-    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
+    BackendSwitchStatus peer = Reply.latestSwitch(replies);
     switched = peer == null ? null : recordOf(peer);
     // A seal belongs to one history, and the members that it lists may all have left since.
-    history = peer == null ? unanimousHistory(peers) : historyOf(peer);
+    history = peer == null ? unanimousHistory(replies, backend) : historyOf(peer);
     hardState =
         backend.afterLostDisk(peer == null ? configured.size() : peer.members().voters().size());
   }
 
-  /** Returns the history if every peer confirms it. Otherwise the first handshakes decide. */
-  private GroupHistory unanimousHistory(Collection<BackendSwitchStatus> peers) {
-    List<GroupHistory> reported =
-        peers.stream()
-            .filter(peer -> configured.stream().allMatch(peer.members()::has))
-            .map(LostDiskRecovery::historyOf)
-            .toList();
-    return reported.size() == configured.size() - 1 && Set.copyOf(reported).size() == 1
+  /**
+   * Returns the history if every peer confirms it, and they can elect a leader. Otherwise the first
+   * handshakes decide.
+   */
+  private GroupHistory unanimousHistory(Collection<Reply> replies, Backend backend) {
+    Map<NodeId, BackendSwitchStatus> peers = new HashMap<>();
+    for (Reply reply : replies) {
+      BackendSwitchStatus peer = reply.status();
+      if (reply.sender().equals(reply.expected())
+          && peer.backend().name().equals(backend.name())
+          && configured.stream().allMatch(peer.members()::has)) {
+        peers.put(reply.sender(), peer);
+      }
+    }
+    List<GroupHistory> reported = peers.values().stream().map(LostDiskRecovery::historyOf).toList();
+    boolean hasQuorum =
+        peers.values().stream()
+            .allMatch(peer -> peer.members().quorumHolds(voter -> canVote(peers.get(voter))));
+    return hasQuorum && reported.size() == configured.size() - 1 && Set.copyOf(reported).size() == 1
         ? reported.getFirst()
         : GroupHistory.UNKNOWN;
+  }
+
+  private static boolean canVote(@Nullable BackendSwitchStatus peer) {
+    return peer != null && peer.problem().isEmpty() && peer.lastSlot() != Long.MAX_VALUE;
   }
 
   private static GroupHistory historyOf(BackendSwitchStatus peer) {

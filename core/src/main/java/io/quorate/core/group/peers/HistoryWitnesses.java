@@ -38,7 +38,7 @@ final class HistoryWitnesses {
       replies.remove(peer);
     } else if (dialed) {
       replies.put(peer, extend(replies.get(peer), peer, theirs, nowNanos));
-    } else if (theirs.leads() && theirs.admitsAt() >= 0) {
+    } else if (isOurLeader(theirs)) {
       GroupIdentity id = theirs.history().id();
       leaderCalls.put(id, extend(leaderCalls.get(id), peer, theirs, nowNanos));
     }
@@ -47,13 +47,13 @@ final class HistoryWitnesses {
   private static Report extend(
       @Nullable Report earlier, NodeId peer, PeerState theirs, long nowNanos) {
     long firstNanos = earlier != null && isSame(earlier, theirs) ? earlier.firstNanos() : nowNanos;
-    return new Report(peer, theirs.history(), theirs.leads(), firstNanos, nowNanos);
+    return new Report(peer, theirs.history(), isOurLeader(theirs), firstNanos, nowNanos);
   }
 
   /** Returns why the history of a peer cannot be joined yet, or null if it can. */
   @Nullable String objectionTo(PeerState theirs) {
     boolean repeated = false;
-    boolean hasLeader = theirs.leads();
+    boolean hasLeader = isOurLeader(theirs);
     for (Report reply : replies.values()) {
       if (contradicts(reply, theirs)) {
         return otherHistoryMessage(reply);
@@ -67,7 +67,9 @@ final class HistoryWitnesses {
     if (!repeated) {
       return objectionToCaller(theirs);
     }
-    return hasLeader ? null : "the group's history is not confirmed until it has a leader";
+    return hasLeader
+        ? null
+        : "the group's history is not confirmed until its leader lists this replica";
   }
 
   private @Nullable String objectionToCaller(PeerState theirs) {
@@ -82,6 +84,11 @@ final class HistoryWitnesses {
       }
     }
     return null;
+  }
+
+  /** A leader that does not list this replica cannot complete its recovery. */
+  private static boolean isOurLeader(PeerState theirs) {
+    return theirs.leads() && theirs.admitsAt() >= 0;
   }
 
   private static boolean isSame(Report report, PeerState theirs) {

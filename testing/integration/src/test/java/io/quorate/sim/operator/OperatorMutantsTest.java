@@ -221,8 +221,26 @@ final class OperatorMutantsTest implements MutantSuite {
             "objectionOfAStoppedMachineExpires",
             "has recovered"),
         MutantCase.story(
+            SourceMutant.named("follow a leader that does not list the replica")
+                .replace(WITNESSES, "&& theirs.admitsAt() >= 0", ""),
+            WrongHolderTest.class,
+            "recoveringReplicaRejectsAnOldLeaderThatDoesNotListIt",
+            "the intact member"),
+        MutantCase.story(
+            SourceMutant.named("let any replica confirm the history")
+                .replace(LostDiskRecovery.class, "reply.sender().equals(reply.expected())", "true"),
+            WrongHolderTest.class,
+            "oldMachinesWithOtherNamesDoNotConfirmTheHistory",
+            "the stored history"),
+        MutantCase.story(
+            SourceMutant.named("let a minority confirm the history")
+                .replace(LostDiskRecovery.class, "return hasQuorum &&", "return"),
+            WrongHolderTest.class,
+            "oldMachinesWithoutAQuorumDoNotConfirmTheHistory",
+            "the stored history"),
+        MutantCase.story(
             SourceMutant.named("follow a history without a leader")
-                .replace(WITNESSES, "hasLeader = theirs.leads()", "hasLeader = true"),
+                .replace(WITNESSES, "hasLeader = isOurLeader(theirs)", "hasLeader = true"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsAnOldMachineAtAConfiguredAddress",
             "joins the old history"),

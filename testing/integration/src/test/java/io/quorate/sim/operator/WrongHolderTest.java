@@ -149,6 +149,33 @@ final class WrongHolderTest extends OperatorFixture {
     admin.awaitCaughtUp(inventory.intact());
   }
 
+  /** {@link HistoryChecker} cannot demand the opposite of a superseded group in this position. */
+  @Test
+  void restoredTestSystemAtThePreviousIpAddressOfARunningMemberStopsNothing() throws Exception {
+    SimNode first = create("raft");
+    SimNode moved = add("n2", "b");
+    add("n3", "c");
+    var file =
+        new ConfigFile(new TreeMap<>(Map.of(moved.id(), "test")), false, inventory.backend, 0);
+    SimNode test = fleet.provision(moved.id(), "test", file);
+    new RecoveryTools(fleet, random).restore(admin.backUp(first), List.of(test));
+    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    fleet.stop(moved);
+    addresses.publish("test", addresses.publishedIp("b"), 0);
+    addresses.publish("b", addresses.newIp(), 10 * Fleet.SECOND);
+    fleet.start(moved);
+    run(Fleet.SECOND);
+
+    admin.checker().stayQuietUntil(Long.MAX_VALUE); // It would write to the test system too.
+    fleet.start(test);
+    run(5 * Fleet.SECOND);
+
+    assertThat(NodeLocation.of(first).reach("b")).isSameAs(test);
+    assertThat(test.membership().history().ancestors()).contains(first.membership().identity());
+    fleet.stop(test);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
   /** A peer that replays the log drops a record whose slot precedes the addition. */
   @Test
   void newMemberHoldsItsNameFromTheSlotOfItsAddition() {
@@ -357,6 +384,92 @@ final class WrongHolderTest extends OperatorFixture {
     run(5 * Fleet.SECOND);
 
     assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveringReplicaRejectsAnOldLeaderThatDoesNotListIt() throws Exception {
+    SimNode first = create("raft");
+    RecoveryTools.Backup backup = admin.backUp(first);
+    admin.sleep(20 * Fleet.SECOND); // The old history gets to higher slots than the new one.
+    SimNode old = add("n2", "b");
+    admin.remove(first);
+    List.of(first, old).forEach(fleet::stop);
+    inventory.beginHistory();
+    SimNode restored = joining("n3", "c");
+    inventory.members.put(restored.id(), restored);
+    fleet.setFile(restored, inventory.currentFile());
+    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
+    fleet.start(restored);
+    admin.awaitCaughtUp(List.of(restored));
+    add("n2", "b");
+    SimNode recovering = prepare(add("n1", "a"));
+
+    startApart(recovering, old);
+    run(3 * Fleet.SECOND);
+    assertThat(old.isLeader()).isTrue();
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @Test
+  void oldMachinesWithOtherNamesDoNotConfirmTheHistory() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "c"), add("n3", "b"));
+
+    recoverAmong(lost, old);
+  }
+
+  @Test
+  void oldMachinesWithoutAQuorumDoNotConfirmTheHistory() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    add("n4", "d");
+
+    recoverAmong(lost, old);
+  }
+
+  /** Recovers a disk of a new history while old machines hold the addresses of both peers. */
+  private void recoverAmong(SimNode lost, List<SimNode> old) throws Backend.CannotRecover {
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    fleet.stop(lost);
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+    inventory.intact().forEach(fleet::stop);
+    old.forEach(fleet::start);
+    run(Fleet.SECOND);
+
+    new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)).recoverLostDisk(recovering);
+    fleet.start(recovering);
+    assertThat(recovering.membership().identity().isKnown()).as("the stored history").isFalse();
+    run(5 * Fleet.SECOND);
+
+    assertThat(old).as("the operator lets them run").allMatch(SimNode::isUp);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void operatorStopsAnOldLeaderOnlyWhileTheMembersAreSilent() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n4", "d"));
+    force(lost);
+    SimNode successor = add("n2", "b");
+    SimNode witness = add("n3", "c");
+    List.of(lost, successor).forEach(fleet::stop);
+    old.forEach(fleet::start);
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    inventory.members.put(lost.id(), recovering);
+
+    new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)).recoverLostDisk(recovering);
+    fleet.start(recovering);
+    run(20 * Fleet.SECOND);
+    assertThat(old).allMatch(SimNode::isUp).anyMatch(SimNode::isLeader);
+
+    fleet.stop(witness);
+    run(Fleet.SECOND);
+    assertThat(old.getFirst().isUp()).isFalse();
     admin.awaitCaughtUp(inventory.intact());
   }
 

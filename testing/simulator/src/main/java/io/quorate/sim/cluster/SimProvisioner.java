@@ -4,7 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
@@ -138,7 +138,7 @@ public final class SimProvisioner implements AutoCloseable {
   }
 
   /** Returns the statuses of the configured peers that answer a machine. */
-  public static List<BackendSwitchStatus> statusesSeenBy(SimNode node) {
+  public static List<LostDiskRecovery.Reply> statusesSeenBy(SimNode node) {
     return SimStartupProbe.statuses(node, node.configFile().peers());
   }
 

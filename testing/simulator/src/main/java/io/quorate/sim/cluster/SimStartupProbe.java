@@ -10,6 +10,7 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.recovery.LostDiskRecovery.Reply;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
@@ -38,12 +39,13 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   }
 
   static @Nullable BackendSwitchStatus latestSwitch(SimNode self, List<NodeId> peers) {
-    return BackendSwitchStatus.latestSwitch(statuses(self, peers));
+    return Reply.latestSwitch(statuses(self, peers));
   }
 
-  static List<BackendSwitchStatus> statuses(SimNode self, List<NodeId> peers) {
-    return responding(self, peers).values().stream()
-        .map(peer -> peer.lifecycle().status())
+  static List<Reply> statuses(SimNode self, List<NodeId> peers) {
+    return responding(self, peers).entrySet().stream()
+        .map(peer ->
+            new Reply(peer.getKey(), peer.getValue().id(), peer.getValue().lifecycle().status()))
         .toList();
   }
 

@@ -307,8 +307,9 @@ final class HistoryChecker {
     NodeLocation location = NodeLocation.of(from);
     String address = location.known().get(to.id());
     SimNode holder = location.holderOf(to.id());
-    // A replica dials neither itself nor a connected peer, so it cannot notice that an outdated DNS
-    // record leads from their address to another machine.
+    // The owner of the address is running, so only an outdated DNS record leads to the other
+    // machine. That could equally be a test system with a recycled IP address, which must not stop
+    // the group. It would send the same handshake, so a probe of the address could not decide.
     if (holder != null
         && holder.isUp()
         && !holder.equals(to)

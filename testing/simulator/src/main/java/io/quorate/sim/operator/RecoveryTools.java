@@ -64,8 +64,8 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   /** Runs {@code recover --lost-disk} with a clock that is off by the given time. */
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) throws Backend.CannotRecover {
     ConfigFile file = fleet.file(machine);
-    List<BackendSwitchStatus> peers = SimProvisioner.statusesSeenBy(machine);
-    BackendSwitchStatus peer = BackendSwitchStatus.latestSwitch(peers);
+    List<LostDiskRecovery.Reply> peers = SimProvisioner.statusesSeenBy(machine);
+    BackendSwitchStatus peer = LostDiskRecovery.Reply.latestSwitch(peers);
     Backend backend = fleet.backends().backend(peer == null ? file.backend() : peer.backend());
     new LostDiskRecovery(machine.id(), file.names(), backend, peers)
         .execute(
