@@ -127,8 +127,9 @@ record AdmissionPolicy(
     if (ours.cannotAdmit(theirs) || theirs.cannotAdmit(ours)) {
       return new Rejected("a replica that is still joining cannot admit another one");
     }
-    if (ours.cannotAdmitWiped(theirs) || theirs.cannotAdmitWiped(ours)) {
-      return new Rejected("a voter that has lost its data directory must first reach the leader");
+    if (cannotAdmitWipedPeer() || mustWaitAsWipedVoter()) {
+      return new Rejected(
+          "a voter that has lost its data directory must first reach the leader and a majority");
     }
     if (DataLossDetector.needsNewCreationStamp(ours, theirs)) {
       long stamp = theirs.receiver().creationStamp() + 1;
@@ -177,6 +178,29 @@ record AdmissionPolicy(
           : new Rejected(unverifiedClaimMessage());
     }
     return verdict;
+  }
+
+  /**
+   * Returns true if a record of the wiped peer could exclude its original disk, which may still
+   * come back. A leader takes that risk once no quorum can have counted the original.
+   */
+  private boolean cannotAdmitWipedPeer() {
+    if (!theirs.isWipedVoter() || !ours.receiver().equals(PeerRecord.NONE)) {
+      return false;
+    }
+    boolean mayHaveCounted =
+        latest.quorumHolds(voter -> !voter.equals(self) && !theirs.clearedBy().contains(voter));
+    // Earlier releases send no addressee, and do not report who has cleared them.
+    return !ours.leads() || (mayHaveCounted && !theirs.addressee().isEmpty());
+  }
+
+  /** Returns true until the peer has admitted this wiped voter, which would stop reporting that. */
+  private boolean mustWaitAsWipedVoter() {
+    // The earliest releases send no address, and the later ones admit it without conditions.
+    return ours.isWipedVoter()
+        && theirs.receiver().equals(PeerRecord.NONE)
+        && !theirs.address().isEmpty()
+        && !(theirs.leads() && theirs.addressee().isEmpty());
   }
 
   /**

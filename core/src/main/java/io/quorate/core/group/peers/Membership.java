@@ -23,7 +23,9 @@ import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -56,6 +58,10 @@ public final class Membership {
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
   private final HistoryWitnesses witnesses = new HistoryWitnesses();
+
+  /** See {@link PeerState#clearedBy}. */
+  private final SortedSet<NodeId> clearedBy = new TreeSet<>();
+
   private volatile PeerState.FeatureLevels levels =
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
   private volatile @Nullable String waitReason;
@@ -613,7 +619,8 @@ public final class Membership {
         !record.memberState().isConfirmed()
             || (record.directory().status() == LocalDirectory.Status.ADMITTED
                 && configurationSlot() < record.directory().slot()),
-        to.value());
+        to.value(),
+        List.copyOf(clearedBy));
   }
 
   /** Returns the part of the handshake that every release understands. */
@@ -664,9 +671,15 @@ public final class Membership {
     Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
     boolean catchingUp =
         status != null && !isRecovering() && isCatchingUp(replicaStatus().lastSlot());
+    PeerState ours = stateFor(from);
+    if (!ours.isWipedVoter()) {
+      clearedBy.clear();
+    } else if (compatible && theirs.isAddressedTo(self) && theirs.clears(ours)) {
+      clearedBy.add(from);
+    }
     var policy =
         new AdmissionPolicy(
-            self, record, latest, stateFor(from), from, theirs, dialed, catchingUp, witnesses);
+            self, record, latest, ours, from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       // A removed machine may be connected under this name. The log would displace it, but this

@@ -24,6 +24,8 @@ import java.util.List;
  * @param leads whether the sender is a leader, which shows that its group has a quorum
  * @param behind whether the sender has not yet applied the configuration that adds it
  * @param addressee the name of the replica that the sender expects, or empty for earlier releases
+ * @param clearedBy if the sender {@linkplain #isWipedVoter was wiped}, the peers that have reported
+ *     no other directory under its name
  */
 record PeerState(
     Greeting greeting,
@@ -35,7 +37,8 @@ record PeerState(
     boolean leads,
     boolean excluded,
     boolean behind,
-    String addressee) {
+    String addressee,
+    List<NodeId> clearedBy) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -93,20 +96,25 @@ record PeerState(
   }
 
   /**
-   * Returns true if the other side was wiped after the checks for a switch, and this side has
-   * neither a record of that name nor a log to offer. The original disk may still come back, and a
-   * record of the wiped one would exclude it.
+   * Returns true if the sender was wiped after the checks for a switch, and has not accepted a peer
+   * since.
    */
-  boolean cannotAdmitWiped(PeerState other) {
-    // The earliest releases send no address and do not report that they lead, so they are exempt.
-    return !leads
-        && !address.isEmpty()
-        && receiver.equals(PeerRecord.NONE)
-        && other.greeting.recovering()
-        && other.asMember().isKnown()
-        && other.asMember().creationStamp() == 0
-        && other.directory.status() == LocalDirectory.Status.INITIAL
-        && other.greeting.admission().word() == Admission.Word.UNDECIDED;
+  boolean isWipedVoter() {
+    return greeting.recovering()
+        && asMember().isKnown()
+        && asMember().creationStamp() == 0
+        && directory.status() == LocalDirectory.Status.INITIAL
+        && greeting.admission().word() == Admission.Word.UNDECIDED;
+  }
+
+  /**
+   * Returns true if this side keeps its log, and knows no other directory under the other's name.
+   */
+  boolean clears(PeerState other) {
+    return !greeting.recovering()
+        && !excluded
+        && !history.relationTo(other.history).differs()
+        && (receiver.equals(PeerRecord.NONE) || hasMet(other));
   }
 
   /**
@@ -130,7 +138,8 @@ record PeerState(
         leads,
         excluded,
         behind,
-        addressee);
+        addressee,
+        clearedBy);
   }
 
   boolean usesObjectStore() {
@@ -146,9 +155,10 @@ record PeerState(
     out.putText(address).putLong(known.id()).putLong(known.creationStamp()).putLong(known.slot());
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
-    return new Handshake(
-        greeting,
-        out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee).toBytes());
+    out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee);
+    out.putInt(clearedBy.size());
+    clearedBy.forEach(peer -> out.putText(peer.value()));
+    return new Handshake(greeting, out.toBytes());
   }
 
   /**
@@ -169,28 +179,48 @@ record PeerState(
           false,
           false,
           false,
-          "");
+          "",
+          List.of());
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
     List<GroupIdentity> ancestors = new ArrayList<>();
     for (int count = in.getCount(Long.BYTES); count > 0; count--) {
       ancestors.add(new GroupIdentity(in.getLong()));
     }
-    return new PeerState(
-        greeting,
-        new GroupHistory(greeting.identity(), ancestors),
+    var directory =
         new LocalDirectory(
-            in.getLong(), statusOf(in.getByte()), in.getLong(), new GroupIdentity(in.getLong())),
-        in.getText().replaceAll("\\s", ""), // The members file stores it as one word.
+            in.getLong(), statusOf(in.getByte()), in.getLong(), new GroupIdentity(in.getLong()));
+    String address = in.getText().replaceAll("\\s", ""); // The members file stores it as one word.
+    var receiver =
         new PeerRecord(
             new MemberDirectory(in.getLong(), in.getLong(), in.getLong()),
             greeting.receiver(),
-            in.getText()),
-        new FeatureLevels(in.getInt(), in.getInt(), in.getInt()),
-        in.getFlag(),
-        in.getFlag(),
-        in.getFlag(),
-        in.remaining() > 0 ? in.getText() : "");
+            in.getText());
+    var levels = new FeatureLevels(in.getInt(), in.getInt(), in.getInt());
+    boolean leads = in.getFlag();
+    boolean excluded = in.getFlag();
+    boolean behind = in.getFlag();
+    boolean hasMore = in.remaining() > 0; // The extension of release 93c39806 ends here.
+    return new PeerState(
+        greeting,
+        new GroupHistory(greeting.identity(), ancestors),
+        directory,
+        address,
+        receiver,
+        levels,
+        leads,
+        excluded,
+        behind,
+        hasMore ? in.getText() : "",
+        hasMore ? readNames(in) : List.of());
+  }
+
+  private static List<NodeId> readNames(ByteReader<IllegalArgumentException> in) {
+    List<NodeId> names = new ArrayList<>();
+    for (int count = in.getCount(1); count > 0; count--) {
+      names.add(NodeId.of(in.getText()));
+    }
+    return names;
   }
 
   private static LocalDirectory.Status statusOf(int number) {

@@ -359,7 +359,8 @@ final class AdmissionPolicyTest {
   void extensionMayBeLongerButNotShorter() {
     Handshake sent = n2.replica.handshake(N1);
     int length = sent.extension().length;
-    int released = length - Integer.BYTES - N1.value().length(); // 93c39806 names no addressee.
+    // Release 93c39806 sends neither the addressee nor the list of names after it.
+    int released = length - 2 * Integer.BYTES - N1.value().length();
     for (int cut = 1; cut < length + 8; cut++) {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));
       assertThat(n1.replica.admit(N2, received, true, true) == null)

@@ -143,12 +143,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "leads alone"),
         MutantCase.story(
             SourceMutant.named("let any peer admit a wiped voter")
-                .replace(
-                    ADMISSION,
-                    "ours.cannotAdmitWiped(theirs) || theirs.cannotAdmitWiped(ours)",
-                    "false"),
+                .replace(ADMISSION, "cannotAdmitWipedPeer() || mustWaitAsWipedVoter()", "false"),
             ReusedNameTest.class,
             "voterThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter",
+            "the intact member"),
+        MutantCase.story(
+            SourceMutant.named("let a leader admit a wiped voter without a majority")
+                .replace(ADMISSION, "mayHaveCounted &&", "false &&"),
+            ReusedNameTest.class,
+            "leaderThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter",
             "the intact member"),
         MutantCase.story(
             SourceMutant.named("stay connected to a displaced machine")

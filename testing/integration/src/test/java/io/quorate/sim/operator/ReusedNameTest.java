@@ -130,6 +130,36 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @Test
+  void leaderThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter() {
+    SimNode original = create("s3");
+    SimNode checked = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(original, checked));
+    fleet.stop(original);
+    fleet.start(skipped);
+    admin.sleep(5 * Fleet.SECOND);
+    for (int i = 0; i < 20 && !skipped.isLeader(); i++) {
+      fleet.stop(checked);
+      fleet.start(checked);
+      admin.sleep(3 * Fleet.SECOND);
+    }
+    assertThat(skipped.isLeader()).isTrue();
+    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
+    inventory.substitutes.put(empty.id(), empty);
+    fleet.cluster().network().link(checked.toString(), empty.toString()).cut();
+    fleet.start(empty);
+    admin.sleep(3 * Fleet.SECOND);
+    assertThat(hasRole(empty, Role.RECOVERING)).isTrue();
+
+    fleet.stop(empty);
+    inventory.substitutes.clear();
+    fleet.start(original);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @Test
   void oldMachineStopsAlthoughItsNameIsConnected() {
     SimNode old = create("raft");
     add("n2", "b");
