@@ -98,23 +98,24 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public @Nullable UUID id() throws IOException {
+    LogState state = state();
+    return state == null || state.retired() ? null : state.id();
+  }
+
+  @Override
+  public @Nullable LogState state() throws IOException {
     try (ObjectStore store = storeProvider.open()) {
       StoredRoot root = readRootOrFailQuickly(store);
-      return root == null || root.manifest.isRetired() ? null : root.manifest.group();
+      return root == null
+          ? null
+          : new LogState(root.manifest.group(), root.manifest.epoch(), root.manifest.isRetired());
     }
   }
 
   @Override
-  public long retiredEpoch() throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      StoredRoot root = readRootOrFailQuickly(store);
-      return root != null && root.manifest.isRetired() ? root.manifest.epoch() : 0;
-    }
-  }
-
-  @Override
-  public long lastSeenEpoch(byte[] hardState) {
-    return HardState.decode(hardState).epoch();
+  public @Nullable LogState lastSeen(byte[] hardState) {
+    HardState seen = HardState.decode(hardState);
+    return seen.version() == 0 ? null : new LogState(seen.group(), seen.epoch(), false);
   }
 
   @Override

@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RemoteLogManager {
   /**
+   * A log at the time when its root was read.
+   *
+   * @param epoch the log's last epoch at that time
+   */
+  record LogState(UUID id, long epoch, boolean retired) {}
+
+  /**
    * Returns true if both logs are known to be at the same location in the same object store. Does
    * not block.
    */
@@ -33,20 +40,21 @@ public interface RemoteLogManager {
   @Nullable UUID id() throws IOException;
 
   /**
-   * Returns the last epoch of the retired log at this location, or 0 if there is none.
+   * Returns the latest log at this location, even if it is retired, or null if there is none.
    *
    * @throws IOException if the store cannot be read
    */
-  default long retiredEpoch() throws IOException {
-    return 0;
+  default @Nullable LogState state() throws IOException {
+    UUID id = id();
+    return id == null ? null : new LogState(id, 0, false);
   }
 
   /**
-   * Returns the last epoch that a replica with this hard state has read from the store, or 0 if it
+   * Returns the log that a replica with this hard state has last read from the store, or null if it
    * is unknown. Does not block.
    */
-  default long lastSeenEpoch(byte[] hardState) {
-    return 0;
+  default @Nullable LogState lastSeen(byte[] hardState) {
+    return null;
   }
 
   /**

@@ -57,11 +57,14 @@ final class BackendDirectoryManager {
     SnapshotRef newest = newestSnapshot();
     LogSeal saved = newest == null ? null : LogSeal.of(newest);
     BackendMetadata current = record;
-    initialHardState = current == null && newest == null ? environment.storedHardState() : null;
     initial =
         current == null
             ? policy.originalBackend(environment.storedBackend(), saved)
             : policy.switchedBackend(current.history(), saved);
+    initialHardState =
+        current == null && environment.usesObjectStore(initial)
+            ? environment.storedHardState()
+            : null;
     if (current != null && !initial.equals(current.backend())) {
       // Record the new endpoint, so that the replica never falls back to the old one.
       BackendMetadata moved = current.withSettings(initial, initial);
@@ -138,9 +141,14 @@ final class BackendDirectoryManager {
         || (start != 0 && start == seal.knownStarts().getOrDefault(self, 0L));
   }
 
-  /** Returns the last epoch that an earlier process without a snapshot saw in the log, or 0. */
-  long storedEpoch(RemoteLogManager log) {
-    return initialHardState == null ? 0 : log.lastSeenEpoch(initialHardState);
+  /** Returns the remote log that the directory belongs to, or null if that is unknown. */
+  RemoteLogManager.@Nullable LogState storedLog() {
+    RemoteLogManager log = environment.remoteLog(backend());
+    BackendMetadata current = record;
+    if (log != null && current != null) {
+      return new RemoteLogManager.LogState(current.seal().id(), current.seal().epochFloor(), false);
+    }
+    return log == null || initialHardState == null ? null : log.lastSeen(initialHardState);
   }
 
   /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */

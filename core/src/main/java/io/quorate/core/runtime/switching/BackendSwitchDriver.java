@@ -12,10 +12,13 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
+import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
+import io.quorate.core.runtime.switching.MissedSwitchPolicy.Decision;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -23,6 +26,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +71,9 @@ final class BackendSwitchDriver implements Actor {
 
   /** The history of the peer that was last asked for a snapshot, or null if there is none. */
   private @Nullable GroupHistory source;
+
+  /** The ids of the seals that may be followed. A retry must not wait for the bucket again. */
+  private final Set<UUID> accepted = new TreeSet<>();
 
   private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
@@ -309,25 +317,9 @@ final class BackendSwitchDriver implements Actor {
           nowNanos,
           SLOW_POLL_NANOS,
           () -> replica == null ? 0 : replica.components().host().reservePoll());
-      List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
-          peers.statuses().entrySet().stream()
-              .filter(peer -> isAhead(peer.getValue(), replica))
-              .sorted(Comparator.comparingInt(peer -> -peer.getValue().generation()))
-              .toList();
       // Further responses may confirm the switch, which avoids a wait for an unavailable bucket.
-      boolean waits = replica == null && directory.usesObjectStore() && !peers.hasPolledAll();
-      if (!ahead.isEmpty() && !waits) {
-        Map.Entry<NodeId, BackendSwitchStatus> source = ahead.get(failures % ahead.size());
-        if (failures > 0 && !peers.wasPolledSince(source.getKey(), retryNanos)) {
-          return; // A busy peer has already deleted the snapshot that it reported before the pause.
-        }
-        if (!bucketOverrules(replica, source.getKey(), source.getValue())) {
-          follow(replica, source.getKey(), source.getValue());
-        } else if (replica == null) {
-          owner.resumeStoredBackend();
-        }
-      } else if (owner.state() == LifecycleState.SWITCHING && !waits && bucketHasLog()) {
-        owner.resumeStoredBackend(); // The peer that reported a switch at startup is gone.
+      if (replica != null || !directory.usesObjectStore() || peers.hasPolledAll()) {
+        chooseSource(replica);
       }
     }
     SnapshotFetcher fetcher = download;
@@ -337,62 +329,96 @@ final class BackendSwitchDriver implements Actor {
     }
   }
 
-  /** A log that was sealed since counts too, because a replica that reads it finds the seal. */
-  private boolean bucketHasLog() throws IOException {
-    RemoteLogManager log = environment.remoteLog(directory.backend());
-    return log != null && log.id() != null;
+  /** Follows one of the peers that the {@link MissedSwitchPolicy} accepts, or else the bucket. */
+  private void chooseSource(@Nullable Replica replica) throws IOException {
+    List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
+        peers.statuses().entrySet().stream()
+            .filter(peer -> isAhead(peer.getValue()))
+            .sorted(Comparator.comparingInt(peer -> -peer.getValue().generation()))
+            .toList();
+    Bucket bucket = new Bucket.NotRead();
+    Map.Entry<NodeId, BackendSwitchStatus> rejected = null;
+    for (int i = 0; i < ahead.size(); i++) {
+      Map.Entry<NodeId, BackendSwitchStatus> peer = ahead.get((failures + i) % ahead.size());
+      Decision decision = decide(replica, bucket, peer.getValue());
+      if (decision == Decision.READ_BUCKET) {
+        bucket = readBucket();
+        decision = decide(replica, bucket, peer.getValue());
+      }
+      if (decision == Decision.FOLLOW_PEER) {
+        accepted.add(offeredSeal(peer.getValue()).id());
+        // A busy peer has already deleted the snapshot that it reported before a pause.
+        if (failures == 0 || peers.wasPolledSince(peer.getKey(), retryNanos)) {
+          follow(replica, peer.getKey(), peer.getValue());
+        }
+        return;
+      }
+      rejected = peer;
+    }
+    boolean isWaiting = owner.state() == LifecycleState.SWITCHING;
+    if (isWaiting && bucket instanceof Bucket.NotRead) {
+      bucket = readBucket();
+    }
+    if (bucket instanceof Bucket.Holds holds && !holds.log().retired()) {
+      owner.resumeStoredBackend(); // If the log was sealed since, the replica will find the seal.
+    } else if (rejected != null && !(bucket instanceof Bucket.NotRead)) {
+      throw cannotConfirm(rejected.getKey(), rejected.getValue(), bucket);
+    } else if (bucket instanceof Bucket.Unreadable unreadable) {
+      throw new IOException(unreadable.reason());
+    }
   }
 
-  /** Returns true if the peer has a snapshot that continues this history in a later backend. */
-  private boolean isAhead(BackendSwitchStatus peer, @Nullable Replica replica) {
+  /** Returns true if the peer has a snapshot from which a later backend can start. */
+  private boolean isAhead(BackendSwitchStatus peer) {
     SnapshotRef snapshot = peer.snapshot();
-    LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);
     return peer.generation() > directory.generation()
         && peer.identity().isKnown()
         && !peer.isSupersededBy(peers.statuses().values())
-        && seal != null
-        && seal.generation() == peer.generation()
-        && (replica == null || seal.canFollowEpoch(replica.epoch()));
+        && snapshot != null
+        && LogSeal.generationOf(LogSeal.of(snapshot)) == peer.generation();
   }
 
-  /**
-   * Returns true if an empty S3 replica must get its state from its bucket instead of the peer.
-   * Such a replica does not know its generation, so even a peer that has missed the switch to this
-   * bucket appears to be ahead. That peer would exclude it for having lost its log.
-   *
-   * @throws IOException if the peer may be outdated, and the bucket has no state to offer
-   */
-  private boolean bucketOverrules(
-      @Nullable Replica replica, NodeId peer, BackendSwitchStatus status) throws IOException {
-    LogSeal seal = Objects.requireNonNull(status.seal());
+  /** Differs from {@link BackendSwitchStatus#seal} if the peer has applied a further seal. */
+  private static LogSeal offeredSeal(BackendSwitchStatus peer) {
+    return Objects.requireNonNull(LogSeal.of(Objects.requireNonNull(peer.snapshot())));
+  }
+
+  private Decision decide(@Nullable Replica replica, Bucket bucket, BackendSwitchStatus peer) {
+    LogSeal seal = offeredSeal(peer);
+    LogState stored = directory.storedLog();
+    var local =
+        new MissedSwitchPolicy.Local(
+            directory.generation(),
+            !directory.usesObjectStore()
+                || directory.predates(seal)
+                || accepted.contains(seal.id())
+                || (replica != null && replica.appliedSlot() > 0),
+            stored,
+            Math.max(stored == null ? 0 : stored.epoch(), replica == null ? 0 : replica.epoch()),
+            replica != null && replica.haltReason() != null);
+    return MissedSwitchPolicy.decide(local, bucket, seal, isConfirmed(peer));
+  }
+
+  private Bucket readBucket() {
     RemoteLogManager log = environment.remoteLog(directory.backend());
-    if (log == null || directory.predates(seal)) {
-      return false;
-    }
-    long seenEpoch = Math.max(directory.storedEpoch(log), replica == null ? 0 : replica.epoch());
-    // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
-    boolean confirmed = (seenEpoch > 0 && seenEpoch < seal.epochFloor()) || isConfirmed(status);
-    boolean running = replica != null && replica.haltReason() == null;
-    if ((confirmed && !running) || (replica != null && replica.appliedSlot() > 0)) {
-      return false;
-    }
     try {
-      UUID id = log.id();
-      if (id == null && !confirmed && log.retiredEpoch() >= seal.epochFloor()) {
-        throw new IOException("it held a later log, which was deleted in another switch");
-      }
-      return id != null && !id.equals(seal.id()) && !id.equals(seal.predecessorLog());
+      LogState state = log == null ? null : log.state();
+      return state == null ? new Bucket.Empty() : new Bucket.Holds(state);
     } catch (IOException e) {
-      if (confirmed) {
-        return false; // The store may have been shut down after the switch.
-      }
-      throw new IOException(
-          ("this replica has no snapshot, and its bucket cannot confirm the switch to %s that %s"
-                  + " reports: %s. Start the other members. If the bucket is gone, you can also"
-                  + " configure the current backend and restart with an empty directory")
-              .formatted(status.backend().name(), peer, e.getMessage()),
-          e);
+      return new Bucket.Unreadable(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static IOException cannotConfirm(NodeId peer, BackendSwitchStatus status, Bucket bucket) {
+    String reason =
+        bucket instanceof Bucket.Unreadable unreadable
+            ? unreadable.reason()
+            : "its log was deleted in another switch";
+    return new IOException(
+        ("this replica has no snapshot, and its bucket cannot confirm the switch to %s that %s"
+                + " reports: %s. Start the other members. If the bucket is gone, you can also"
+                + " configure the current backend and restart with an empty directory")
+            .formatted(status.backend().name(), peer, reason));
   }
 
   /**
@@ -408,7 +434,7 @@ final class BackendSwitchDriver implements Actor {
   private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)
       throws IOException {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
-    LogSeal seal = Objects.requireNonNull(LogSeal.of(snapshot));
+    LogSeal seal = offeredSeal(status);
     if (replica != null && !directory.usesObjectStore()) {
       boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
       boolean isMember = replica.components().storage().members().isMember();
@@ -478,6 +504,7 @@ final class BackendSwitchDriver implements Actor {
     owner.switchTo(plan, snapshot, wasLeader);
     wasLeader = false;
     source = null;
+    accepted.clear();
     oldLogChecked = false;
     wake.run();
   }

@@ -103,14 +103,32 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "switchToS3ContinuesSoonAfterALongOutage",
             "the switch continues"),
         MutantCase.story(
+            SourceMutant.named("follow a switch from another log")
+                .replace(
+                    "io.quorate.core.runtime.switching.MissedSwitchPolicy",
+                    "excludes(seal, own, local)",
+                    "false"),
+            BackendSwitchScenariosTest.class,
+            "s3ReplicaDoesNotFollowASwitchFromAnotherLog",
+            "the generation of the foreign replica"),
+        MutantCase.story(
+            SourceMutant.named("let the store timeout grow while the old log is deleted")
+                .replace(
+                    "io.quorate.s3.request.BlockingObjectStoreClient",
+                    "ofSeconds(15), 0,",
+                    "ofSeconds(15), 2,"),
+            BackendSwitchScenariosTest.class,
+            "deletionOfTheOldLogResumesSoonAfterALongOutage",
+            "reaches phase ACTIVE"),
+        MutantCase.story(
             SourceMutant.named("wait forever for the peer that reported a switch")
-                .replace(DRIVER, "!waits && bucketHasLog()", "false"),
+                .replace(DRIVER, "isWaiting && bucket instanceof Bucket.NotRead", "false"),
             BackendSwitchScenariosTest.class,
             "emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone",
             "the empty replica leads"),
         MutantCase.story(
             SourceMutant.named("retry a download with an outdated status")
-                .replace(DRIVER, "failures > 0 &&", "false &&"),
+                .replace(DRIVER, "failures == 0 ||", "true ||"),
             BackendSwitchScenariosTest.class,
             "downloadIsRetriedWithTheCurrentSnapshotOfABusyPeer",
             "the generation of the late replica"),

@@ -20,6 +20,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.s3.protocol.log.HardState;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
@@ -28,6 +29,7 @@ import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,49 @@ public class BackendSwitchScenariosTest {
         group.awaitGeneration(late, 1);
         s.puts(1, 1, 0);
       }
+    }
+  }
+
+  @Test
+  public void s3ReplicaDoesNotFollowASwitchFromAnotherLog() {
+    for (boolean hasSnapshot : List.of(true, false)) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode foreign = s.follower(1);
+        if (hasSnapshot) {
+          s.cluster().nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
+          s.until(() -> !foreign.disk().snapshotSlots().isEmpty(), TIMEOUT, "it has a snapshot");
+        }
+        foreign.crash();
+        group.switchTo("raft");
+        byte[] stored = foreign.disk().hardState();
+        byte[] ofAnotherLog = new HardState(new UUID(7, 7), 1, new UUID(8, 8), 1).encode();
+        System.arraycopy(ofAnotherLog, 0, stored, 0, stored.length);
+        s.happens("store-outage");
+
+        foreign.start();
+        s.run(TIMEOUT);
+
+        assertThat(group.status(foreign).generation())
+            .as("the generation of the foreign replica")
+            .isZero();
+      }
+    }
+  }
+
+  @Test
+  public void deletionOfTheOldLogResumesSoonAfterALongOutage() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimNode leader = s.leader();
+      Hold deletes = s.bucket().hold(each -> each.request() instanceof ObjectRequest.Delete, 1_000);
+      group.requestSwitch("raft");
+      s.until(deletes::holds, TIMEOUT, "the leader deletes the old log");
+      s.run(Duration.ofSeconds(50));
+
+      deletes.close();
+
+      group.awaitPhase(leader, BackendSwitchStatus.Phase.ACTIVE);
     }
   }
 

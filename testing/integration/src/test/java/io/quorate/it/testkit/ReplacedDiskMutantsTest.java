@@ -63,7 +63,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "deleted the old log"),
         scenario(
             SourceMutant.named("treat an S3 replica without a snapshot as empty")
-                .replace(DRIVER, "directory.storedEpoch(log)", "0"),
+                .replace(DRIVER, "directory.storedLog()", "null"),
             "intactS3ReplicaThatMissedASwitchCompletesAQuorumWithoutTheOldStore",
             "starts generation 1"),
         scenario(
@@ -76,12 +76,15 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "the generation of the empty replica"),
         scenario(
             SourceMutant.named("keep waiting for a peer although the bucket has a log")
-                .replace(DRIVER, "else if (replica == null)", "else if (false)"),
+                .replace(DRIVER, "owner.resumeStoredBackend();", ""),
             "emptyS3ReplicasThatAnOutdatedPeerKeptFromStartingReturnToTheirBucket",
             "starts generation 2"),
         scenario(
             SourceMutant.named("follow a peer that is older than the retired log")
-                .replace(DRIVER, "log.retiredEpoch()", "0"),
+                .replace(
+                    "io.quorate.core.runtime.switching.MissedSwitchPolicy",
+                    "peerIsLater && !excludes(seal, log, local)",
+                    "peerIsLater || log.retired()"),
             "emptyS3ReplicaDoesNotFollowAPeerThatIsOlderThanItsRetiredLog",
             "the generation of the empty replica"),
         new MutantCase(anyStamp, new MutantCase.Worlds(LostDisks.class, 3, 100), "lost no data"),

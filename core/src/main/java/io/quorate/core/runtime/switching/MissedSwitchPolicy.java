@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.port.RemoteLogManager.LogState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a replica follows a peer that reports a later generation. It performs no I/O.
+ *
+ * <p>Such a peer may belong to another history, because an S3 replica learns its group id only from
+ * the log. It may also be outdated, because an empty S3 replica does not know its own generation.
+ * The replica could then vote for a second time in the peer's backend.
+ *
+ * <p>The disk is consulted first, then the bucket, and the other peers only if the bucket cannot be
+ * read. Log ids take precedence over epochs, because the epochs of a restored group depend on a
+ * clock.
+ */
+final class MissedSwitchPolicy {
+  enum Decision {
+    FOLLOW_PEER,
+
+    /** The peer may be outdated, or may belong to another history. */
+    IGNORE_PEER,
+
+    /** The decision must be repeated after the bucket has been read. */
+    READ_BUCKET
+  }
+
+  /**
+   * What the replica knows without its bucket.
+   *
+   * @param generation the generation of its directory, which is 0 if that is empty
+   * @param predatesSeal whether that generation is known to be the true one. It always is without
+   *     an object store
+   * @param log the remote log that it has used, or null if there is none or it is unknown
+   * @param epoch the highest epoch that it has seen, or 0
+   * @param halted whether its backend has halted, so that it no longer reads the bucket
+   */
+  record Local(
+      int generation, boolean predatesSeal, @Nullable LogState log, long epoch, boolean halted) {}
+
+  /** What the replica knows about its bucket. */
+  sealed interface Bucket {
+    record NotRead() implements Bucket {}
+
+    record Unreadable(String reason) implements Bucket {}
+
+    record Empty() implements Bucket {}
+
+    record Holds(LogState log) implements Bucket {}
+  }
+
+  private MissedSwitchPolicy() {}
+
+  /**
+   * Decides about one peer.
+   *
+   * @param seal the seal in the snapshot that the peer offers
+   * @param confirmed whether the replica has no vote to lose in the peer's backend, or every quorum
+   *     includes a voter that has no later seal
+   */
+  static Decision decide(Local local, Bucket bucket, LogSeal seal, boolean confirmed) {
+    LogState own = local.log();
+    if (!seal.canFollowEpoch(local.epoch()) || (own != null && excludes(seal, own, local))) {
+      return Decision.IGNORE_PEER;
+    }
+    if (local.predatesSeal() || (own != null && names(seal, own))) {
+      return Decision.FOLLOW_PEER;
+    }
+    // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
+    boolean sawEarlierEpoch = local.epoch() > 0 && local.epoch() < seal.epochFloor();
+    boolean safe = sawEarlierEpoch || confirmed;
+    return switch (bucket) {
+      case Bucket.NotRead unused -> Decision.READ_BUCKET;
+      // The store may have been shut down or emptied after the switch.
+      case Bucket.Unreadable unused -> safe ? Decision.FOLLOW_PEER : Decision.IGNORE_PEER;
+      case Bucket.Empty unused -> Decision.FOLLOW_PEER;
+      case Bucket.Holds(LogState log) -> {
+        if (names(seal, log)) {
+          yield Decision.FOLLOW_PEER;
+        }
+        // A replica that can read a live log finds any later seal in it.
+        boolean peerIsLater =
+            log.retired()
+                ? sawEarlierEpoch || log.epoch() < seal.epochFloor()
+                : safe && local.halted();
+        yield peerIsLater && !excludes(seal, log, local)
+            ? Decision.FOLLOW_PEER
+            : Decision.IGNORE_PEER;
+      }
+    };
+  }
+
+  /** Returns true if the seal ended or started the log. */
+  private static boolean names(LogSeal seal, LogState log) {
+    return log.id().equals(seal.predecessorLog()) || log.id().equals(seal.id());
+  }
+
+  /** Returns true if the seal ended the replica's generation, but not in this log. */
+  private static boolean excludes(LogSeal seal, LogState log, Local local) {
+    return seal.generation() == local.generation() + 1 && !names(seal, log);
+  }
+}
