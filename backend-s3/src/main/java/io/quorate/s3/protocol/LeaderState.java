@@ -312,6 +312,11 @@ final class LeaderState implements AppendPipeline.Listener {
               out);
           state.setPhase(ReplicaPhase.LEADING, "leadership transfer aborted");
         }
+        if (epochEndResolver.isKnown()
+            && transfer.fencingSinceNanos() <= now.monotonicNanos() - stepDownNanos) {
+          stepDown(now, out); // The state machine may hang, and the epoch accepts no more writes.
+          return;
+        }
         if (!epochEndResolver.isKnown() && outage.hasTimedOut(transfer.fencingSinceNanos(), now)) {
           suspendLeadership(now, out);
           return;

@@ -56,6 +56,15 @@ final class S3MutantsTest implements MutantSuite {
             "idleGroupKeepsItsLeaderAndFollowersReportTheCause",
             "the epoch after the links were cut"),
         story(
+            SourceMutant.named("wait for a hung state machine in a transfer")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderState",
+                    "transfer.fencingSinceNanos() <= now.monotonicNanos() - stepDownNanos",
+                    "false"),
+            UnreachablePeersTest.class,
+            "hungLeaderGivesUpLeadershipInAConnectedGroup",
+            "a new leader replaces"),
+        story(
             SourceMutant.named("keep a leader that no client reaches")
                 .replace(
                     "io.quorate.s3.protocol.LeaderFailureDetector",

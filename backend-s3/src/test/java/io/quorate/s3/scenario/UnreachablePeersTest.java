@@ -106,6 +106,28 @@ public final class UnreachablePeersTest {
   }
 
   @Test
+  void hungLeaderGivesUpLeadershipInAConnectedGroup() {
+    transferFromHungLeader(s.leader());
+  }
+
+  @Test
+  void hungLeaderGivesUpLeadershipWithoutConnections() {
+    transferFromHungLeader(cutAllLinks());
+  }
+
+  /** The runtime requests such a transfer after {@code apply-timeout}. */
+  private void transferFromHungLeader(SimNode leader) {
+    s.slowApply(leader, Duration.ofHours(1));
+    for (int client = 1; client <= 2; client++) {
+      s.client(client).put(client, 11);
+      s.run(Duration.ofSeconds(1));
+    }
+    b.transfer(s.follower(1));
+    s.untilAnotherLeads(SETTLE, leader);
+    s.await(s.client(3).put(3, 11));
+  }
+
+  @Test
   void followerTakesOverForAWaitingWriter() {
     callWithoutReachingTheLeader(true);
   }
