@@ -253,9 +253,14 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private void onBucketHeartbeat(long epoch, long clientRequests, Now now, Effects out) {
-    if (isFollowing()
-        && epoch == state.epoch()
-        && detector.onBucketHeartbeat(clientRequests, rootCache.requireRoot(), now)) {
+    if (!isFollowing() || epoch != state.epoch()) {
+      return;
+    }
+    if (detector.hasRecentRedirect(now)) {
+      // The replies show whether a majority is cut off from the leader.
+      memberView.others().forEach(peer -> out.send(new Outgoing(peer, new S3Message.Ping(epoch))));
+    }
+    if (detector.onBucketHeartbeat(clientRequests, rootCache.requireRoot(), now)) {
       endSuspicion("found a heartbeat of the leader in the bucket");
     }
   }
@@ -431,6 +436,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
       case S3Message.Pong pong -> {
         if (pong.heard() && pong.epoch() == epoch) {
           onLeaderAlive(from + " is still in contact with the leader", now);
+        } else if (pong.epoch() == epoch) {
+          detector.onPeerWithoutLeader(from, now);
         }
       }
       case S3Message.ReadIndexReply reply -> reads.onReply(from, reply, now, out);

@@ -12,6 +12,8 @@ import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A follower's failure detector. It tracks the last contact with the leader and decides when the
@@ -45,6 +47,9 @@ final class LeaderFailureDetector {
 
   private long lastRedirectNanos = NEVER;
 
+  /** When each peer last reported that it has no contact with the leader either. */
+  private final Map<NodeId, Long> peersWithoutLeader = new TreeMap<>();
+
   LeaderFailureDetector(
       StoreContext store, MembershipView memberView, MemberRegistry registry, S3Log log) {
     this.context = store.context();
@@ -65,6 +70,7 @@ final class LeaderFailureDetector {
     bucketHeartbeatNanos = NEVER;
     leaderClientRequests = 0;
     clientWaitingSinceNanos = Long.MAX_VALUE;
+    peersWithoutLeader.clear();
   }
 
   /**
@@ -105,17 +111,41 @@ final class LeaderFailureDetector {
     lastRedirectNanos = now.monotonicNanos();
   }
 
+  /** Returns true if a client was redirected within {@code step-down-after}. */
+  boolean hasRecentRedirect(Now now) {
+    return isRecent(lastRedirectNanos, now);
+  }
+
+  /** Records a peer's report that it has no contact with the leader. */
+  void onPeerWithoutLeader(NodeId peer, Now now) {
+    peersWithoutLeader.put(peer, now.monotonicNanos());
+  }
+
+  private boolean isInMajorityWithoutLeader(Now now) {
+    long peers =
+        memberView.others().stream()
+            .filter(peer -> isRecent(peersWithoutLeader.getOrDefault(peer, NEVER), now))
+            .count();
+    return 2 * (peers + 1) > memberView.others().size() + 1;
+  }
+
+  private boolean isRecent(long atNanos, Now now) {
+    return now.monotonicNanos() - atNanos < timing.stepDownAfter().toNanos();
+  }
+
   /**
    * Resets the failure timeout, unless this replica has redirected clients for {@code
    * step-down-after} and none has reached the leader. The leader is then cut off from the clients
-   * too.
+   * too. The clients of a connected majority take precedence over those of the leader.
    *
    * @return true if the timeout was reset
    */
   boolean onBucketHeartbeat(long clientRequests, RootManifest root, Now now) {
     if (clientRequests != leaderClientRequests) {
       leaderClientRequests = clientRequests;
-      clientWaitingSinceNanos = Long.MAX_VALUE;
+      if (!isInMajorityWithoutLeader(now)) {
+        clientWaitingSinceNanos = Long.MAX_VALUE;
+      }
     }
     long limitNanos =
         timing.stepDownAfter().toNanos() + context.config().leaseWaitNanos(root.leaseMillis());

@@ -65,6 +65,15 @@ final class S3MutantsTest implements MutantSuite {
             "hungLeaderGivesUpLeadershipInAConnectedGroup",
             "a new leader replaces"),
         story(
+            SourceMutant.named("prefer the clients of an isolated leader to those of a majority")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderFailureDetector",
+                    "!isInMajorityWithoutLeader(now)",
+                    "true"),
+            UnreachablePeersTest.class,
+            "majorityTakesOverFromAnIsolatedLeaderThatHasAClient",
+            "the majority serves its client"),
+        story(
             SourceMutant.named("keep a leader that no client reaches")
                 .replace(
                     "io.quorate.s3.protocol.LeaderFailureDetector",

@@ -168,6 +168,25 @@ public final class UnreachablePeersTest {
   }
 
   @Test
+  void majorityTakesOverFromAnIsolatedLeaderThatHasAClient() {
+    SimNode isolated = s.follower(1);
+    s.isolate(isolated);
+    s.run(SETTLE);
+    assertThat(s.leader()).isEqualTo(isolated);
+    s.happens("cut-client c1 " + isolated.id());
+    s.happens("cut-client c2 " + s.follower(1).id());
+    s.happens("cut-client c2 " + s.follower(2).id());
+
+    for (int i = 0; i < 12; i++) {
+      Pending write = s.client(1).put(1, i);
+      s.client(2).get(2);
+      s.run(Duration.ofSeconds(5));
+      assertThat(i < 4 || write.succeeded()).as("the majority serves its client").isTrue();
+    }
+    assertThat(b.root().epoch()).as("the epoch").isEqualTo(3);
+  }
+
+  @Test
   void connectedGroupDoesNotSignalThroughTheBucket() {
     Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
     SimNode old = s.leader();
