@@ -200,9 +200,10 @@ final class ConfigReader {
       boolean membersRequired) {
     GroupId group = readGroupId();
     SortedMap<NodeId, Endpoint> members = readMembers(membersRequired);
-    boolean listsOwnAddress = true;
+    // A replica that binds another address can run with an outdated entry for itself.
+    boolean listsOwnAddress = !root.has("listen");
     if (requested != null && address != null) {
-      listsOwnAddress = address.equals(members.put(requested, address));
+      listsOwnAddress &= address.equals(members.put(requested, address));
     }
     Optional<TlsSettings> tls = readTls();
     if (tls.isPresent()) {

@@ -294,7 +294,7 @@ public final class QuorateConfig {
     return document.effective(ConfigSource.ROOT);
   }
 
-  /** Returns false if {@code --join} has added or replaced this replica's entry in the members. */
+  /** Returns true if the replica binds the address that its file lists for it. */
   boolean listsOwnAddress() {
     return listsOwnAddress;
   }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <A> the transport's type for addresses
  * @param listed the addresses in the configuration file
- * @param listsOwnAddress false if the replica's own address comes from {@code --join} only, so that
- *     it is no evidence that the file is up to date
+ * @param listsOwnAddress whether the replica binds the address that the file lists for it.
+ *     Otherwise that address is no evidence that the file is up to date
  * @param parser converts an address in the log, or returns null to ignore it
  */
 public record MemberAddresses<A>(
