@@ -15,7 +15,6 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Creates, inspects and recovers the files of stopped replicas, and shared logs. */
 public final class QuorateStorage {
@@ -162,7 +160,7 @@ public final class QuorateStorage {
 
   /**
    * Creates the data directory for a replica that lost its disk, so that it starts in recovery
-   * instead of as a new replica. If a running peer reports a backend switch, the directory is
+   * instead of as a new replica. If the running peers confirm a backend switch, the directory is
    * created for the new backend. This call blocks.
    *
    * @return the data directory
@@ -173,16 +171,15 @@ public final class QuorateStorage {
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     List<LostDiskRecovery.Reply> peers = PeerProbe.queryStatuses(config, plugins.network());
-    BackendSwitchStatus peer = LostDiskRecovery.Reply.latestSwitch(peers);
-    Backend backend =
-        peer == null
-            ? plugins.backend()
-            : ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, peer.backend())).backend();
     LostDiskRecovery recovery;
     try {
       recovery =
           new LostDiskRecovery(
-              config.node(), List.copyOf(config.members().keySet()), backend, peers);
+              config.node(),
+              List.copyOf(config.members().keySet()),
+              plugins.backend(),
+              spec -> ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, spec)).backend(),
+              peers);
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } catch (IllegalStateException e) {
@@ -195,8 +192,8 @@ public final class QuorateStorage {
             directory,
             config.group(),
             config.node(),
-            backend.name(),
-            files -> prepare(files, recovery, peer));
+            recovery.backend().name(),
+            files -> prepare(files, recovery));
     return directory;
   }
 
@@ -246,14 +243,13 @@ public final class QuorateStorage {
     }
   }
 
-  private static void prepare(
-      StorageEngine.Opened files, LostDiskRecovery recovery, @Nullable BackendSwitchStatus peer) {
+  private static void prepare(StorageEngine.Opened files, LostDiskRecovery recovery) {
     recovery.execute(
         files.members(),
         files.backendFile(),
-        peer == null || files.backendFile() == null || files.members() == null
+        !recovery.followsSwitch() || files.backendFile() == null || files.members() == null
             ? writer -> writer.accept(files.log())
-            : writer -> files.replaceLog(peer.backend().name(), writer),
+            : writer -> files.replaceLog(recovery.backend().name(), writer),
         TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos()));
   }
 }

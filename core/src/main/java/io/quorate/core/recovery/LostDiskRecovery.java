@@ -3,6 +3,7 @@
 package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
@@ -20,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares an empty directory to take the place of a member's lost disk. */
 public final class LostDiskRecovery {
   private final NodeId self;
   private final List<NodeId> configured;
+  private final Backend backend;
   private final @Nullable BackendMetadata switched;
   private final GroupHistory history;
   private final byte[] hardState;
@@ -41,39 +44,69 @@ public final class LostDiskRecovery {
   /**
    * Plans the recovery without writing anything.
    *
-   * @param backend the group's current backend
+   * @param initial the backend in the configuration file
+   * @param backends creates the backend that a peer reports
    * @param replies the replies from the addresses of the other configured members
    * @throws Backend.CannotRecover if the backend cannot recover a disk in a group of this size
    * @throws IllegalStateException if the group is switching its backend
    */
   public LostDiskRecovery(
-      NodeId self, List<NodeId> configured, Backend backend, Collection<Reply> replies)
+      NodeId self,
+      List<NodeId> configured,
+      Backend initial,
+      Function<BackendSpec, Backend> backends,
+      Collection<Reply> replies)
       throws Backend.CannotRecover {
     this.self = self;
     this.configured = configured;
-    BackendSwitchStatus peer = Reply.latestSwitch(replies);
+    BackendSwitchStatus latest = Reply.latestSwitch(replies);
+    GroupHistory confirmed =
+        unanimousHistory(replies, latest == null ? initial.name() : latest.backend().name());
+    // An old machine may report the switch. If possible, the replica decides that after it starts.
+    BackendSwitchStatus peer = confirmed.id().isKnown() || !canRecover(initial) ? latest : null;
+    backend = peer == null ? initial : backends.apply(peer.backend());
     switched = peer == null ? null : recordOf(peer);
     // A seal belongs to one history, and the members that it lists may all have left since.
-    history = peer == null ? unanimousHistory(replies, backend) : historyOf(peer);
+    history = peer == null ? confirmed : peer.history();
     hardState =
         backend.afterLostDisk(peer == null ? configured.size() : peer.members().voters().size());
+  }
+
+  /** Returns the backend for which the directory is prepared. */
+  public Backend backend() {
+    return backend;
+  }
+
+  /** Returns true if the directory is prepared for a backend that the group has switched to. */
+  public boolean followsSwitch() {
+    return switched != null;
+  }
+
+  private boolean canRecover(Backend candidate) {
+    try {
+      byte[] unused = candidate.afterLostDisk(configured.size());
+      return true;
+    } catch (Backend.CannotRecover e) {
+      return false;
+    }
   }
 
   /**
    * Returns the history if every peer confirms it, and they can elect a leader. Otherwise the first
    * handshakes decide.
    */
-  private GroupHistory unanimousHistory(Collection<Reply> replies, Backend backend) {
+  private GroupHistory unanimousHistory(Collection<Reply> replies, String backendName) {
     Map<NodeId, BackendSwitchStatus> peers = new HashMap<>();
     for (Reply reply : replies) {
       BackendSwitchStatus peer = reply.status();
       if (reply.sender().equals(reply.expected())
-          && peer.backend().name().equals(backend.name())
+          && peer.backend().name().equals(backendName)
           && configured.stream().allMatch(peer.members()::has)) {
         peers.put(reply.sender(), peer);
       }
     }
-    List<GroupHistory> reported = peers.values().stream().map(LostDiskRecovery::historyOf).toList();
+    List<GroupHistory> reported =
+        peers.values().stream().map(BackendSwitchStatus::history).toList();
     boolean hasQuorum =
         peers.values().stream()
             .allMatch(peer -> peer.members().quorumHolds(voter -> canVote(peers.get(voter))));
@@ -84,10 +117,6 @@ public final class LostDiskRecovery {
 
   private static boolean canVote(@Nullable BackendSwitchStatus peer) {
     return peer != null && peer.problem().isEmpty() && peer.lastSlot() != Long.MAX_VALUE;
-  }
-
-  private static GroupHistory historyOf(BackendSwitchStatus peer) {
-    return new GroupHistory(peer.identity(), peer.ancestors());
   }
 
   private static BackendMetadata recordOf(BackendSwitchStatus peer) {

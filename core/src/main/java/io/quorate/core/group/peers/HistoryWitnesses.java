@@ -32,8 +32,7 @@ final class HistoryWitnesses {
 
   /** Records a handshake that was received at the given monotonic time. */
   void record(NodeId peer, PeerState theirs, boolean dialed, long nowNanos) {
-    replies.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
-    leaderCalls.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
+    expire(nowNanos);
     if (dialed && theirs.excluded()) {
       replies.remove(peer);
     } else if (dialed) {
@@ -44,16 +43,32 @@ final class HistoryWitnesses {
     }
   }
 
+  private void expire(long nowNanos) {
+    replies.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
+    leaderCalls.values().removeIf(each -> nowNanos - each.lastNanos() > WINDOW_NANOS);
+  }
+
   private static Report extend(
       @Nullable Report earlier, NodeId peer, PeerState theirs, long nowNanos) {
-    long firstNanos = earlier != null && isSame(earlier, theirs) ? earlier.firstNanos() : nowNanos;
+    long firstNanos =
+        earlier != null && isSame(earlier, theirs.history()) ? earlier.firstNanos() : nowNanos;
     return new Report(peer, theirs.history(), isOurLeader(theirs), firstNanos, nowNanos);
+  }
+
+  /** Returns true if a history can be joined by following its backend switch. */
+  boolean confirms(GroupHistory history, boolean needsLeader, long nowNanos) {
+    expire(nowNanos);
+    boolean isCalling = leaderCalls.containsKey(history.id());
+    return objectionTo(history, isCalling || !needsLeader, isCalling) == null;
   }
 
   /** Returns why the history of a peer cannot be joined yet, or null if it can. */
   @Nullable String objectionTo(PeerState theirs) {
+    return objectionTo(theirs.history(), isOurLeader(theirs), theirs.leads());
+  }
+
+  private @Nullable String objectionTo(GroupHistory theirs, boolean hasLeader, boolean leads) {
     boolean repeated = false;
-    boolean hasLeader = isOurLeader(theirs);
     for (Report reply : replies.values()) {
       if (contradicts(reply, theirs)) {
         return otherHistoryMessage(reply);
@@ -65,16 +80,16 @@ final class HistoryWitnesses {
     }
     // By a member's second reply, the others have had one retry interval in which to contradict it.
     if (!repeated) {
-      return objectionToCaller(theirs);
+      return objectionToCaller(theirs, leads);
     }
     return hasLeader
         ? null
         : "the group's history is not confirmed until its leader lists this replica";
   }
 
-  private @Nullable String objectionToCaller(PeerState theirs) {
-    Report calls = leaderCalls.get(theirs.history().id());
-    if (!theirs.leads() || calls == null || calls.lastNanos() - calls.firstNanos() < WINDOW_NANOS) {
+  private @Nullable String objectionToCaller(GroupHistory theirs, boolean leads) {
+    Report calls = leaderCalls.get(theirs.id());
+    if (!leads || calls == null || calls.lastNanos() - calls.firstNanos() < WINDOW_NANOS) {
       return "no configured member has confirmed the group's history yet. If none does, this"
           + " replica follows a leader that keeps calling it";
     }
@@ -91,12 +106,12 @@ final class HistoryWitnesses {
     return theirs.leads() && theirs.admitsAt() >= 0;
   }
 
-  private static boolean isSame(Report report, PeerState theirs) {
-    return report.history().id().equals(theirs.history().id());
+  private static boolean isSame(Report report, GroupHistory theirs) {
+    return report.history().id().equals(theirs.id());
   }
 
-  private static boolean contradicts(Report report, PeerState theirs) {
-    Relation relation = theirs.history().relationTo(report.history());
+  private static boolean contradicts(Report report, GroupHistory theirs) {
+    Relation relation = theirs.relationTo(report.history());
     return relation == Relation.ANCESTOR || relation == Relation.UNRELATED;
   }
 

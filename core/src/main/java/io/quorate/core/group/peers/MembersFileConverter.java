@@ -46,14 +46,19 @@ public final class MembersFileConverter {
    * with a newer version of this one.
    */
   public boolean wasReplacedSinceCheck(LogSeal seal) {
-    long start = seal.knownStarts().getOrDefault(self, 0L);
+    return seal.checked().contains(self) && lacksStart(seal.knownStarts().getOrDefault(self, 0L));
+  }
+
+  /** Returns true if a peer that has recorded this startup would exclude the directory. */
+  public boolean isExcludedByStart(long start) {
+    return old.starts().generation() == 0 && lacksStart(start);
+  }
+
+  private boolean lacksStart(long start) {
     // After many restarts, the startup may have been dropped from the history. That cannot explain
     // its absence from a directory that has never stored the group id.
     boolean mayBeDropped = old.starts().first() > 1 && old.identity().isKnown();
-    return seal.checked().contains(self)
-        && start != 0
-        && !mayBeDropped
-        && !old.starts().ids().contains(start);
+    return start != 0 && !mayBeDropped && !old.starts().ids().contains(start);
   }
 
   /**
@@ -75,14 +80,7 @@ public final class MembersFileConverter {
 
   /** Returns the id of the last recorded startup of this replica and of each peer. */
   public SortedMap<NodeId, Long> knownStarts() {
-    SortedMap<NodeId, Long> starts = new TreeMap<>();
-    old.peers()
-        .forEach((peer, known) -> {
-          Met met = known.met();
-          if (met != null) {
-            starts.put(peer, met.last().id());
-          }
-        });
+    SortedMap<NodeId, Long> starts = old.peerStarts();
     if (!old.starts().isEmpty()) {
       starts.put(self, old.starts().last().id());
     }

@@ -23,6 +23,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -487,6 +488,29 @@ public final class Membership {
 
   private boolean isOnlyVoter(Configuration members) {
     return members.voters().equals(List.of(self));
+  }
+
+  /** Returns the id of each peer's last recorded startup. Never blocks. */
+  public SortedMap<NodeId, Long> peerStarts() {
+    return record.peerStarts();
+  }
+
+  /** Returns true if this directory replaces a lost disk and has not chosen a history yet. */
+  public boolean isChoosingHistory() {
+    MembershipRecord known = record;
+    return known.directory().isWaiting()
+        && known.memberState().isJoinSlotUnknown()
+        && !known.identity().isKnown();
+  }
+
+  /**
+   * Returns true if recent handshakes let the replacement of a lost disk join a history that runs
+   * another backend.
+   *
+   * @param needsLeader false for an object store, with which any replica can become the leader
+   */
+  public synchronized boolean isWitnessed(GroupHistory history, boolean needsLeader) {
+    return witnesses.confirms(history, needsLeader, monotonicNanos.getAsLong());
   }
 
   /** Returns the random id of this startup. */

@@ -3,6 +3,7 @@
 package io.quorate.core.group.peers;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
@@ -123,5 +124,17 @@ record MembershipRecord(
 
   byte[] encode() {
     return MembersFileCodec.encode(this, /* historyDigests= */ false);
+  }
+
+  /** Returns a new map with the id of each peer's last recorded startup. */
+  SortedMap<NodeId, Long> peerStarts() {
+    SortedMap<NodeId, Long> ids = new TreeMap<>();
+    peers.forEach((peer, known) -> {
+      Met met = known.met();
+      if (met != null) {
+        ids.put(peer, met.last().id());
+      }
+    });
+    return ids;
   }
 }

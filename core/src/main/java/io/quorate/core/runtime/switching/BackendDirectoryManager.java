@@ -170,6 +170,11 @@ final class BackendDirectoryManager {
         && membersFile().wasReplacedSinceCheck(seal);
   }
 
+  /** Returns true if a peer has recorded a startup for which it would exclude this directory. */
+  boolean isExcludedBy(BackendSwitchStatus peer) {
+    return membersFile().isExcludedByStart(peer.knownStarts().getOrDefault(self, 0L));
+  }
+
   /** Records the startup of an S3 replica. The other backends do this themselves. */
   void recordStart(Replica running) {
     long startId = running.components().storage().members().startId();

@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
@@ -19,6 +20,7 @@ import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Decision;
+import io.quorate.core.runtime.switching.MissedSwitchPolicy.Evidence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -338,12 +340,13 @@ final class BackendSwitchDriver implements Actor {
             .toList();
     Bucket bucket = new Bucket.NotRead();
     Map.Entry<NodeId, BackendSwitchStatus> rejected = null;
+    Map.Entry<NodeId, BackendSwitchStatus> unproven = null;
     for (int i = 0; i < ahead.size(); i++) {
       Map.Entry<NodeId, BackendSwitchStatus> peer = ahead.get((failures + i) % ahead.size());
-      Decision decision = decide(replica, bucket, peer.getValue());
+      Decision decision = decide(replica, bucket, peer.getKey(), peer.getValue());
       if (decision == Decision.READ_BUCKET) {
         bucket = readBucket();
-        decision = decide(replica, bucket, peer.getValue());
+        decision = decide(replica, bucket, peer.getKey(), peer.getValue());
       }
       if (decision == Decision.FOLLOW_PEER) {
         accepted.add(offeredSeal(peer.getValue()).id());
@@ -353,7 +356,11 @@ final class BackendSwitchDriver implements Actor {
         }
         return;
       }
-      rejected = peer;
+      if (decision == Decision.WAIT_FOR_QUORUM) {
+        unproven = peer;
+      } else {
+        rejected = peer;
+      }
     }
     boolean isWaiting = owner.state() == LifecycleState.SWITCHING;
     if (isWaiting && bucket instanceof Bucket.NotRead) {
@@ -361,6 +368,12 @@ final class BackendSwitchDriver implements Actor {
     }
     if (bucket instanceof Bucket.Holds holds && !holds.log().retired()) {
       owner.resumeStoredBackend(); // If the log was sealed since, the replica will find the seal.
+    } else if (unproven != null) {
+      throw new IOException(
+          ("this replica's data directory is empty or outdated, and no quorum has confirmed the"
+                  + " switch to %s that %s reports. Check that the right disk is mounted, start the"
+                  + " other members, and list them in quorate.members")
+              .formatted(unproven.getValue().backend().name(), unproven.getKey()));
     } else if (rejected != null && !(bucket instanceof Bucket.NotRead)) {
       throw cannotConfirm(rejected.getKey(), rejected.getValue(), bucket);
     } else if (bucket instanceof Bucket.Unreadable unreadable) {
@@ -383,7 +396,8 @@ final class BackendSwitchDriver implements Actor {
     return Objects.requireNonNull(LogSeal.of(Objects.requireNonNull(peer.snapshot())));
   }
 
-  private Decision decide(@Nullable Replica replica, Bucket bucket, BackendSwitchStatus peer) {
+  private Decision decide(
+      @Nullable Replica replica, Bucket bucket, NodeId name, BackendSwitchStatus peer) {
     LogSeal seal = offeredSeal(peer);
     LogState stored = directory.storedLog();
     var local =
@@ -396,7 +410,7 @@ final class BackendSwitchDriver implements Actor {
             stored,
             Math.max(stored == null ? 0 : stored.epoch(), replica == null ? 0 : replica.epoch()),
             replica != null && replica.haltReason() != null);
-    return MissedSwitchPolicy.decide(local, bucket, seal, isConfirmed(peer));
+    return MissedSwitchPolicy.decide(local, bucket, seal, evidence(replica, name, peer));
   }
 
   private Bucket readBucket() {
@@ -421,20 +435,45 @@ final class BackendSwitchDriver implements Actor {
             .formatted(status.backend().name(), peer, reason));
   }
 
-  /**
-   * Returns true if a replica that cannot read its bucket can rely on the peer: it has no vote to
-   * lose there, or every quorum includes a voter that has no later seal.
-   */
-  private boolean isConfirmed(BackendSwitchStatus status) {
-    return environment.remoteLog(status.backend()) != null
-        || !status.members().isVoter(self)
-        || !status.members().quorumHolds(voter -> !peers.isUnsealed(voter, status.generation()));
+  private Evidence evidence(@Nullable Replica replica, NodeId name, BackendSwitchStatus status) {
+    boolean remote = environment.remoteLog(status.backend()) != null;
+    boolean unsealed =
+        !status.members().quorumHolds(voter -> !peers.isUnsealed(voter, status.generation()));
+    boolean voteSafe = remote || !status.members().isVoter(self) || unsealed;
+    Membership members = replica == null ? null : replica.components().storage().members();
+    if (members != null && members.isChoosingHistory()) {
+      // Earlier releases may omit their history from a handshake with another backend.
+      boolean witnessed =
+          status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
+      return new Evidence(true, witnessed, voteSafe);
+    }
+    // A joining replica is never excluded. Later generations count too, so that waiting for one
+    // peer does not make the replica follow another that is further behind.
+    boolean atRisk =
+        (members == null || members.isMember())
+            && peers.statuses().values().stream()
+                .filter(peer -> peer.identity().equals(status.identity()) && isAhead(peer))
+                .anyMatch(peer -> peer.generation() >= status.generation() && wouldExclude(peer));
+    return new Evidence(atRisk, unsealed || peers.hasStableLeader(name), voteSafe);
+  }
+
+  /** Returns true if the peer's backend would stop this replica as wiped or as removed. */
+  private boolean wouldExclude(BackendSwitchStatus peer) {
+    boolean mayBeAddedLater =
+        !peer.members().has(self)
+            && !owner.identity().isKnown()
+            && !directory.predates(offeredSeal(peer));
+    return environment.remoteLog(peer.backend()) == null
+        && (directory.isExcludedBy(peer) || mayBeAddedLater);
   }
 
   private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)
       throws IOException {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
     LogSeal seal = offeredSeal(status);
+    if (replica != null && replica.components().storage().members().isChoosingHistory()) {
+      replica.components().storage().members().storeHistory(status.history());
+    }
     if (replica != null && !directory.usesObjectStore()) {
       boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
       boolean isMember = replica.components().storage().members().isMember();
@@ -467,7 +506,7 @@ final class BackendSwitchDriver implements Actor {
           snapshot,
           peer);
     }
-    source = new GroupHistory(status.identity(), status.ancestors());
+    source = status.history();
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
     RemoteLogManager oldLog = environment.remoteLog(directory.backend());
     if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {

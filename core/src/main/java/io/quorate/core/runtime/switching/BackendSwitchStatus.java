@@ -2,8 +2,10 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ByteReader;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * @param appliedSlot the slot up to which {@code seal} is current; earlier releases report 0
  * @param lastSlot the end of the local log, or {@link Long#MAX_VALUE} if that log is closed or has
  *     lost entries; earlier releases report 0
+ * @param hasLeader whether the replica leads or is connected to its leader; true for earlier
+ *     releases
+ * @param knownStarts the id of each peer's last recorded startup; earlier releases report none
  */
 public record BackendSwitchStatus(
     GroupIdentity identity,
@@ -39,7 +46,9 @@ public record BackendSwitchStatus(
     String problem,
     List<GroupIdentity> ancestors,
     long appliedSlot,
-    long lastSlot) {
+    long lastSlot,
+    boolean hasLeader,
+    SortedMap<NodeId, Long> knownStarts) {
 
   /** The steps of a switch on one replica. The ordinals are part of the wire format. */
   public enum Phase {
@@ -84,6 +93,16 @@ public record BackendSwitchStatus(
         .orElse(null);
   }
 
+  /** Returns the group id with its ancestors. */
+  public GroupHistory history() {
+    return new GroupHistory(identity, ancestors);
+  }
+
+  /** Returns true if the status has the defaults of release 93c39806 or earlier. */
+  boolean isFromEarlierRelease() {
+    return hasLeader && appliedSlot == 0 && lastSlot == 0;
+  }
+
   boolean isSupersededBy(Collection<BackendSwitchStatus> peers) {
     return peers.stream().anyMatch(peer -> peer.ancestors.contains(identity));
   }
@@ -106,7 +125,9 @@ public record BackendSwitchStatus(
     }
     out.putText(problem).putInt(ancestors.size());
     ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
-    return out.putLong(appliedSlot).putLong(lastSlot).toBytes();
+    out.putLong(appliedSlot).putLong(lastSlot).putFlag(hasLeader).putInt(knownStarts.size());
+    knownStarts.forEach((peer, start) -> out.putText(peer.value()).putLong(start));
+    return out.toBytes();
   }
 
   /**
@@ -129,7 +150,17 @@ public record BackendSwitchStatus(
         in.getText(),
         readAncestors(in),
         in.remaining() == 0 ? 0 : in.getLong(),
-        in.remaining() == 0 ? 0 : in.getLong());
+        in.remaining() == 0 ? 0 : in.getLong(),
+        in.remaining() == 0 || in.getFlag(),
+        readStarts(in));
+  }
+
+  private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
+    SortedMap<NodeId, Long> starts = new TreeMap<>();
+    for (int count = in.remaining() == 0 ? 0 : in.getCount(Long.BYTES); count > 0; count--) {
+      starts.put(NodeId.of(in.getText()), in.getLong());
+    }
+    return starts;
   }
 
   private static List<GroupIdentity> readAncestors(ByteReader<IllegalArgumentException> in) {

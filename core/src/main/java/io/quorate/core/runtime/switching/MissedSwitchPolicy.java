@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The disk is consulted first, then the bucket, and the other peers only if the bucket cannot be
  * read. Log ids take precedence over epochs, because the epochs of a restored group depend on a
  * clock.
+ *
+ * <p>With any backend, a wrong peer can get a replica without data excluded for good. If such a
+ * replica could not help the peer to a quorum, it waits until the backend is shown to be current.
  */
 final class MissedSwitchPolicy {
   enum Decision {
@@ -23,6 +26,9 @@ final class MissedSwitchPolicy {
 
     /** The peer may be outdated, or may belong to another history. */
     IGNORE_PEER,
+
+    /** The decision must be repeated after more peers have answered or have elected a leader. */
+    WAIT_FOR_QUORUM,
 
     /** The decision must be repeated after the bucket has been read. */
     READ_BUCKET
@@ -41,6 +47,17 @@ final class MissedSwitchPolicy {
   record Local(
       int generation, boolean predatesSeal, @Nullable LogState log, long epoch, boolean halted) {}
 
+  /**
+   * What the peers report about the offered backend.
+   *
+   * @param atRisk whether that backend would exclude the replica, or the replica would choose its
+   *     history after a lost disk
+   * @param current whether a quorum or a leader shows that the group still runs that backend
+   * @param voteSafe whether the replica has no vote to lose there, or every quorum includes a voter
+   *     that has no later seal
+   */
+  record Evidence(boolean atRisk, boolean current, boolean voteSafe) {}
+
   /** What the replica knows about its bucket. */
   sealed interface Bucket {
     record NotRead() implements Bucket {}
@@ -58,10 +75,15 @@ final class MissedSwitchPolicy {
    * Decides about one peer.
    *
    * @param seal the seal in the snapshot that the peer offers
-   * @param confirmed whether the replica has no vote to lose in the peer's backend, or every quorum
-   *     includes a voter that has no later seal
    */
-  static Decision decide(Local local, Bucket bucket, LogSeal seal, boolean confirmed) {
+  static Decision decide(Local local, Bucket bucket, LogSeal seal, Evidence evidence) {
+    Decision decision = compareLogs(local, bucket, seal, evidence.voteSafe());
+    return decision == Decision.FOLLOW_PEER && evidence.atRisk() && !evidence.current()
+        ? Decision.WAIT_FOR_QUORUM
+        : decision;
+  }
+
+  private static Decision compareLogs(Local local, Bucket bucket, LogSeal seal, boolean voteSafe) {
     LogState own = local.log();
     if (!seal.canFollowEpoch(local.epoch()) || (own != null && excludes(seal, own, local))) {
       return Decision.IGNORE_PEER;
@@ -71,7 +93,7 @@ final class MissedSwitchPolicy {
     }
     // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
     boolean sawEarlierEpoch = local.epoch() > 0 && local.epoch() < seal.epochFloor();
-    boolean safe = sawEarlierEpoch || confirmed;
+    boolean safe = sawEarlierEpoch || voteSafe;
     return switch (bucket) {
       case Bucket.NotRead unused -> Decision.READ_BUCKET;
       // The store may have been shut down or emptied after the switch.

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -281,7 +282,9 @@ public final class ReplicaLifecycle implements AutoCloseable {
         problem(running, phase),
         known == null ? List.of() : known.history().ancestors(),
         appliedSlot,
-        running == null || running.isRecovering() ? Long.MAX_VALUE : running.lastSlot());
+        running == null || running.isRecovering() ? Long.MAX_VALUE : running.lastSlot(),
+        running != null && running.canReachLeader(),
+        known == null ? new TreeMap<>() : known.peerStarts());
   }
 
   private String problem(@Nullable Replica running, Phase phase) {

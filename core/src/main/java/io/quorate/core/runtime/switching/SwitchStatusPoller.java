@@ -20,6 +20,9 @@ import java.util.function.LongSupplier;
 final class SwitchStatusPoller {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
+  /** Several election timeouts, after which a leader without a quorum has stepped down. */
+  private static final long STABLE_LEADER_NANOS = 5_000_000_000L;
+
   private final ReplicaEnvironment environment;
   private final Runnable wake;
   private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
@@ -34,6 +37,9 @@ final class SwitchStatusPoller {
 
   /** The lowest last slot that each peer has reported. */
   private final SortedMap<NodeId, Long> logEnds = new TreeMap<>();
+
+  /** The time since which each peer has reported a leader in every response. */
+  private final SortedMap<NodeId, Long> leaderSinceNanos = new TreeMap<>();
 
   /** The time reserved for the next paced request to each peer. */
   private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
@@ -66,6 +72,11 @@ final class SwitchStatusPoller {
         if (status != null && !identity.conflictsWith(status.identity())) {
           statuses.put(peer, status);
           logEnds.merge(peer, status.lastSlot(), Math::min);
+        }
+        if (status != null && status.hasLeader()) {
+          leaderSinceNanos.putIfAbsent(peer, nowNanos);
+        } else {
+          leaderSinceNanos.remove(peer);
         }
       } else if (call == null && (last == null || nowNanos - last >= intervalNanos)) {
         if (nowNanos < reservedNanos.computeIfAbsent(peer, key -> nowNanos + pacer.getAsLong())) {
@@ -120,6 +131,13 @@ final class SwitchStatusPoller {
         && status.appliedSlot() >= logEnds.getOrDefault(peer, Long.MAX_VALUE);
   }
 
+  /** Returns true if a peer has reported a leader for longer than one lasts without a quorum. */
+  boolean hasStableLeader(NodeId peer) {
+    Long sinceNanos = leaderSinceNanos.get(peer);
+    return sinceNanos != null
+        && completedNanos.getOrDefault(peer, sinceNanos) - sinceNanos >= STABLE_LEADER_NANOS;
+  }
+
   /** Discards all responses, including those that are still in flight. */
   void reset() {
     calls.clear();
@@ -128,5 +146,6 @@ final class SwitchStatusPoller {
     sentNanos.clear();
     statuses.clear();
     logEnds.clear();
+    leaderSinceNanos.clear();
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Decision;
+import io.quorate.core.runtime.switching.MissedSwitchPolicy.Evidence;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Local;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -95,8 +96,14 @@ class MissedSwitchPolicyTest {
             0,
             new TreeMap<>(),
             new TreeSet<>());
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, false)).isEqualTo(unconfirmed);
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, true)).isEqualTo(confirmed);
+    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(false, false, false)))
+        .isEqualTo(unconfirmed);
+    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(false, false, true)))
+        .isEqualTo(confirmed);
+    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(true, true, true)))
+        .isEqualTo(confirmed);
+    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(true, false, true)))
+        .isEqualTo(confirmed == FOLLOW_PEER ? Decision.WAIT_FOR_QUORUM : confirmed);
   }
 
   private static Local withSnapshot(int generation, UUID log, long epoch) {

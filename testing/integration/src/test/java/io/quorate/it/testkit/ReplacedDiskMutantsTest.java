@@ -17,6 +17,9 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
 
+  /** This check hides a wrong reading of the bucket if the outdated peer has met the replica. */
+  private static final String HAS_MET = "directory.isExcludedBy(peer)";
+
   static final class LostDisks implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -54,7 +57,8 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                 "&& creationStamp > (greeting.recovering() ? 0 : known.creationStamp())");
     SourceMutant anyPeer =
         SourceMutant.named("let an empty S3 replica follow a peer without reading its bucket")
-            .replace(DRIVER, "|| directory.predates(seal)", "|| true");
+            .replace(DRIVER, "|| directory.predates(seal)", "|| true")
+            .replace(DRIVER, HAS_MET, "false");
     return List.of(
         scenario(
             SourceMutant.named("discard unapplied entries without a snapshot")
@@ -84,9 +88,15 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                 .replace(
                     "io.quorate.core.runtime.switching.MissedSwitchPolicy",
                     "peerIsLater && !excludes(seal, log, local)",
-                    "peerIsLater || log.retired()"),
+                    "peerIsLater || log.retired()")
+                .replace(DRIVER, HAS_MET, "false"),
             "emptyS3ReplicaDoesNotFollowAPeerThatIsOlderThanItsRetiredLog",
             "the generation of the empty replica"),
+        scenario(
+            SourceMutant.named("follow an unconfirmed peer that has met the lost directory")
+                .replace(DRIVER, HAS_MET, "false"),
+            "voterThatWasWipedOnS3DoesNotFollowAnOutdatedPeerThatHasMetIt",
+            "is excluded"),
         new MutantCase(anyStamp, new MutantCase.Worlds(LostDisks.class, 3, 100), "lost no data"),
         new MutantCase(anyPeer, new MutantCase.Worlds(Switches.class, 2, 100), "lost no data"),
         scenario(

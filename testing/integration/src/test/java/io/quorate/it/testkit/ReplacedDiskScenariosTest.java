@@ -245,6 +245,59 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
+  void voterThatWasWipedOnS3DoesNotFollowAnOutdatedPeerThatHasMetIt() {
+    for (String backend : BACKENDS) {
+      for (boolean peerStartsFirst : List.of(false, true)) {
+        try (var group = new BackendSwitchScenarioFixture("vsr")) {
+          Scenario s = group.scenario;
+          group.switchTo(backend);
+          SimNode outdated = s.follower(1);
+          outdated.crash();
+          group.switchTo("s3");
+          SimNode wiped = s.leader();
+          s.cluster().nodes().forEach(SimNode::crash);
+          wiped.wipe();
+          wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(0)));
+
+          for (SimNode node :
+              peerStartsFirst ? List.of(outdated, wiped) : List.of(wiped, outdated)) {
+            node.start();
+            s.run(PAUSE);
+          }
+          s.run(TIMEOUT);
+
+          assertThat(wiped.isAside()).as("the empty replica is excluded").isFalse();
+          assertThat(group.status(wiped).problem()).contains("no quorum has confirmed");
+          s.heal();
+          s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
+          s.check();
+        }
+      }
+    }
+  }
+
+  @Test
+  void voterThatWasWipedOnS3CompletesAQuorumAfterTheSwitch() {
+    for (String backend : BACKENDS) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode wiped = s.follower(1);
+        SimNode down = s.follower(2);
+        wiped.wipe();
+        group.switchTo(backend);
+        down.crash();
+        wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
+
+        wiped.start();
+
+        group.awaitGeneration(wiped, 1);
+        s.puts(2, 3, 0);
+        s.check();
+      }
+    }
+  }
+
+  @Test
   void recoveringReplicaKeepsItsEntriesUntilItHasASnapshot() {
     try (var group = new BackendSwitchScenarioFixture("paxos")) {
       Scenario s = group.scenario;

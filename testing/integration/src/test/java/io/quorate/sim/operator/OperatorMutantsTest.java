@@ -243,7 +243,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the stored history"),
         MutantCase.story(
             SourceMutant.named("follow a history without a leader")
-                .replace(WITNESSES, "hasLeader = isOurLeader(theirs)", "hasLeader = true"),
+                .replace(WITNESSES, "isOurLeader(theirs), theirs.leads()", "true, theirs.leads()"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsAnOldMachineAtAConfiguredAddress",
             "joins the old history"),
@@ -255,10 +255,22 @@ final class OperatorMutantsTest implements MutantSuite {
             "has stopped"),
         MutantCase.story(
             SourceMutant.named("prepare a directory without the history of its seal")
-                .replace(LostDiskRecovery.class, ": historyOf(peer);", ": GroupHistory.UNKNOWN;"),
+                .replace(LostDiskRecovery.class, ": peer.history();", ": GroupHistory.UNKNOWN;"),
             WrongHolderTest.class,
             "directoryPreparedAfterASwitchKnowsItsHistory",
             "waits for a calling leader"),
+        MutantCase.story(
+            SourceMutant.named("follow the switch of a history without a leader")
+                .replace(WITNESSES, "isCalling || !needsLeader", "true"),
+            WrongHolderTest.class,
+            "recoveringReplicaIgnoresTheSwitchOfAnOldMachineWithoutALeader",
+            "follows the old switch"),
+        MutantCase.story(
+            SourceMutant.named("prepare a directory for a switch that no quorum confirms")
+                .replace(LostDiskRecovery.class, "!canRecover(initial)", "true"),
+            WrongHolderTest.class,
+            "recoveryToolIgnoresTheSwitchOfAnOldMachineWithoutAQuorum",
+            "follows the old switch"),
         MutantCase.story(
             SourceMutant.named("prepare a directory without the confirmed history")
                 .replace(LostDiskRecovery.class, "? reported.getFirst()", "? GroupHistory.UNKNOWN"),

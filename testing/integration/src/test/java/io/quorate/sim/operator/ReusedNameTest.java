@@ -110,15 +110,12 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
     inventory.substitutes.put(empty.id(), empty);
     World world = fleet.world();
-    for (SimNode machine : List.of(empty, skipped)) {
+    for (SimNode machine : List.of(skipped, empty)) {
       fleet.start(machine);
       assertThat(world.runUntil(() -> generation(machine) == 1, world.now() + 30 * Fleet.SECOND))
           .isTrue();
-      fleet.stop(machine);
+      fleet.stop(checked);
     }
-    fleet.stop(checked);
-    fleet.start(empty);
-    fleet.start(skipped);
     admin.sleep(Fleet.SECOND);
     assertThat(hasRole(empty, Role.RECOVERING)).isTrue();
 

@@ -370,6 +370,72 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void recoveringReplicaIgnoresTheSwitchOfAnOldMachineWithoutALeader() throws Exception {
+    recoverBesideAnOldSwitch(false);
+  }
+
+  @Test
+  void recoveryToolIgnoresTheSwitchOfAnOldMachineWithoutAQuorum() throws Exception {
+    recoverBesideAnOldSwitch(true);
+  }
+
+  private void recoverBesideAnOldSwitch(boolean answersTheTool) throws Exception {
+    SimNode first = create("raft");
+    SimNode old = add("n2", "b");
+    add("n3", "c");
+    RecoveryTools.Backup backup = admin.backUp(first);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    inventory.intact().forEach(fleet::stop);
+    inventory.beginHistory();
+    inventory.backend = fleet.backends().newDefaultSpec("raft");
+    SimNode restored = joining("n1", "a");
+    inventory.members.put(restored.id(), restored);
+    fleet.setFile(restored, inventory.currentFile());
+    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
+    fleet.start(restored);
+    admin.awaitCaughtUp(List.of(restored));
+    add("n2", "b");
+    add("n3", "c");
+    inventory.intact().forEach(fleet::stop);
+    if (answersTheTool) {
+      fleet.start(old);
+      run(Fleet.SECOND);
+    }
+    SimNode recovering = fleet.provision(restored.id(), "a", inventory.currentFile());
+    inventory.members.put(recovering.id(), recovering);
+
+    new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)).recoverLostDisk(recovering);
+    List.of(old, recovering).forEach(fleet::start);
+    run(20 * Fleet.SECOND);
+
+    assertThat(old.isUp()).as("the operator lets it run").isTrue();
+    assertThat(Replicas.generation(recovering)).as("follows the old switch").isZero();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void recoveringReplicaFollowsASwitchThatOneMemberInItsFileReports(String backend)
+      throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    add("n2", "b");
+    SimNode replaced = add("n3", "c");
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    add("n4", "d");
+    admin.remove(replaced);
+    fleet.stop(replaced);
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    fleet.stop(lost);
+    inventory.members.put(lost.id(), recovering);
+
+    new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
+    fleet.start(recovering);
+
+    assertThat(Replicas.generation(recovering)).isZero();
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @Test
   void directoryKeepsTheHistoryThatAllMembersConfirmed() throws Backend.CannotRecover {
     SimNode lost = create("raft");
     List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));

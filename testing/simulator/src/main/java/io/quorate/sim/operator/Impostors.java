@@ -8,9 +8,11 @@ import static io.quorate.sim.operator.Replicas.hasRole;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Admission;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * current one, in which case it must join after a finite time. The silence can outlast any such
  * time, so no implementation is right in both cases.
  *
- * <p>A machine that reports a backend switch is stopped regardless, because a replica without a
- * group id follows the first switch that a configured address reports. That is a limit of the
- * product, which the argument does not cover.
+ * <p>This includes a history that has switched to another backend, because the configuration file
+ * may be older than the switch. With an object store, one machine can elect itself, and admits any
+ * replica.
  */
 final class Impostors {
   /** Shorter than the time between two calls of a transport to the same peer. */
@@ -79,16 +82,15 @@ final class Impostors {
       this.empty = empty;
     }
 
-    /** The tool asks each address once, and believes a switch or a unanimous quorum. */
+    /** The tool asks each address once, and believes a unanimous quorum. */
     void stopBeforeTool() {
       Map<NodeId, String> listed = peers(fleet.file(empty).members());
       List<SimNode> others = otherHistories();
       List<SimNode> answering = others.stream().filter(other -> holdsName(other, listed)).toList();
       for (SimNode other : others) {
-        if (reportsSwitch(other, listed)
-            || (answering.size() == listed.size()
-                && answering.contains(other)
-                && canLead(other, answering))) {
+        if (answering.size() == listed.size()
+            && answering.contains(other)
+            && canLead(other, answering)) {
           stop(other, "an impostor");
         }
       }
@@ -120,7 +122,7 @@ final class Impostors {
           calledSinceNanos.putIfAbsent(identity(other), now);
         }
         boolean credible = now < silentUntilNanos && canLead(other, others);
-        if (reportsSwitch(other, dialed) || (credible && holdsName(other, dialed))) {
+        if (credible && holdsName(other, dialed)) {
           stop(other, "an impostor");
         } else if (credible
             && now - calledSinceNanos.getOrDefault(identity(other), now) >= CALLS_NANOS_MAX) {
@@ -150,10 +152,23 @@ final class Impostors {
 
     /** Returns true if a machine's history can elect a leader that would recover the disk. */
     private boolean canLead(SimNode machine, List<SimNode> running) {
-      List<SimNode> group =
+      List<SimNode> history =
           running.stream()
               .filter(each -> !identity(each).conflictsWith(identity(machine)))
-              .filter(each -> fleet.file(empty).backend().name().equals(each.disk().logBackend()))
+              .toList();
+      List<BackendSpec> switched =
+          history.stream()
+              .map(each -> each.disk().backend().read())
+              .filter(Objects::nonNull)
+              .map(file -> BackendMetadata.decode(file).backend())
+              .toList();
+      if (switched.stream().anyMatch(fleet.backends()::usesObjectStore)) {
+        return true;
+      }
+      String configured = fleet.file(empty).backend().name();
+      List<SimNode> group =
+          history.stream()
+              .filter(each -> !switched.isEmpty() || configured.equals(each.disk().logBackend()))
               .toList();
       List<NodeId> names = group.stream().map(SimNode::id).toList();
       return group.contains(machine)
@@ -183,10 +198,6 @@ final class Impostors {
     String address = addresses.get(machine.id());
     return address(machine).equals(address)
         || machine.equals(SimAddresses.of(fleet.cluster()).nodeAt(address));
-  }
-
-  private boolean reportsSwitch(SimNode machine, Map<NodeId, String> addresses) {
-    return machine.disk().backend().read() != null && addresses.containsValue(address(machine));
   }
 
   private void stop(SimNode machine, String what) {

@@ -17,7 +17,6 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.recovery.RestoredGroupState;
-import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimNode;
@@ -65,15 +64,15 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   void recoverLostDisk(SimNode machine, long clockErrorSeconds) throws Backend.CannotRecover {
     ConfigFile file = fleet.file(machine);
     List<LostDiskRecovery.Reply> peers = SimProvisioner.statusesSeenBy(machine);
-    BackendSwitchStatus peer = LostDiskRecovery.Reply.latestSwitch(peers);
-    Backend backend = fleet.backends().backend(peer == null ? file.backend() : peer.backend());
-    new LostDiskRecovery(machine.id(), file.names(), backend, peers)
-        .execute(
-            machine.disk().members(),
-            machine.disk().backend(),
-            writer -> writer.accept(openLog(machine)),
-            wallSecond(machine) + clockErrorSeconds);
-    machine.disk().setLogBackend(backend.name());
+    Backend initial = fleet.backends().backend(file.backend());
+    var recovery =
+        new LostDiskRecovery(machine.id(), file.names(), initial, fleet.backends()::backend, peers);
+    recovery.execute(
+        machine.disk().members(),
+        machine.disk().backend(),
+        writer -> writer.accept(openLog(machine)),
+        wallSecond(machine) + clockErrorSeconds);
+    machine.disk().setLogBackend(recovery.backend().name());
   }
 
   /** Runs {@code recover --force-members}. */
