@@ -63,6 +63,7 @@ public final class SimCluster {
   private final PerNodeSettings settings = new PerNodeSettings();
   private final List<NodeId> members = new ArrayList<>();
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
+  private final SimClientPlatform clientPlatform = new SimClientPlatform();
   private final TreeSet<NodeId> expendable = new TreeSet<>();
   private Consumer<NodeId> responseDelayListener = node -> {};
   private CommandObserver commandObserver = (attempt, sink) -> sink;
@@ -468,7 +469,13 @@ public final class SimCluster {
         host,
         // Run callbacks directly, because the simulator is single-threaded.
         clientOptions.withCallbacks(ClientOptions.DIRECT),
-        world.random("client/" + name));
+        world.random("client/" + name),
+        clientPlatform);
+  }
+
+  /** Returns the platform of the clients that run outside the replicas' processes. */
+  public SimClientPlatform clientPlatform() {
+    return clientPlatform;
   }
 
   /** Opens a connection from a client to one replica. */

@@ -97,7 +97,9 @@ public final class KvWorkload implements SimWorkload {
     }
     for (int i = 1; i <= options.clients(); i++) {
       LogClient client = to.client("c" + i, options.client());
-      clients.add(new SimClient(world, i, client, own, options, profile, checker, standby));
+      clients.add(
+          new SimClient(
+              world, i, client, to.clientPlatform(), own, options, profile, checker, standby));
     }
   }
 

@@ -12,9 +12,12 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.SessionExpired;
+import io.quorate.sim.cluster.SimClientPlatform;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -37,6 +40,7 @@ final class SimClient {
   private final String name;
   private final int number;
   private final ReplicatedLog log;
+  private final SimClientPlatform platform;
   private final Ledger ledger;
   private final WorkloadOptions options;
   private final LoadProfile profile;
@@ -45,6 +49,7 @@ final class SimClient {
   private final SimRandom effectRandom;
   private final @Nullable ResubmittingClient standby;
   private final SimRandom callRandom;
+  private final List<Session> dropped = new ArrayList<>();
   private @Nullable Session session;
   private boolean opening;
 
@@ -66,6 +71,7 @@ final class SimClient {
       World world,
       int number,
       ReplicatedLog log,
+      SimClientPlatform platform,
       Ledger ledger,
       WorkloadOptions options,
       LoadProfile profile,
@@ -75,6 +81,7 @@ final class SimClient {
     this.name = "c" + number;
     this.number = number;
     this.log = log;
+    this.platform = platform;
     this.ledger = ledger;
     this.options = options;
     this.profile = profile;
@@ -89,9 +96,11 @@ final class SimClient {
     scheduleNextCall();
   }
 
-  /** Stops issuing new calls. */
+  /** Stops issuing new calls, including the keep-alives of the sessions that it has dropped. */
   void stop() {
     stopped = true;
+    dropped.forEach(platform::collect);
+    dropped.clear();
   }
 
   /** Checks liveness by submitting commands until one is acknowledged. */
@@ -173,7 +182,9 @@ final class SimClient {
     session = null;
     if (ended != null && random.chance(0.7)) {
       ended.close();
-    } // Otherwise, abandon the session without closing it, to test session expiry.
+    } else if (ended != null) {
+      dropped.add(ended);
+    }
   }
 
   private long nextId() {
@@ -266,6 +277,7 @@ final class SimClient {
           || (error.outcome() == Outcome.INDETERMINATE && random.chance(0.3))) {
         if (activeSession.equals(session)) {
           checkPrematureExpiry(error);
+          dropped.add(activeSession);
           session = null;
         }
       }
