@@ -82,7 +82,7 @@ public record MemberAddresses<A>(
     return known;
   }
 
-  private void preferFileIfMoved(NodeId self, SortedMap<NodeId, A> known) {
+  private void preferFileIfMoved(NodeId self, Map<NodeId, A> known) {
     A logged = known.get(self);
     if (listsOwnAddress && logged != null && !logged.equals(listed.get(self))) {
       known.replaceAll(listed::getOrDefault);
