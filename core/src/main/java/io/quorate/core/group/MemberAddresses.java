@@ -85,7 +85,7 @@ public record MemberAddresses<A>(
   private void preferFileIfMoved(NodeId self, Map<NodeId, A> known) {
     A logged = known.get(self);
     if (listsOwnAddress && logged != null && !logged.equals(listed.get(self))) {
-      known.replaceAll(listed::getOrDefault);
+      known.replaceAll((node, address) -> listed.getOrDefault(node, address));
     }
   }
 
