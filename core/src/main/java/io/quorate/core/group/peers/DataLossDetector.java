@@ -130,10 +130,15 @@ final class DataLossDetector {
     PeerRecord known = witness.receiver();
     boolean isKnown =
         known.met() == null ? own.id() == known.directory().id() : witness.hasMet(replica);
-    // If the two have connected before, the witness's record is the later one.
+    // If the two have connected before, the witness's record is the later one. A successor would
+    // then have a higher stamp, so an equal one shows that the witness has not recorded this side.
+    boolean isTie =
+        own.creationStamp() == known.creationStamp()
+            && known.directory().isKnown()
+            && own.id() != known.directory().id();
     return replica.isUnrecordedReplacement()
         && !isKnown
         && own.creationStamp() <= known.creationStamp()
-        && !replica.hasMet(witness);
+        && (isTie || !replica.hasMet(witness));
   }
 }

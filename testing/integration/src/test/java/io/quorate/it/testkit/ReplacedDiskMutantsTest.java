@@ -107,6 +107,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "abandonedReplacementDoesNotTakeTheNameBack",
             "directory records"),
         scenario(
+            SourceMutant.named("raise an equal creation stamp only before the first connection")
+                .replace(DETECTOR, "isTie ||", ""),
+            "peersThatReplyButRecordNothingDoNotKeepAReplacementFromRaisingAnEqualStamp",
+            "the peers have recorded the new disk"),
+        scenario(
             SourceMutant.named("record a caller that may never get the reply")
                 .replace(ADMISSION, "loss == null && isFirstCallToReplacement()", "false"),
             "lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp",

@@ -81,12 +81,20 @@ final class ReplacedDiskScenariosTest {
   @Test
   void lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp() {
     for (String backend : BACKENDS) {
-      replaceTwiceWithLateCalls(backend, Duration.ofDays(1));
-      replaceTwiceWithLateCalls(backend, Duration.ZERO);
+      replaceTwiceWithLateHandshakes(backend, Duration.ofDays(1), /* dialed= */ false);
+      replaceTwiceWithLateHandshakes(backend, Duration.ZERO, /* dialed= */ false);
     }
   }
 
-  private static void replaceTwiceWithLateCalls(String backend, Duration stampBehind) {
+  @Test
+  void peersThatReplyButRecordNothingDoNotKeepAReplacementFromRaisingAnEqualStamp() {
+    for (String backend : BACKENDS) {
+      replaceTwiceWithLateHandshakes(backend, Duration.ZERO, /* dialed= */ true);
+    }
+  }
+
+  private static void replaceTwiceWithLateHandshakes(
+      String backend, Duration stampBehind, boolean dialed) {
     Scenario s = startAtLevelOne(backend);
     SimNode node = s.follower(1);
     List<SimNode> peers = s.cluster().nodes().stream().filter(each -> each != node).toList();
@@ -101,7 +109,7 @@ final class ReplacedDiskScenariosTest {
     node.loseDisk();
     node.start();
     for (int i = 0; i < peers.size(); i++) {
-      var unused = node.membership().admit(peers.get(i).id(), delayed.get(i), false, true);
+      var unused = node.membership().admit(peers.get(i).id(), delayed.get(i), dialed, true);
     }
 
     s.heal();
