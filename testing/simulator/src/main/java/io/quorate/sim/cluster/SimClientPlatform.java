@@ -5,11 +5,10 @@ package io.quorate.sim.cluster;
 import io.quorate.api.Session;
 import io.quorate.core.client.ClientPlatform;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /** Lets a simulation decide when the garbage collector finds a dropped session. */
 public final class SimClientPlatform implements ClientPlatform {
-  private final Map<Session, Runnable> onUnreachable = new IdentityHashMap<>();
+  private final IdentityHashMap<Session, Runnable> onUnreachable = new IdentityHashMap<>();
 
   SimClientPlatform() {}
 
