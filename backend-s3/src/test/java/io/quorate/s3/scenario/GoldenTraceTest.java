@@ -9,12 +9,19 @@ import io.quorate.sim.contract.GoldenTrace;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
 
 /** Compares the protocol's traces with golden files. */
 final class GoldenTraceTest implements GoldenTrace {
   @Override
   public SimBackend backend() {
     return S3SimBackends.randomized().ordinarily();
+  }
+
+  /** Followers that have never heard from the leader would keep it through the bucket. */
+  @Override
+  public void awaitHeartbeats(Scenario s) {
+    s.run(Duration.ofSeconds(1));
   }
 
   @Override

@@ -149,7 +149,7 @@ public final class CheckpointScenariosTest {
     World world = run(NodeId.of("n1"));
     assertThat(world.failure())
         .startsWith("n1 halted")
-        .contains("the state digest after command 23 differs from the value computed by n2 and n3");
+        .contains("the state digest after command 24 differs from the value computed by n2 and n3");
   }
 
   @Test
@@ -157,6 +157,6 @@ public final class CheckpointScenariosTest {
     World world = run(NodeId.of("n2"));
     assertThat(world.failure())
         .startsWith("n2 halted")
-        .contains("the state digest after command 23 differs from the value computed by n1 and n3");
+        .contains("the state digest after command 24 differs from the value computed by n1 and n3");
   }
 }

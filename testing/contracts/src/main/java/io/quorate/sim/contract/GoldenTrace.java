@@ -62,6 +62,7 @@ public interface GoldenTrace {
     Scenario s = Scenario.of(backend()).start();
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
+    awaitHeartbeats(s);
     recorder.skip(s);
     SimNode old = s.leader();
     s.isolate(old);
@@ -89,6 +90,9 @@ public interface GoldenTrace {
     s.check();
     compare("golden-trace-loss.txt", recorder);
   }
+
+  /** Waits until the followers have heard from the leader, if the election does not imply that. */
+  default void awaitHeartbeats(Scenario s) {}
 
   /**
    * Injects data loss that the protocol must tolerate. By default, a follower loses the tail of its
