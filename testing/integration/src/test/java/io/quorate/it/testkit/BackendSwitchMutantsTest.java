@@ -44,7 +44,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
     return List.of(
         MutantCase.story(
             SourceMutant.named("prefer logged addresses to an edited file")
-                .replace(ADDRESSES, "known.replaceAll(listed::getOrDefault);", ""),
+                .replace(ADDRESSES, "listed.getOrDefault(node, address)", "address"),
             BackendSwitchScenariosTest.class,
             "stoppedGroupMovesAfterASwitchFromS3",
             "the moved group elects a leader"),
