@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.workload.KvClient.Pending;
@@ -13,6 +14,7 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -46,7 +48,7 @@ final class StaleReadWorkload {
   private final int keys;
   private final TreeMap<NodeId, KvClient> clients = new TreeMap<>();
   private final ArrayDeque<Pending> open = new ArrayDeque<>();
-  private int clientsCreated;
+  private final List<LogClient> created = new ArrayList<>();
   private long written;
   private boolean stopped;
 
@@ -68,9 +70,15 @@ final class StaleReadWorkload {
     cluster.onHoldUp(this::onResponsesDelayed);
   }
 
-  /** Stops issuing new calls. */
+  /** Stops issuing new calls, and closes the clients when the pending calls have completed. */
   void stop() {
     stopped = true;
+    if (inFlight() > 0) {
+      world.after(WRITE_TIMEOUT_NANOS, this::stop);
+    } else {
+      // A client that is pinned to a follower would resend a command that timed out forever.
+      created.forEach(LogClient::abort);
+    }
   }
 
   /** Returns the number of pending calls. */
@@ -83,13 +91,9 @@ final class StaleReadWorkload {
     return clients.computeIfAbsent(
         node,
         id -> {
-          int number = FIRST_CLIENT_ID + clientsCreated++;
-          return new KvClient(
-              world,
-              number,
-              cluster.client("c" + number, CLIENT_OPTIONS, List.of(id)),
-              ledger,
-              SessionOptions.DEFAULT);
+          int number = FIRST_CLIENT_ID + created.size();
+          created.add(cluster.client("c" + number, CLIENT_OPTIONS, List.of(id)));
+          return new KvClient(world, number, created.getLast(), ledger, SessionOptions.DEFAULT);
         });
   }
 
