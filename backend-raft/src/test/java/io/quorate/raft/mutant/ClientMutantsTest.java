@@ -65,6 +65,17 @@ final class ClientMutantsTest implements MutantSuite {
             "leaderThatDependsOnABrokenDiskIsReplaced",
             "a new leader"),
         MutantCase.story(
+            SourceMutant.named("count the leader's own full disk as working")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker",
+                    "!fullDisks.quorumHasSpace()",
+                    "false")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker", "fullDisks.isFull(self)", "false"),
+            RaftScenariosTest.class,
+            "fullLeaderThatIsCutOffFromAFollowerIsReplaced",
+            "a new leader"),
+        MutantCase.story(
             SourceMutant.named("transfer leadership to a successor without a quorum")
                 .replace(
                     "io.quorate.core.quorum.LeaderCoordinator", " && probe.poll(now, out)", ""),

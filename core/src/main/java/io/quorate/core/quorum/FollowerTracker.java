@@ -160,8 +160,9 @@ public final class FollowerTracker<F extends FollowerProgress>
   }
 
   /**
-   * Returns for how long followers with hung or full disks have kept this leader from committing,
-   * although another leader could commit if it heard the silent followers. Call this once per tick.
+   * Returns for how long full disks, or followers' hung disks, have kept this leader from
+   * committing, although another leader could commit if it heard the silent followers. Call this
+   * once per tick.
    */
   long blockedNanos(Now now) {
     boolean anySilent = false;
@@ -171,11 +172,13 @@ public final class FollowerTracker<F extends FollowerProgress>
       slots +=
           isBlocking(follower, now) && !fullDisks.isFull(follower.node()) ? follower.match() : 0;
     }
-    boolean blocked =
-        anySilent
-            && !canCommitWith(voter -> false, now)
+    // Keep-alives still commit on full disks, so progress does not show that clients can write.
+    boolean noSpace = !fullDisks.quorumHasSpace();
+    boolean hung =
+        !canCommitWith(voter -> false, now)
             && isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now));
-    if (!blocked || slots != blockedAt) {
+    boolean blocked = anySilent && (noSpace || hung);
+    if (!blocked || (!noSpace && slots != blockedAt)) {
       blockedSinceNanos = now.monotonicNanos();
     }
     blockedAt = blocked ? slots : -1;
@@ -184,8 +187,10 @@ public final class FollowerTracker<F extends FollowerProgress>
 
   /** Returns true if the live voters with working disks and the given others form a quorum. */
   boolean canCommitWith(Predicate<NodeId> others, Now now) {
-    return isQuorum(
-        voter -> isAlive(voter, now) ? !isBlocking(find(voter), now) : others.test(voter));
+    return isQuorum(voter ->
+        isAlive(voter, now)
+            ? !isBlocking(find(voter), now) && !(voter.equals(self) && fullDisks.isFull(self))
+            : others.test(voter));
   }
 
   /** A snapshot or a recovery may take any time, and a new leader would restart it. */

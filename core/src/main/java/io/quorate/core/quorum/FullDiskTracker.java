@@ -69,6 +69,10 @@ final class FullDiskTracker {
                 + others;
   }
 
+  boolean quorumHasSpace() {
+    return quorumHasSpace;
+  }
+
   /** Returns true if the member's disk is full. */
   boolean isFull(NodeId member) {
     return full.contains(member);

@@ -4,6 +4,8 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.SessionOptions;
+import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
@@ -147,6 +149,20 @@ public final class FullDiskStories {
     s.client(1).put(1, 2);
     s.untilAnotherLeads(Duration.ofSeconds(15), old);
     s.await(s.client(2).put(1, 3));
+    s.heal();
+    s.check();
+  }
+
+  /** The leader cannot know that its only connected follower could reach a quorum with space. */
+  static void fullLeaderIsCutOffFromAFollower(Scenario s) {
+    for (int i = 10; i < 40; i++) { // Their keep-alives continue to commit.
+      s.await(s.client(i, new SessionOptions(Order.NONE, Duration.ofSeconds(1))).put(1, 1));
+    }
+    SimNode old = s.leader();
+    s.cutOneWay(s.follower(1), old);
+    old.disk().setFull(true);
+    s.untilAnotherLeads(Duration.ofSeconds(15), old);
+    s.await(s.client(2).put(1, 2));
     s.heal();
     s.check();
   }

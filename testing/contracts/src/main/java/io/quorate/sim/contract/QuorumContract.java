@@ -126,6 +126,12 @@ public interface QuorumContract
 
   @Test
   @Tag("full")
+  default void fullLeaderThatIsCutOffFromAFollowerIsReplaced() {
+    FullDiskStories.fullLeaderIsCutOffFromAFollower(Scenario.of(withDefaults()).seed(7).start());
+  }
+
+  @Test
+  @Tag("full")
   default void bareQuorumWithABrokenDiskServesReads() {
     for (boolean full : new boolean[] {false, true}) {
       FullDiskStories.brokenBareQuorumServesReads(
