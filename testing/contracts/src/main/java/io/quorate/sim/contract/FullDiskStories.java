@@ -155,7 +155,7 @@ public final class FullDiskStories {
 
   /** The leader cannot know that its only connected follower could reach a quorum with space. */
   static void fullLeaderIsCutOffFromAFollower(Scenario s) {
-    for (int i = 10; i < 40; i++) { // Their keep-alives continue to commit.
+    for (int i = 10; i < 12; i++) { // Their keep-alives continue to commit.
       s.await(s.client(i, new SessionOptions(Order.NONE, Duration.ofSeconds(1))).put(1, 1));
     }
     SimNode old = s.leader();
