@@ -300,7 +300,9 @@ public final class KvCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "watch", description = "Prints changes as they happen, until interrupted.")
+  @Command(
+      name = "watch",
+      description = "Prints changes as they happen, until interrupted or the group is unavailable.")
   static final class Watch extends StoreCommand {
     private static final int PAGE_SIZE = 500;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
