@@ -236,6 +236,9 @@ public final class SimCommand extends Subcommand {
     }
     simulations.forEach(each -> createTask(each, script, seeds.first()));
     boolean passed = runAll(simulations, script, seeds);
+    if (trace != null && passed && seeds.count() > 1) {
+      warn(trace + " was not written, because no run failed. To trace a run, pass a single --seed");
+    }
     if (without != null && passed && !json) {
       out().println(MutantClassLoader.noFailureMessage(Rule.named(without)));
     }
@@ -267,14 +270,16 @@ public final class SimCommand extends Subcommand {
   }
 
   private void checkOptions() {
-    for (String other :
-        List.of("--level", "--switch", "--scenario", "--without", "--audit", "--columns")) {
+    for (String other : List.of("--switch", "--scenario", "--without", "--audit", "--columns")) {
       if (operator && spec().commandLine().getParseResult().hasMatchedOption(other)) {
         throw CommandException.usageError(other + " cannot be combined with --operator");
       }
     }
     if (operator && trace != null && backend.strip().equalsIgnoreCase(ALL)) {
       throw CommandException.usageError("--operator can write the --trace of only one backend");
+    }
+    if (switching && features != null && List.of(features.split(",")).contains("-switch")) {
+      throw CommandException.usageError("--switch cannot be combined with --features -switch");
     }
     if (jobs < 1 || jobs > JOBS_MAX) {
       throw CommandException.usageError(
@@ -377,7 +382,7 @@ public final class SimCommand extends Subcommand {
               .seed(seed)
               .time(Objects.requireNonNullElse(givenTime, operator ? OPERATOR_TIME : DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, operator ? "none" : "swarm"));
-      SimPlan plan = ArgumentUtils.parse("--faults: ", one::plan);
+      SimPlan plan = ArgumentUtils.parse(givenFaults == null ? "" : "--faults: ", one::plan);
       return ArgumentUtils.parse(
           "--features: ",
           () -> {

@@ -292,6 +292,9 @@ class SimCommandTest {
         "--scenario no/such        | the scenario no/such does not exist",
         "--scenario x --faults none| --faults cannot be combined with --scenario",
         "--operator --switch       | --switch cannot be combined with --operator",
+        "--switch --features random,-switch | --switch cannot be combined with --features -switch",
+        "--features none,sleep     | --features: \"none\" cannot be combined with other features",
+        "--operator --level 0      | level 0 cannot be combined with the operator",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
         "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
         "--trace .                 | --trace: . is not a writable file",
@@ -305,6 +308,16 @@ class SimCommandTest {
     assertThat(run.err()).startsWith("quorate: " + message.strip());
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).isEmpty();
+  }
+
+  @Test
+  void warnsIfARangeOfSeedsWritesNoTrace(@TempDir Path directory) {
+    String file = directory.resolve("trace.txt").toString();
+
+    CommandResult run = CommandResult.of("sim", "--seed", "1..2", "--time", "1s", "--trace", file);
+
+    assertThat(run.code()).isZero();
+    assertThat(run.err()).contains("was not written, because no run failed");
   }
 
   private static CommandResult runBrokenBackend(String... options) {

@@ -26,6 +26,8 @@ record FeatureSelection(
     for (String word : text.split(",", -1)) {
       if (word.equals("random")) {
         random = true;
+      } else if (word.equals(NONE.text)) {
+        throw new IllegalArgumentException("\"none\" cannot be combined with other features");
       } else if (word.startsWith("-")) {
         excluded.add(SimFeature.named(word.substring(1)));
       } else {

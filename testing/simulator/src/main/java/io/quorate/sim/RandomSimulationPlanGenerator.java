@@ -243,6 +243,10 @@ final class RandomSimulationPlanGenerator {
                 + family
                 + "\" requires --switch, or Simulation.switching() in a test");
       }
+      if (FaultScheduleGenerator.STORE.contains(family) && !families.contains(family)) {
+        throw new IllegalArgumentException(
+            "fault family \"" + family + "\" requires an object store, as with --backend s3");
+      }
       if (!family.equals("swarm") && !families.contains(family)) {
         throw new IllegalArgumentException(
             "fault family \""

@@ -70,7 +70,7 @@ final class ObjectStoreFaultsTest {
   @Test
   void rejectsStoreFaultsWithoutStore() {
     assertThatThrownBy(() -> Simulation.of(DISKS).faults("store-late").plan())
-        .hasMessageContaining("\"store-late\" is unknown");
+        .hasMessageContaining("\"store-late\" requires an object store");
     List<Fault> wipe = List.of(Fault.parse("at 1s wipe n2 for 1s"));
     assertThat(Simulation.of(DISKS).time(Duration.ofSeconds(2)).faults("none").run(wipe).failure())
         .contains("requires a backend that uses an object store");
