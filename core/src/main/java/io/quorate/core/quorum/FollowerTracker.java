@@ -174,10 +174,10 @@ public final class FollowerTracker<F extends FollowerProgress>
     }
     // Keep-alives still commit on full disks, so progress does not show that clients can write.
     boolean noSpace = !fullDisks.quorumHasSpace();
-    boolean hung =
-        !canCommitWith(voter -> false, now)
-            && isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now));
-    boolean blocked = anySilent && (noSpace || hung);
+    boolean blocked =
+        anySilent
+            && !canCommitWith(voter -> false, now)
+            && (noSpace || isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now)));
     if (!blocked || (!noSpace && slots != blockedAt)) {
       blockedSinceNanos = now.monotonicNanos();
     }

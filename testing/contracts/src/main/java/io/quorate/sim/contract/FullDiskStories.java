@@ -167,6 +167,20 @@ public final class FullDiskStories {
     s.check();
   }
 
+  /** A replica that lost its disk may wait for the dead voter, whichever replica leads. */
+  static void fullAndRecoveringVotersKeepTheLeader(Scenario s) {
+    s.await(s.client(1).put(1, 1));
+    s.untilEqual();
+    int elections = s.cluster().oracle().leaders().size();
+    SimNode lost = s.follower(2);
+    s.follower(3).disk().setFull(true);
+    s.crash(s.follower(4));
+    s.await(s.client(1).put(1, 2));
+    s.happens("lose-disk " + lost.id() + " for 1s");
+    s.run(Duration.ofSeconds(40));
+    assertThat(s.cluster().oracle().leaders()).as("all leaders").hasSize(elections);
+  }
+
   /** No leader can help here, and an election may not succeed. */
   static void brokenBareQuorumServesReads(Scenario s, boolean full) {
     s.await(s.client(1).put(1, 1));

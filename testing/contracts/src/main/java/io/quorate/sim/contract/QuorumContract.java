@@ -132,6 +132,13 @@ public interface QuorumContract
 
   @Test
   @Tag("full")
+  default void fullAndRecoveringVotersCauseNoTransfers() {
+    FullDiskStories.fullAndRecoveringVotersKeepTheLeader(
+        Scenario.of(withDefaults()).nodes(5).seed(7).start());
+  }
+
+  @Test
+  @Tag("full")
   default void bareQuorumWithABrokenDiskServesReads() {
     for (boolean full : new boolean[] {false, true}) {
       FullDiskStories.brokenBareQuorumServesReads(
