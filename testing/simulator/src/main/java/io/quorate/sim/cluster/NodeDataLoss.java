@@ -100,6 +100,12 @@ final class NodeDataLoss {
       cluster.operator().recoverLostDisk(node);
       return;
     }
+    if (aloneKnowsSealedBucket()) {
+      // With the new backend's file, no process could find the state. S3 needs no recovery.
+      disk.wipeAndRecordLostEntries();
+      disk.configure(cluster.switches() - 1);
+      return;
+    }
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
       disk.configure(cluster.switches());
@@ -109,6 +115,19 @@ final class NodeDataLoss {
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns true if the group is leaving a bucket that all other machines have missed. Their own
+   * bucket does not name its successor once it is retired.
+   */
+  private boolean aloneKnowsSealedBucket() {
+    int sealed = cluster.switches() - 1;
+    return sealed > 0
+        && cluster.spec(sealed).name().equals("s3")
+        && cluster.spec(sealed - 1).name().equals("s3")
+        && cluster.nodes().stream()
+            .noneMatch(peer -> !peer.equals(node) && peer.generation() >= sealed);
   }
 
   /**

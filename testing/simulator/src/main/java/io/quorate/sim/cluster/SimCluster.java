@@ -349,9 +349,6 @@ public final class SimCluster {
     if (operator != null) {
       return operator.tryAllowDamage(node(id), /* repairable= */ false);
     }
-    if (aloneKnowsSealedBucket(id)) {
-      return false;
-    }
     if (expendable.contains(id)) {
       return true;
     }
@@ -367,19 +364,6 @@ public final class SimCluster {
     }
     expendable.add(id);
     return true;
-  }
-
-  /**
-   * Returns true if the group is leaving a bucket that all other machines have missed. If this one
-   * lost its disk and got the new backend's file, no replica could find the state.
-   */
-  private boolean aloneKnowsSealedBucket(NodeId id) {
-    int sealed = switches() - 1;
-    return sealed > 0
-        && bucket() == null
-        && spec(sealed).name().equals("s3")
-        && nodes().stream()
-            .noneMatch(node -> !node.machine().equals(id) && node.generation() >= sealed);
   }
 
   /**
