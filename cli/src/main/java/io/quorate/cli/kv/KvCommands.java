@@ -4,6 +4,7 @@ package io.quorate.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
@@ -26,6 +27,7 @@ import io.quorate.samples.kv.KvStateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -356,8 +358,7 @@ public final class KvCommands extends CommandGroup {
       seen = from != null ? from : latestRevision(store);
       remaining = count == null ? Long.MAX_VALUE : count;
       while (remaining > 0) {
-        int pageSize = (int) Math.min(remaining, PAGE_SIZE);
-        Changes changes = store.changes(prefix, seen, pageSize, reads.consistency()).join();
+        Changes changes = poll(store);
         if (changes.lost()) {
           throw CommandException.failed(
               "changes after revision "
@@ -379,6 +380,22 @@ public final class KvCommands extends CommandGroup {
         }
       }
       return 0;
+    }
+
+    private Changes poll(KvClient store) {
+      int pageSize = (int) Math.min(remaining, PAGE_SIZE);
+      try {
+        return store.changes(prefix, seen, pageSize, reads.consistency()).join();
+      } catch (CompletionException e) {
+        if (e.getCause() instanceof ConsensusException failure) {
+          throw CommandException.failed(
+              "the watch has stopped: "
+                  + failure.getMessage()
+                  + ". Resume it with --since "
+                  + seen);
+        }
+        throw e;
+      }
     }
 
     /**
@@ -405,9 +422,7 @@ public final class KvCommands extends CommandGroup {
           }
         }
       } catch (EventsGone e) {
-        // If the events are only no longer retained, fall back to polling the key-value store,
-        // which
-        // keeps a longer change history.
+        // If the events have only expired, poll the store, which keeps a longer change history.
         boolean replaced = seen > 0 && e.firstIndex() <= seen + 1;
         return !replaced && !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {

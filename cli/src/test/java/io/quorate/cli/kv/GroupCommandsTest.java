@@ -208,6 +208,23 @@ class GroupCommandsTest {
   }
 
   @Test
+  void watchReportsWhereToResumeAfterAnOutage() {
+    String stopped;
+    try (var other = new LocalCluster(tempDir, "raft", 1, KvStateMachine::new)) {
+      stopped = other.config();
+    }
+
+    CommandResult watch =
+        CommandResult.of("kv", "watch", "--since", "7", "--config", stopped, "--timeout", "1s");
+
+    assertThat(watch.code()).isEqualTo(1);
+    assertThat(watch.err())
+        .startsWith("quorate: the watch has stopped: ")
+        .contains("Resume it with --since 7")
+        .doesNotContain("applied");
+  }
+
+  @Test
   void rejectsOversizedValueBeforeLoading() throws IOException {
     Path file =
         Files.writeString(
