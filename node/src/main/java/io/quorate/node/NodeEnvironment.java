@@ -159,6 +159,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       replicaEndpoint = plugins.network().open(networkIdentity(select(replica.status().backend())));
     } else if (!members().directory().usesObjectStore()) {
       warnIfMembersDiffer();
+      warnIfAddressDiffers();
     }
     StateMachineNameFile.record(files, stateMachine.name());
     network().serve(replica.gateway());
@@ -171,6 +172,22 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     List<NodeId> configured = List.copyOf(config.members().keySet());
     if (!config.joins() && !group.isEmpty() && !group.equals(configured)) {
       LOG.warn(Membership.mismatchMessage("its own log", group, configured));
+    }
+  }
+
+  /** Logs that the file overrides the replica's logged address, as after a forgotten --join. */
+  private void warnIfAddressDiffers() {
+    Member self = members().membership().configuration().member(config.node());
+    String listed = String.valueOf(config.members().get(config.node()));
+    String logged = self == null ? "" : self.address();
+    if (config.listsOwnAddress() && !logged.isEmpty() && !logged.equals(listed)) {
+      LOG.warn(
+          "{} of group {} listens at {}, but its log has the address {}. If the log is right,"
+              + " update quorate.members and restart. Otherwise, run 'quorate admin move'",
+          config.node(),
+          config.group(),
+          listed,
+          logged);
     }
   }
 

@@ -15,7 +15,10 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -198,6 +201,8 @@ final class MemberCommands {
 
   @Command(name = "move", description = "Changes the address of a replica.")
   static final class MoveMember extends MembershipChangeCommand {
+    private static final int CONNECT_MILLIS = 2_000;
+
     @Parameters(
         index = "0",
         paramLabel = "<node>",
@@ -210,6 +215,27 @@ final class MemberCommands {
     @Override
     MemberChange change() {
       return new MemberChange.Move(node(moved), NodeAddress.parse(moved + "=" + address).address());
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      int status = super.call();
+      // This is no error, because the address may be announced while the replica is stopped.
+      if (!acceptsConnections(Endpoint.parse(address))) {
+        warn(
+            "cannot connect to %s. Start %s there, or repeat the command with the right address"
+                .formatted(address, moved));
+      }
+      return status;
+    }
+
+    private static boolean acceptsConnections(Endpoint endpoint) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
+        return true;
+      } catch (IOException e) {
+        return false;
+      }
     }
   }
 }

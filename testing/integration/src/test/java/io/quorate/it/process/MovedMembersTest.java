@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,9 +49,40 @@ final class MovedMembersTest {
               "admin", "move", "n3", address, "--config", group.config(), "--timeout", "60s");
 
       assertThat(moved.code()).as(moved.toString()).isZero();
+      assertThat(moved.err()).doesNotContain("warning");
       CliResult snapshot =
           CliResult.run("admin", "snapshot", "--config", group.config(), "--timeout", "60s");
       assertThat(snapshot.code()).as(snapshot.toString()).isZero();
+    }
+  }
+
+  @Test
+  @ResourceLock(MultiProcessCluster.CPU)
+  void warnsIfNoReplicaIsAtTheAnnouncedAddress() throws IOException {
+    try (var group = MultiProcessCluster.start(directory)) {
+      String wrong = FreePorts.address();
+      CliResult moved = CliResult.run("admin", "move", "n3", wrong, "--config", group.config());
+
+      assertThat(moved.code()).as(moved.toString()).isZero();
+      assertThat(moved.err()).contains("warning: cannot connect to " + wrong + ". Start n3 there");
+    }
+  }
+
+  @Test
+  @ResourceLock(MultiProcessCluster.CPU)
+  void warnsIfAMovedReplicaReturnsToItsOldAddress() throws IOException {
+    try (var group = MultiProcessCluster.start(directory, List.of("n1"), "backend = raft")) {
+      String old = group.address("n1");
+      String announced = FreePorts.address();
+      CliResult moved = CliResult.run("admin", "move", "n1", announced, "--config", group.config());
+      assertThat(moved.code()).as(moved.toString()).isZero();
+      assertThat(group.output()).doesNotContain("its log has the address");
+      group.process("n1").kill().awaitExit();
+
+      group.startMissing();
+
+      assertThat(group.output())
+          .contains("listens at " + old + ", but its log has the address " + announced);
     }
   }
 
