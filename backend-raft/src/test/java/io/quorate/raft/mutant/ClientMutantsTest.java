@@ -82,6 +82,15 @@ final class ClientMutantsTest implements MutantSuite {
             RaftScenariosTest.class,
             "bareQuorumWithABrokenDiskServesReads",
             "the leader of a bare quorum"),
+        MutantCase.story(
+            SourceMutant.named("blame the leader for full disks that no successor can avoid")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker",
+                    "&& !canCommitWith(voter -> false, now)",
+                    "&& (noSpace || !canCommitWith(voter -> false, now))"),
+            RaftScenariosTest.class,
+            "fullAndRecoveringVotersCauseNoTransfers",
+            "all leaders"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

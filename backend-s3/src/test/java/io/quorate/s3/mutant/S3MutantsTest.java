@@ -56,6 +56,15 @@ final class S3MutantsTest implements MutantSuite {
             "idleGroupKeepsItsLeaderAndFollowersReportTheCause",
             "the epoch after the links were cut"),
         story(
+            SourceMutant.named("restart the verification timeout with each connection")
+                .replace(
+                    "io.quorate.core.verify.PeerVerificationState",
+                    "timeoutNanos = previous.timeoutNanos;",
+                    ""),
+            UnreachablePeersTest.class,
+            "newLeaderServesAlthoughASilentPeerKeepsReconnecting",
+            "the new leader serves"),
+        story(
             SourceMutant.named("wait for a hung state machine in a transfer")
                 .replace(
                     "io.quorate.s3.protocol.LeaderState",

@@ -106,6 +106,26 @@ public final class UnreachablePeersTest {
   }
 
   @Test
+  void newLeaderServesAlthoughASilentPeerKeepsReconnecting() {
+    SimNode old = s.leader();
+    SimNode successor = s.follower(1);
+    SimNode flapping = s.follower(2);
+    s.happens("store-cut " + flapping.id() + " for 1000s");
+    s.cutOneWay(flapping, successor);
+    s.await(s.client(1).put(1, 1));
+    s.crash(old); // No peer has confirmed the successor's result yet.
+
+    Pending write = s.client(2).put(1, 2);
+    for (int i = 0; i < 10; i++) {
+      s.crash(flapping);
+      s.restart(flapping);
+      s.run(Duration.ofSeconds(1));
+    }
+
+    assertThat(write.succeeded()).as("the new leader serves").isTrue();
+  }
+
+  @Test
   void hungLeaderGivesUpLeadershipInAConnectedGroup() {
     transferFromHungLeader(s.leader());
   }
