@@ -125,7 +125,7 @@ record AdmissionPolicy(
 
   private Verdict checkDirectories() {
     if (ours.cannotAdmit(theirs) || theirs.cannotAdmit(ours)) {
-      return new Rejected("a replica that is still joining cannot admit another one");
+      return new Rejected("a new replica must first reach the leader");
     }
     if (cannotAdmitWipedPeer() || mustWaitAsWipedVoter()) {
       return new Rejected(

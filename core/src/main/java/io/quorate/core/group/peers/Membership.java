@@ -23,6 +23,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -642,9 +643,14 @@ public final class Membership {
         exclusion() != null,
         !record.memberState().isConfirmed()
             || (record.directory().status() == LocalDirectory.Status.ADMITTED
-                && configurationSlot() < record.directory().slot()),
+                && configurationSlot() < record.directory().slot())
+            || record.mayHaveMissedHolder(self, to, latest()),
         to.value(),
         List.copyOf(clearedBy));
+  }
+
+  private Configuration latest() {
+    return Objects.requireNonNullElse(latestConfiguration, configuration());
   }
 
   /** Returns the part of the handshake that every release understands. */
@@ -692,7 +698,6 @@ public final class Membership {
     if (record.directory().isWaiting() && (dialed || theirs.isAddressedTo(self))) {
       witnesses.record(from, theirs, dialed, monotonicNanos.getAsLong());
     }
-    Configuration latest = latestConfiguration == null ? configuration() : latestConfiguration;
     boolean catchingUp =
         status != null && !isRecovering() && isCatchingUp(replicaStatus().lastSlot());
     PeerState ours = stateFor(from);
@@ -703,7 +708,7 @@ public final class Membership {
     }
     var policy =
         new AdmissionPolicy(
-            self, record, latest, ours, from, theirs, dialed, catchingUp, witnesses);
+            self, record, latest(), ours, from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       // A removed machine may be connected under this name. The log would displace it, but this

@@ -5,8 +5,10 @@ package io.quorate.core.group.peers;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Member;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,6 +53,20 @@ record MembershipRecord(
 
   PeerRecord peer(NodeId name) {
     return peers.getOrDefault(name, PeerRecord.NONE);
+  }
+
+  /**
+   * Returns true if another directory may have joined and voted under a member's name without this
+   * replica's knowledge. A member without a logged address may be starting for the first time, and
+   * so may any member if this replica has met none since a switch from an object store.
+   */
+  boolean mayHaveMissedHolder(NodeId self, NodeId name, Configuration latest) {
+    Member member = latest.member(name);
+    return member != null
+        && !member.address().isEmpty()
+        && !peers.isEmpty()
+        && peer(name).equals(PeerRecord.NONE)
+        && (!latest.isVoter(name) || latest.quorumHolds(voter -> !voter.equals(self)));
   }
 
   MembershipRecord with(GroupHistory changed) {

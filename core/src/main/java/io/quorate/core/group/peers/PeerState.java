@@ -22,7 +22,8 @@ import java.util.List;
  *     store or runs an earlier release
  * @param receiver the sender's record of the receiver
  * @param leads whether the sender is a leader, which shows that its group has a quorum
- * @param behind whether the sender has not yet applied the configuration that adds it
+ * @param behind whether the sender may not know who holds the receiver's name, for example because
+ *     it has not yet applied the configuration that adds itself
  * @param addressee the name of the replica that the sender expects, or empty for earlier releases
  * @param clearedBy if the sender {@linkplain #isWipedVoter was wiped}, the peers that have reported
  *     no other directory under its name

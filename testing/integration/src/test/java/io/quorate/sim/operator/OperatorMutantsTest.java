@@ -173,6 +173,13 @@ final class OperatorMutantsTest implements MutantSuite {
             "recoveringReplicaRejectsALeftoverJoiningDirectory",
             "is admitted"),
         MutantCase.story(
+            SourceMutant.named("let a follower admit an empty directory as an added voter")
+                .replace(
+                    Membership.class, "record.mayHaveMissedHolder(self, to, latest())", "false"),
+            WrongHolderTest.class,
+            "followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader",
+            "the follower's objection"),
+        MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
                     "io.quorate.core.group.peers.PeerState",

@@ -9,7 +9,9 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
@@ -579,6 +581,31 @@ final class WrongHolderTest extends OperatorFixture {
     for (int i = 0; i < peers.size(); i++) {
       assertThat(added.admit(all.get(i), peers.get(i).handshake(name), true, true)).isNull();
     }
+  }
+
+  @Test
+  void followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader() {
+    assertOnlyTheLeaderAdmits(Part.VOTER);
+    assertOnlyTheLeaderAdmits(Part.JOINING); // It may have become a voter since.
+  }
+
+  private void assertOnlyTheLeaderAdmits(Part part) {
+    List<NodeId> initial = List.of(NodeId.of("n1"), NodeId.of("n2"));
+    NodeId self = initial.getLast();
+    NodeId name = NodeId.of("n3");
+    Membership follower = started(self, initial);
+    follower.admit(
+        initial.getFirst(), started(initial.getFirst(), initial).handshake(self), true, true);
+    List<Member> members = new ArrayList<>(Configuration.ofVoters(initial).members());
+    members.add(new Member(name, part, "c"));
+    follower.onCommitted(10, new Configuration(members, 0));
+    Membership wiped = started(name, List.of());
+
+    assertThat(follower.admit(name, wiped.handshake(self), true, true))
+        .as("the follower's objection")
+        .contains("must first reach the leader");
+    assertThat(wiped.admit(self, follower.handshake(name), true, true))
+        .contains("must first reach the leader");
   }
 
   @Test
