@@ -56,11 +56,11 @@ final class S3MutantsTest implements MutantSuite {
             "idleGroupKeepsItsLeaderAndFollowersReportTheCause",
             "the epoch after the links were cut"),
         story(
-            SourceMutant.named("restart the verification timeout with each connection")
+            SourceMutant.named("wait for a silent peer as long as it reconnects")
                 .replace(
-                    "io.quorate.core.verify.PeerVerificationState",
-                    "timeoutNanos = previous.timeoutNanos;",
-                    ""),
+                    "io.quorate.core.runtime.apply.ResultVerifier",
+                    "overdue || verdict",
+                    "verdict"),
             UnreachablePeersTest.class,
             "newLeaderServesAlthoughASilentPeerKeepsReconnecting",
             "the new leader serves"),

@@ -57,7 +57,7 @@ final class PeerVerificationState {
   private boolean agreedLastRound;
   private boolean differedLastRound;
   private long sendNanos;
-  private long timeoutNanos = Long.MIN_VALUE;
+  private long timeoutNanos;
 
   /**
    * Creates the state for a new connection.
@@ -66,9 +66,6 @@ final class PeerVerificationState {
    */
   PeerVerificationState(@Nullable PeerVerificationState previous) {
     inherited = previous == null ? null : previous.difference();
-    if (previous != null && previous.isOpen()) {
-      timeoutNanos = previous.timeoutNanos;
-    }
   }
 
   State state() {
@@ -120,7 +117,6 @@ final class PeerVerificationState {
     request = null;
     difference = null;
     inherited = null;
-    timeoutNanos = Long.MIN_VALUE;
   }
 
   /**
@@ -132,18 +128,14 @@ final class PeerVerificationState {
       return null;
     }
     if (request == null) {
-      // A new connection does not extend a running timeout, or a flapping peer would block forever.
-      long running = timeoutNanos;
       scheduleRequest(roundRequest, nowNanos);
-      timeoutNanos = nowNanos < running ? running : timeoutNanos;
     }
     if (nowNanos < sendNanos) {
       return null;
     }
     boolean timedOut = nowNanos >= timeoutNanos;
     reachable &= !timedOut;
-    sendNanos =
-        timedOut ? nowNanos + TIMEOUT_NANOS : Math.min(nowNanos + RETRY_NANOS, timeoutNanos);
+    sendNanos = nowNanos + (timedOut ? TIMEOUT_NANOS : RETRY_NANOS);
     return request;
   }
 

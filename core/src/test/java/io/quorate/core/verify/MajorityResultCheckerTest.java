@@ -225,23 +225,6 @@ final class MajorityResultCheckerTest {
   }
 
   @Test
-  void reconnectingPeerDoesNotExtendTheWait() {
-    long timeout = PeerVerificationState.TIMEOUT_NANOS;
-    own.apply(1);
-    assertThat(runRound(1)).isEqualTo(new Waiting());
-
-    connect(N2, second, 1);
-
-    assertThat(check.evaluate(VOTERS, true, timeout - 1)).isEqualTo(new Waiting());
-    assertThat(check.deadlineNanos()).isEqualTo(timeout);
-    assertThat(check.evaluate(VOTERS, true, timeout)).isEqualTo(new NoMajority());
-
-    connect(N2, second, 1); // It may have restarted, so it gets another chance.
-
-    assertThat(check.evaluate(VOTERS, true, timeout + 1)).isEqualTo(new Waiting());
-  }
-
-  @Test
   void waitForLaggingPeersTimesOut() {
     own.apply(1);
 

@@ -64,6 +64,9 @@ public final class ResultVerifier implements Actor {
    */
   private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
 
+  /** Bounds the wait for silent peers, because each new connection restarts their own timeout. */
+  private static final long WAIT_NANOS_MAX = 4_000_000_000L;
+
   /** How long a new leader keeps the group waiting if it cannot start to hash its state. */
   private static final long HASH_START_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -144,6 +147,7 @@ public final class ResultVerifier implements Actor {
   private long requestedIndex;
   private long unverifiedSinceNanos = NEVER;
   private long pacedNanos = NEVER;
+  private long waitingSinceNanos = NEVER;
   private long suspendNanos = NEVER;
   private long backoffUntilNanos = Long.MIN_VALUE;
   private long comparingSinceNanos = NEVER;
@@ -562,7 +566,11 @@ public final class ResultVerifier implements Actor {
         verdict instanceof MajorityResultChecker.UnresolvedMismatch mismatch
             ? describeMismatch(mismatch)
             : null;
-    long unverifiable = verdict instanceof MajorityResultChecker.NoMajority ? requestedIndex : 0;
+    boolean waiting = wasWaitedFor && verdict instanceof MajorityResultChecker.Waiting;
+    boolean overdue = waiting && waitingSinceNanos <= nowNanos - WAIT_NANOS_MAX;
+    waitingSinceNanos = waiting && !overdue ? Math.min(waitingSinceNanos, nowNanos) : NEVER;
+    long unverifiable =
+        overdue || verdict instanceof MajorityResultChecker.NoMajority ? requestedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
