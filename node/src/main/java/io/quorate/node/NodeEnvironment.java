@@ -183,7 +183,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     if (config.listsOwnAddress() && !logged.isEmpty() && !logged.equals(listed)) {
       LOG.warn(
           "{} of group {} listens at {}, but its log has the address {}. If the log is right,"
-              + " update quorate.members and restart. Otherwise, run 'quorate admin move'",
+              + " update quorate.members and restart. Otherwise, check that 'quorate admin move'"
+              + " was run",
           config.node(),
           config.group(),
           listed,

@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter returns after a switch from S3 has skipped it. */
 final class SkippedVoterTest extends OperatorFixture {
+  @Test
+  void raftElectsALeader() {
+    emptyDirectoryWithJoinCompletesTheQuorum("raft");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  @ValueSource(strings = {"vsr", "paxos"})
   void emptyDirectoryWithJoinCompletesTheQuorum(String backend) {
     SimNode lost = create("s3");
     SimNode survivor = add("n2", "b");
