@@ -11,6 +11,7 @@ import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,43 @@ final class ReplacedDiskScenariosTest {
     for (String backend : BACKENDS) {
       replaceTwiceWithLateHandshakes(backend, Duration.ZERO, /* dialed= */ true);
     }
+  }
+
+  @Test
+  void framesOfAProcessThatEndedBeforeTheReplacementAreNoReplies() {
+    Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).level(0).start();
+    s.puts(1, 3, 0);
+    SimNode peer = s.leader();
+    SimNode node = s.follower(1);
+    SimNode other = s.follower(2);
+    Link delayed = s.cluster().network().link(peer.id().value(), node.id().value());
+    delayed.clog();
+    s.run(Duration.ofMillis(200));
+    delayed.cut();
+    s.crash(peer);
+    s.restart(peer);
+    node.loseDisk();
+    node.start();
+    Handshake firstReplacement = node.membership().handshake(peer.id());
+    assertThat(peer.membership().admit(node.id(), firstReplacement, false, true)).isNull();
+    s.crash(node);
+    s.run(Duration.ofSeconds(1));
+    s.cutOneWay(node, peer);
+    s.cutOneWay(node, other);
+    s.cutOneWay(other, node);
+    node.clock().step(-Duration.ofDays(1).toNanos());
+    node.loseDisk();
+    node.start();
+
+    delayed.unclog();
+    s.run(PAUSE);
+    delayed.mend();
+    s.run(PAUSE);
+    s.heal();
+    s.run(PAUSE);
+
+    assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
+    s.check();
   }
 
   private static void replaceTwiceWithLateHandshakes(

@@ -27,6 +27,7 @@ public final class PeerConnections {
   private final World world;
   private final SimNetwork network;
   private final NodeId self;
+  private final long createdAtNanos;
   private PeerRoutes routes;
   private @Nullable Listener listener;
   private String agreement = "";
@@ -52,6 +53,7 @@ public final class PeerConnections {
     this.world = world;
     this.network = network;
     this.self = self;
+    createdAtNanos = world.now();
     routes = () -> self;
   }
 
@@ -183,7 +185,11 @@ public final class PeerConnections {
         && !routes.isExclusive()
         && sender.listener != null
         && agreesWith(sender)) {
-      boolean dials = locates(sender) && (isMember(sender.self) || !sender.locates(this));
+      // A process that had ended before this one started can have called it, but not replied to it.
+      boolean dials =
+          locates(sender)
+              && (isMember(sender.self) || !sender.locates(this))
+              && !(sender.isClosed() && sender.closedAtNanos < createdAtNanos);
       if (dials ? dial(sender.self, sender) : sender.locates(this) && sender.dial(self, this)) {
         admitted.add(sender);
       }
