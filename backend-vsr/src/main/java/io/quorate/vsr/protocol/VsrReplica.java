@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
@@ -156,6 +157,17 @@ public final class VsrReplica implements ReplicaCore {
     viewChange.start(now, out);
     tickDiskLossRecovery(now, out);
     log.flush(now, out);
+  }
+
+  @Override
+  public void restoreMembers(GroupView committed) {
+    // Only the log's own last configuration counts, because another may predate a backend switch.
+    // Rule: Remember an applied configuration across restarts.
+    if (committed.slot() > log.members().slot()
+        && committed.slot() == log.configurations().slot()
+        && committed.configuration().equals(log.configurations().current())) {
+      log.learnMembers(committed);
+    }
   }
 
   @Override

@@ -480,6 +480,13 @@ final class VsrMutants {
         .replace(PRIMARY, "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true");
   }
 
+  /** Returns a mutant that knows only the commits that its own disk has recorded. */
+  static SourceMutant appliedConfigurationForgotten() {
+    return SourceMutant.named(
+            "ignore the members file (rule: Remember an applied configuration across restarts)")
+        .replace(REPLICA, "log.learnMembers(committed);", "");
+  }
+
   /**
    * Returns a mutant in which a recovery response from a removed voter is counted toward a quorum
    * of the new voters.

@@ -18,6 +18,7 @@ import io.quorate.vsr.protocol.OpRepairTest;
 import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
+import io.quorate.vsr.scenario.CrashAfterRemovalTest;
 import io.quorate.vsr.scenario.DamagedLogScenariosTest;
 import io.quorate.vsr.scenario.DiskLossDuringReconfigurationTest;
 import io.quorate.vsr.scenario.RecoveryScenariosTest;
@@ -242,6 +243,11 @@ final class VsrMutantsTest implements MutantSuite {
             RemovedPrimaryTest.class,
             "removedPrimaryServesNoLeaseRead",
             "stale read"),
+        story(
+            VsrMutants.appliedConfigurationForgotten(),
+            CrashAfterRemovalTest.class,
+            "remainingVoterDoesNotWaitForTheRemovedOne",
+            "the remaining voter leads"),
         story(
             VsrMutants.recoveredAmongOldVoters(),
             DiskLossDuringReconfigurationTest.class,

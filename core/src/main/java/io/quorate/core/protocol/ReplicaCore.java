@@ -3,6 +3,7 @@
 package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import java.util.function.Predicate;
@@ -18,6 +19,13 @@ public interface ReplicaCore {
 
   /** Restores the state recovered from disk. Called once, before the first step. */
   void restore(DurableState state, Now now, Effects out);
+
+  /**
+   * Reports the last configuration that this replica has applied, directly after {@link #restore}.
+   * Removed members may have stopped because of it, although the core's own record of the commit
+   * was not durable yet. The default implementation does nothing.
+   */
+  default void restoreMembers(GroupView committed) {}
 
   /** Handles one protocol input. The runtime executes the outputs in order. */
   void step(Event event, Now now, Effects out);

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.balance.LeaderBalanceMessage;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Event;
@@ -86,8 +87,9 @@ public final class ReplicaLoop implements Actor {
   }
 
   /** Restores the protocol state from disk. Must be called before the loop starts. */
-  public void restore(DurableState state, Now now) {
+  public void restore(DurableState state, GroupView members, Now now) {
     core.restore(state, now, out);
+    core.restoreMembers(members);
     out.flush(core.log());
     status = core.status();
   }

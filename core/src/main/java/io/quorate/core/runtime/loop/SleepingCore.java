@@ -4,6 +4,7 @@ package io.quorate.core.runtime.loop;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogView;
 import io.quorate.core.port.Transport;
@@ -475,6 +476,11 @@ public final class SleepingCore implements ReplicaCore {
     activityNanos = now.monotonicNanos();
     transport.setAwake(true);
     core.restore(state, now, out);
+  }
+
+  @Override
+  public void restoreMembers(GroupView committed) {
+    core.restoreMembers(committed);
   }
 
   @Override

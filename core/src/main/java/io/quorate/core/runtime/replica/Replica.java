@@ -360,7 +360,7 @@ public final class Replica implements AutoCloseable {
     }
     components.storage().members().announceFeatureLevel(components.featureLevelMax());
     shared.group.restore(durable);
-    loop.restore(durable, components.clock().now());
+    loop.restore(durable, components.storage().members().view(), components.clock().now());
     if (generation.wasLeader()) {
       loop.startEarlyElection(components.clock().now());
     }

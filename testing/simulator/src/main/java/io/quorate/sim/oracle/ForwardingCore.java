@@ -3,6 +3,7 @@
 package io.quorate.sim.oracle;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.log.LogView;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
@@ -15,6 +16,11 @@ public abstract class ForwardingCore implements ReplicaCore {
 
   protected ForwardingCore(ReplicaCore core) {
     this.core = core;
+  }
+
+  @Override
+  public void restoreMembers(GroupView committed) {
+    core.restoreMembers(committed);
   }
 
   @Override
