@@ -73,7 +73,7 @@ final class VsrMutantsTest implements MutantSuite {
     return List.of(
         new MutantCase(
             VsrMutants.commitMarkerBelieved(),
-            new Worlds(LongRandomFaults.class, 147, 150),
+            new Worlds(LongRandomFaults.class, 242, 150),
             "is excluded from the quorum"),
         story(
             VsrMutants.oldTargetBelieved(),
