@@ -36,4 +36,34 @@ final class SkippedVoterTest extends OperatorFixture {
 
     assertThat(List.of(survivor, empty)).as("a leader").anyMatch(SimNode::isLeader);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void emptyDirectoryWithJoinDoesNotReplaceAVoterThatHasReturned(String backend) {
+    SimNode current = create("s3");
+    SimNode stale = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped; // Keeps the operator from starting it.
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(current, stale));
+    admin.awaitCaughtUp(List.of(current, stale));
+    fleet.stop(stale);
+    inventory.inTransit = stale;
+    long before = current.commitSlot();
+    fleet.start(skipped);
+    admin.sleep(20 * Fleet.SECOND);
+    assertThat(skipped.commitSlot()).as("commits that n2 has missed").isGreaterThan(before);
+    fleet.stop(current);
+    fleet.stop(skipped);
+    SimNode empty = joining("n3", "c");
+
+    fleet.start(stale);
+    fleet.start(empty);
+    admin.sleep(20 * Fleet.SECOND);
+
+    assertThat(List.of(stale, empty)).as("no leader").noneMatch(SimNode::isLeader);
+    fleet.start(current);
+    admin.sleep(10 * Fleet.SECOND);
+    assertThat(List.of(current, stale)).as("a leader").anyMatch(SimNode::isLeader);
+  }
 }
