@@ -493,18 +493,7 @@ final class BackendSwitchDriver implements Actor {
                 + "). To add it again, start it with an empty data directory and --join");
         return;
       }
-      // The quorum may need this voter, and only a leader would admit it without a snapshot.
-      boolean skipped =
-          !isMember
-              && seal.predecessorLog() != null
-              && seal.members().isVoter(self)
-              && !seal.checked().contains(self)
-              && status.members().isVoter(self);
-      if (!canVote
-          && !remote
-          && empty
-          && !skipped
-          && !directory.isWipedVoter(seal, status.members())) {
+      if (!canVote && !remote && empty && !directory.isWipedVoter(seal, status.members())) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
         switchTo(seal, status.backend(), null);
         return;

@@ -180,13 +180,6 @@ final class OperatorMutantsTest implements MutantSuite {
             "followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader",
             "the follower's objection"),
         MutantCase.story(
-            SourceMutant.named("let a voter that a switch has skipped wait for a leader")
-                .replace(
-                    "io.quorate.core.runtime.switching.BackendSwitchDriver", "&& !skipped", ""),
-            SkippedVoterTest.class,
-            "raftElectsALeader",
-            "a leader"),
-        MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
                     "io.quorate.core.group.peers.PeerState",

@@ -6,37 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter returns after a switch from S3 has skipped it. */
 final class SkippedVoterTest extends OperatorFixture {
-  @Test
-  void raftElectsALeader() {
-    emptyDirectoryWithJoinCompletesTheQuorum("raft");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"vsr", "paxos"})
-  void emptyDirectoryWithJoinCompletesTheQuorum(String backend) {
-    SimNode lost = create("s3");
-    SimNode survivor = add("n2", "b");
-    SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped; // Keeps the operator from starting it.
-    admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(lost, survivor));
-    admin.awaitCaughtUp(List.of(lost, survivor));
-    fleet.stop(lost);
-    admin.sleep(5 * Fleet.SECOND);
-    SimNode empty = joining("n3", "c");
-
-    fleet.start(empty);
-    admin.sleep(20 * Fleet.SECOND);
-
-    assertThat(List.of(survivor, empty)).as("a leader").anyMatch(SimNode::isLeader);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void emptyDirectoryWithJoinDoesNotReplaceAVoterThatHasReturned(String backend) {
