@@ -20,6 +20,7 @@ final class BackupProgress extends FollowerProgress {
   private long missingOp;
   private long recoveryNonce;
   private long recoveryRound;
+  private long membersRequestRound = -1;
 
   BackupProgress(NodeId node, long bytesMax, Now now) {
     super(node, now);
@@ -101,6 +102,13 @@ final class BackupProgress extends FollowerProgress {
       recoveryRound = currentRound;
     }
     return recoveryRound;
+  }
+
+  /** Records a request for the members. Returns false if the heartbeat round already had one. */
+  boolean isFirstRequestIn(long round) {
+    boolean first = round != membersRequestRound;
+    membersRequestRound = round;
+    return first;
   }
 
   /** Discards the backup's acknowledgements after its disk has lost ops. */

@@ -327,10 +327,12 @@ final class Primary implements LeaderOperations {
 
   /**
    * Sends StartView to a backup that has requested the configuration, so that it can join the
-   * current view.
+   * current view. A backup that still lacks the configuration answers StartView with another
+   * request, so it gets at most one per heartbeat round.
    */
   void onGetMembers(NodeId from, Effects out) {
-    if (peers.find(from) != null) {
+    BackupProgress peer = peers.find(from);
+    if (peer != null && peer.isFirstRequestIn(heartbeats.round())) {
       sendStartView(from, 0, out);
     }
   }

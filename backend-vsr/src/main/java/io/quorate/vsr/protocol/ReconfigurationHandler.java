@@ -72,8 +72,7 @@ record ReconfigurationHandler(VsrLog log, GroupConfiguration group) {
       if (log.members().slot() > 0) {
         log.send(new Outgoing(from, new Members(log.view(), log.members())), out);
       }
-      // A replica that gets no members would answer each StartView with another request.
-      if (activePrimary != null && (log.members().slot() > 0 || rangeComparison < 0)) {
+      if (activePrimary != null) {
         activePrimary.onGetMembers(from, out);
       }
       return true;

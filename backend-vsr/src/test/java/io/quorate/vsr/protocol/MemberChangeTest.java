@@ -12,9 +12,11 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.message.VsrMessage.GetMembers;
 import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +60,22 @@ public final class MemberChangeTest {
       assertThat(primary.lastSentTo(other, Members.class).members().configuration().voters())
           .containsExactly(N1, N2);
     }
+  }
+
+  /** A replica that never receives Members answers each StartView with another request. */
+  @Test
+  void answersRequestsForTheMembersWithOneStartViewPerHeartbeat() {
+    VsrFixture primary = VsrFixture.servingPrimary(1, 2);
+    primary.change(LEARNER);
+    primary.persist().acknowledge(N2, 4).persist();
+    int before = primary.sentTo(N4, StartView.class).size();
+
+    primary.receive(N4, new GetMembers(0)).receive(N4, new GetMembers(0)).persist();
+    assertThat(primary.sentTo(N4, StartView.class)).as("StartViews").hasSize(before + 1);
+    assertThat(primary.sentTo(N4, Members.class)).hasSize(2);
+
+    primary.run(60).receive(N4, new GetMembers(0)).persist();
+    assertThat(primary.sentTo(N4, StartView.class)).hasSize(before + 2);
   }
 
   /** A learner receives ops once its addition is committed, but does not count towards a quorum. */

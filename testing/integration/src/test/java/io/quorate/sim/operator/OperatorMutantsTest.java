@@ -300,10 +300,10 @@ final class OperatorMutantsTest implements MutantSuite {
             "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
             "was removed"),
         MutantCase.story(
-            SourceMutant.named("send StartView to a replica that gets no members")
+            SourceMutant.named("answer every request for the members with StartView")
                 .replace(
-                    "io.quorate.vsr.protocol.ReconfigurationHandler",
-                    "(log.members().slot() > 0 || rangeComparison < 0)",
+                    "io.quorate.vsr.protocol.Primary",
+                    "peer.isFirstRequestIn(heartbeats.round())",
                     "true"),
             WrongHolderTest.class,
             "initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm",
