@@ -28,7 +28,10 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
    */
   PeerRecord afterApplied(long appliedSlot, MemberDirectory recorded) {
     if (recorded.id() == directory.id()) {
-      return new PeerRecord(recorded.heldAt(appliedSlot).heldAt(directory.slot()), met, address);
+      // The directory may have raised its stamp since the log recorded it.
+      long stamp = Math.max(recorded.creationStamp(), creationStamp());
+      var known = new MemberDirectory(recorded.id(), stamp, recorded.slot());
+      return new PeerRecord(known.heldAt(appliedSlot).heldAt(directory.slot()), met, address);
     }
     // The log is behind a handshake while it is replayed, and until it records a new directory.
     return recorded.slot() > directory.slot()

@@ -102,6 +102,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             anyStamp, "lateHandshakeOfALostReplacementDoesNotTakeTheNameBack", "directory records"),
         scenario(
+            SourceMutant.named("let the log lower a raised creation stamp")
+                .replace(
+                    "io.quorate.core.group.peers.PeerRecord",
+                    "Math.max(recorded.creationStamp(), creationStamp())",
+                    "recorded.creationStamp()"),
+            "lateHandshakeDoesNotOutrankAStampThatWasRaisedAfterItsRecord",
+            "the objection to the late handshake"),
+        scenario(
             SourceMutant.named("let an abandoned replacement raise its creation stamp")
                 .replace(DETECTOR, "!replica.hasMet(witness)", "true"),
             "abandonedReplacementDoesNotTakeTheNameBack",

@@ -16,6 +16,7 @@ import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,43 @@ final class ReplacedDiskScenariosTest {
 
       assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
       assertThat(refusal).contains("appears older");
+      s.check();
+    }
+  }
+
+  @Test
+  void lateHandshakeDoesNotOutrankAStampThatWasRaisedAfterItsRecord() {
+    for (String backend : BACKENDS) {
+      Scenario s = startAtLevelOne(backend);
+      SimNode leader = s.leader();
+      SimNode node = s.follower(1);
+      SimNode other = s.follower(2);
+      s.isolate(node);
+      node.clock().step(Duration.ofDays(1).toNanos());
+      node.loseDisk();
+      node.start();
+      assertThat(call(node, other)).isNull();
+      assertThat(reply(other, node)).isNull();
+      assertThat(reply(leader, node)).isNull();
+      Handshake delayed = node.membership().handshake(leader.id());
+      node.clock().step(-Duration.ofDays(1).toNanos());
+      node.loseDisk();
+      node.start();
+      assertThat(call(node, leader)).isNull();
+      long records = s.count(RECORDS);
+      s.until(() -> s.count(RECORDS) > records, TIMEOUT, "the leader logs the low stamp");
+      assertThat(reply(other, node)).contains("appears older");
+      s.heal();
+      s.untilEqual();
+      s.run(PAUSE);
+      s.crash(leader);
+      s.restart(leader);
+      s.untilEqual();
+      node.crash();
+
+      assertThat(leader.membership().admit(node.id(), delayed, false, true))
+          .as("the objection to the late handshake")
+          .isNotNull();
       s.check();
     }
   }
@@ -406,6 +444,14 @@ final class ReplacedDiskScenariosTest {
         s.check();
       }
     }
+  }
+
+  private static @Nullable String call(SimNode from, SimNode to) {
+    return to.membership().admit(from.id(), from.membership().handshake(to.id()), false, true);
+  }
+
+  private static @Nullable String reply(SimNode from, SimNode to) {
+    return to.membership().admit(from.id(), from.membership().handshake(to.id()), true, true);
   }
 
   private static Scenario startAtLevelOne(String backend) {
