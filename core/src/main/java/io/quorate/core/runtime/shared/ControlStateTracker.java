@@ -177,13 +177,20 @@ public final class ControlStateTracker {
     for (Member member : base.members.members()) {
       MemberDirectory admitted = membership.admittedDirectory(member.node());
       MemberDirectory recorded = base.state.directories().get(member.node());
-      if (admitted != null && (recorded == null || recorded.id() != admitted.id())) {
+      if (admitted != null && !isRecorded(admitted, recorded)) {
         records.add(
             new ControlRecord.AssignDirectory(
                 member.node(), admitted.id(), admitted.creationStamp()));
       }
     }
     return records;
+  }
+
+  private static boolean isRecorded(MemberDirectory admitted, @Nullable MemberDirectory recorded) {
+    // A raised stamp is logged too, because peers without a connection know only the log's stamp.
+    return recorded != null
+        && recorded.id() == admitted.id()
+        && recorded.creationStamp() >= admitted.creationStamp();
   }
 
   /** Returns the highest level that all members allow, or 0 if one of them is not connected. */

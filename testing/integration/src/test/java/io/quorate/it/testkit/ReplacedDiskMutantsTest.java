@@ -107,7 +107,15 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                     "io.quorate.core.group.peers.PeerRecord",
                     "Math.max(recorded.creationStamp(), creationStamp())",
                     "recorded.creationStamp()"),
-            "lateHandshakeDoesNotOutrankAStampThatWasRaisedAfterItsRecord",
+            "applyingARecordDoesNotLowerAStampThatWasRaisedSince",
+            "the objection to the late handshake"),
+        scenario(
+            SourceMutant.named("log only the first creation stamp of a directory")
+                .replace(
+                    "io.quorate.core.runtime.shared.ControlStateTracker",
+                    "recorded.creationStamp() >= admitted.creationStamp()",
+                    "true"),
+            "peerWithoutAConnectionLearnsARaisedStampFromTheLog",
             "the objection to the late handshake"),
         scenario(
             SourceMutant.named("let an abandoned replacement raise its creation stamp")

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
+import io.quorate.core.group.peers.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimNode;
@@ -53,40 +54,65 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void lateHandshakeDoesNotOutrankAStampThatWasRaisedAfterItsRecord() {
+  void applyingARecordDoesNotLowerAStampThatWasRaisedSince() {
+    Scenario s = startAtLevelOne("raft");
+    SimNode leader = s.leader();
+    SimNode node = s.follower(1);
+    Handshake delayed = raiseStampAfterItsRecord(s, node, s.follower(2), leader);
+    MemberDirectory logged = leader.membership().admittedDirectory(node.id());
+    assertThat(call(node, leader)).isNull();
+
+    leader.membership().onDirectoriesApplied(leader.status().lastSlot(), Map.of(node.id(), logged));
+
+    assertThat(leader.membership().admit(node.id(), delayed, false, true))
+        .as("the objection to the late handshake")
+        .isNotNull();
+  }
+
+  @Test
+  void peerWithoutAConnectionLearnsARaisedStampFromTheLog() {
     for (String backend : BACKENDS) {
       Scenario s = startAtLevelOne(backend);
-      SimNode leader = s.leader();
       SimNode node = s.follower(1);
       SimNode other = s.follower(2);
-      s.isolate(node);
-      node.clock().step(Duration.ofDays(1).toNanos());
-      node.loseDisk();
-      node.start();
-      assertThat(call(node, other)).isNull();
-      assertThat(reply(other, node)).isNull();
-      assertThat(reply(leader, node)).isNull();
-      Handshake delayed = node.membership().handshake(leader.id());
-      node.clock().step(-Duration.ofDays(1).toNanos());
-      node.loseDisk();
-      node.start();
-      assertThat(call(node, leader)).isNull();
-      long records = s.count(RECORDS);
-      s.until(() -> s.count(RECORDS) > records, TIMEOUT, "the leader logs the low stamp");
-      assertThat(reply(other, node)).contains("appears older");
+      Handshake delayed = raiseStampAfterItsRecord(s, node, other, other);
       s.heal();
-      s.untilEqual();
-      s.run(PAUSE);
-      s.crash(leader);
-      s.restart(leader);
-      s.untilEqual();
-      node.crash();
+      s.cutOneWay(node, other);
+      s.cutOneWay(other, node);
+      s.run(PAUSE.multipliedBy(3));
 
-      assertThat(leader.membership().admit(node.id(), delayed, false, true))
+      assertThat(other.membership().admit(node.id(), delayed, false, true))
           .as("the objection to the late handshake")
           .isNotNull();
       s.check();
     }
+  }
+
+  /**
+   * Replaces a disk twice. Only the witness meets the first replacement, whose stamp is higher.
+   *
+   * @return a handshake from the first replacement to the receiver
+   */
+  private static Handshake raiseStampAfterItsRecord(
+      Scenario s, SimNode node, SimNode witness, SimNode receiver) {
+    s.isolate(node);
+    node.clock().step(Duration.ofDays(1).toNanos());
+    node.loseDisk();
+    node.start();
+    assertThat(call(node, witness)).isNull();
+    assertThat(reply(witness, node)).isNull();
+    assertThat(reply(receiver, node)).isNull();
+    Handshake delayed = node.membership().handshake(receiver.id());
+    node.clock().step(-Duration.ofDays(1).toNanos());
+    node.loseDisk();
+    node.start();
+    Handshake higherStamp = witness.membership().handshake(node.id());
+    assertThat(call(node, s.leader())).isNull();
+    long records = s.count(RECORDS);
+    s.until(() -> s.count(RECORDS) > records, TIMEOUT, "the leader logs the low stamp");
+    assertThat(node.membership().admit(witness.id(), higherStamp, true, true))
+        .contains("appears older");
+    return delayed;
   }
 
   @Test
