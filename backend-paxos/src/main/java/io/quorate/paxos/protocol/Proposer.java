@@ -429,18 +429,23 @@ final class Proposer {
     long before = log.commit();
     Promise promise = current.promises.get(from);
     long decided = promise == null ? 0 : Math.min(promise.commit(), response.commit());
+    boolean hasNewValue = false;
     for (Entry entry : response.entries()) {
       if (entry.slot() <= decided && entry.slot() == log.commit() + 1) {
         fenceEarlierLeaders(current);
         log.learn(entry, now, out);
       } else {
-        current.fetched.put(entry.slot(), entry);
+        Entry known = current.fetched.put(entry.slot(), entry);
+        hasNewValue |= entry.slot() > before && (known == null || known.epoch() != entry.epoch());
       }
     }
     if (log.commit() > before) {
       out.commit(log.commit());
     }
-    selectValues(current, now, out);
+    // Otherwise each duplicate or empty response would cause another Fetch. The timer resends it.
+    if (hasNewValue || log.commit() > before) {
+      selectValues(current, now, out);
+    }
   }
 
   /**

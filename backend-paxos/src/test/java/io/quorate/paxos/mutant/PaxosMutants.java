@@ -82,6 +82,15 @@ final class PaxosMutants {
         "peer == null");
   }
 
+  /** Returns a mutant in which each duplicate response causes another request. */
+  static SourceMutant fetchWithoutProgress() {
+    return mutant(
+        "fetch again after every response",
+        PROPOSER,
+        "hasNewValue || log.commit() > before",
+        "true");
+  }
+
   /** Returns a mutant in which a new leader does not fill a gap with a no-op. */
   static SourceMutant gapLeft() {
     return mutant(

@@ -65,6 +65,11 @@ final class PaxosMutantsTest implements MutantSuite {
             LeaderTest.class,
             "doesNotCombineVotesFromDifferentBallots",
             ""),
+        story(
+            PaxosMutants.fetchWithoutProgress(),
+            ProposerTest.class,
+            "repeatedFetchResponseCausesNoFurtherFetch",
+            "further requests"),
         story(PaxosMutants.gapLeft(), ProposerTest.class, "fillsGapWithNoOp", ""),
         story(
             PaxosMutants.appliedOutOfOrder(),

@@ -119,6 +119,21 @@ public final class ProposerTest {
     assertThat(f.epochs()).startsWith(2L, 2L, 3L, ballot);
   }
 
+  @Test
+  public void repeatedFetchResponseCausesNoFurtherFetch() {
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
+    long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
+    f.receive(N3, new Promise(ballot, 3, 3, List.of())).persist();
+    f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
+    int before = f.sentTo(N3, Fetch.class).size();
+    for (int i = 0; i < 5; i++) {
+      f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
+      f.receive(N3, new FetchResponse(ballot, List.of())).persist();
+    }
+    assertThat(f.sentTo(N3, Fetch.class).size() - before).as("further requests").isZero();
+  }
+
   @Test // Rule: Fill gaps with no-ops
   public void fillsGapWithNoOp() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
