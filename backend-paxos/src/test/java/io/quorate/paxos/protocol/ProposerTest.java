@@ -134,6 +134,20 @@ public final class ProposerTest {
     assertThat(f.sentTo(N3, Fetch.class).size() - before).as("further requests").isZero();
   }
 
+  @Test
+  public void timerFetchesAgainAfterAnEmptyResponse() {
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
+    long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
+    f.receive(N3, promise(ballot, vote(1, 3, 3)));
+    f.receive(N3, new FetchResponse(ballot, List.of()));
+    int before = f.sentTo(N3, Fetch.class).size();
+    f.advanceClock(100).tick();
+    assertThat(f.sentTo(N3, Fetch.class)).hasSize(before + 1);
+    f.receive(N3, new FetchResponse(ballot, entries(3))).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
   @Test // Rule: Fill gaps with no-ops
   public void fillsGapWithNoOp() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
