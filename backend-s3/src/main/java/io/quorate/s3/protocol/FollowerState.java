@@ -272,7 +272,9 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Returns the leader if it is alive but cannot reach this replica, or null otherwise. */
   @Nullable NodeId unreachableLeader() {
-    return isFollowing() && detector.isLeaderUnreachable() ? state.leader() : null;
+    return isFollowing() && detector.isLeaderUnreachable()
+        ? rootCache.requireRoot().leader().node()
+        : null;
   }
 
   void startTakeover(String reason, Now now, Effects out) {
@@ -560,8 +562,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
       return;
     }
     long timeoutNanos = context.config().timing().stepDownAfter().toNanos();
+    // Heartbeats in the bucket do not report the commit slot.
+    boolean silent = state.phase() == ReplicaPhase.SUSPECT || detector.isLeaderUnreachable();
     boolean cutOff =
-        state.phase() == ReplicaPhase.SUSPECT
+        silent
             && (download().isActive()
                 || reader.failingSinceNanos() <= now.monotonicNanos() - timeoutNanos);
     if (cutOff != (state.leader() == null)) {

@@ -105,6 +105,16 @@ public class BrokenMinorityTest {
   @Test
   @Tag("full")
   public void s3FollowerWaitsForSpaceToStoreASnapshot() {
+    downloadASnapshotToAFullDisk(/* bucketHeartbeats= */ false);
+  }
+
+  @Test
+  @Tag("full")
+  public void heartbeatsInTheBucketDoNotKeepABlockedS3FollowerReady() {
+    downloadASnapshotToAFullDisk(/* bucketHeartbeats= */ true);
+  }
+
+  private static void downloadASnapshotToAFullDisk(boolean bucketHeartbeats) {
     Scenario s = Scenario.of(Backends.simulated("s3")).nodes(3).start();
     s.puts(1, 1, 0);
     SimNode broken = s.follower(1);
@@ -113,6 +123,12 @@ public class BrokenMinorityTest {
       s.puts(1, 5, 0);
       s.happens("snapshot leader");
       s.run(Duration.ofSeconds(2));
+    }
+    if (bucketHeartbeats) { // Only a new leader looks for members that cannot reach it.
+      SimNode leader = s.leader();
+      s.crash(leader);
+      s.restart(leader);
+      s.puts(1, 1, 0);
     }
     s.happens("deafen " + broken.id());
     s.happens("fill-disk " + broken.id());

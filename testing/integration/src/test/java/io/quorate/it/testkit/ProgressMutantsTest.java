@@ -61,6 +61,15 @@ class ProgressMutantsTest implements MutantSuite {
             "s3FollowerWaitsForSpaceToStoreASnapshot",
             "ready while it cannot catch up"),
         MutantCase.story(
+            SourceMutant.named("count heartbeats in the bucket during an S3 snapshot download")
+                .replace(
+                    "io.quorate.s3.protocol.FollowerState",
+                    "|| detector.isLeaderUnreachable();",
+                    ";"),
+            BrokenMinorityTest.class,
+            "heartbeatsInTheBucketDoNotKeepABlockedS3FollowerReady",
+            "ready while it cannot catch up"),
+        MutantCase.story(
             SourceMutant.named("blame the bucket for a snapshot that does not fit on the disk")
                 .replace(
                     "io.quorate.s3.protocol.replication.SnapshotDownloader",
