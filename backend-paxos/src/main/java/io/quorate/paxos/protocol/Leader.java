@@ -45,6 +45,11 @@ final class Leader implements LeaderOperations {
   private final HeartbeatScheduler heartbeats;
   private final long firstSlot;
 
+  /** The first undecided slot that is damaged in the local log, and the time when it was found. */
+  private long damagedSlot = Long.MAX_VALUE;
+
+  private long damagedSinceNanos;
+
   Leader(
       PaxosConfig config,
       PaxosLog log,
@@ -218,12 +223,29 @@ final class Leader implements LeaderOperations {
     if (heartbeats.hasLostQuorum(now)) {
       coordinator.requestStepDown("no quorum responded within the election timeout");
     }
+    if (isBlockedByDamage(now)) {
+      coordinator.requestStepDown("no acceptor has repaired the undecided slot " + damagedSlot);
+    }
     if (coordinator.isHeartbeatDue(now)) {
       heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
       peers.abandonSnapshots(now);
       peers.retrySnapshots(now, out);
       coordinator.advanceMembershipChange(now, out);
     }
+  }
+
+  /**
+   * Returns true if an undecided entry has stayed damaged. It blocks all later slots, and only
+   * phase 1 can discard it. Rule: Discard only entries that never reached a quorum.
+   */
+  private boolean isBlockedByDamage(Now now) {
+    long slot = log.faulty().firstFrom(log.commit() + 1);
+    if (slot != damagedSlot) {
+      damagedSlot = slot;
+      damagedSinceNanos = now.monotonicNanos();
+    }
+    long timeoutNanos = 2 * config.timing().electionTimeoutMax().toNanos();
+    return slot != Long.MAX_VALUE && now.monotonicNanos() - damagedSinceNanos >= timeoutNanos;
   }
 
   /**

@@ -82,6 +82,12 @@ final class PaxosMutants {
         "peer == null");
   }
 
+  /** Returns a mutant in which a leader waits forever for a copy of an undecided entry. */
+  static SourceMutant damagedLeaderStays() {
+    return mutant(
+        "keep leading with a damaged undecided entry", LEADER, "isBlockedByDamage(now))", "false)");
+  }
+
   /** Returns a mutant in which each duplicate response causes another request. */
   static SourceMutant fetchWithoutProgress() {
     return mutant(

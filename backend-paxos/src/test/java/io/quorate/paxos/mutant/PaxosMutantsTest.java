@@ -70,6 +70,11 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposerTest.class,
             "repeatedFetchResponseCausesNoFurtherFetch",
             "further requests"),
+        story(
+            PaxosMutants.damagedLeaderStays(),
+            ProposerTest.class,
+            "leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry",
+            "the role of the blocked leader"),
         story(PaxosMutants.gapLeft(), ProposerTest.class, "fillsGapWithNoOp", ""),
         story(
             PaxosMutants.appliedOutOfOrder(),

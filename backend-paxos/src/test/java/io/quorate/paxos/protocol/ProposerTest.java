@@ -19,6 +19,7 @@ import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
@@ -33,6 +34,7 @@ import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.RepairResponse;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.Vote;
 import io.quorate.paxos.protocol.log.HardState;
@@ -200,6 +202,45 @@ public final class ProposerTest {
     f.receive(N3, promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test
+  public void leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry() {
+    PaxosFixture f = leaderWithDamagedFirstSlot();
+
+    answerHeartbeats(f);
+
+    assertThat(f.status().role()).as("the role of the blocked leader").isEqualTo(Role.FOLLOWER);
+    assertThat(f.status().roleReason()).contains("undecided slot 1");
+    long ballot = f.advanceClock(10_000).startPhase1();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test
+  public void leaderStaysIfAnAcceptorRepairsAnUndecidedEntry() {
+    PaxosFixture f = leaderWithDamagedFirstSlot().advanceClock(100).tick();
+
+    f.receive(N3, new RepairResponse(f.status().epoch(), 0, entries(1))).persist();
+    answerHeartbeats(f);
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  private static PaxosFixture leaderWithDamagedFirstSlot() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
+    var damaged = new FaultySlot(1, 1, f.entry(1).hash());
+    f.withTailEntries(1).start().advanceClock(5_000).becomeLeader();
+    return f.step(new Event.Damaged(List.of(damaged)));
+  }
+
+  private static void answerHeartbeats(PaxosFixture f) {
+    for (int i = 0; i < 100 && f.status().role() == Role.LEADER; i++) {
+      long round = f.lastSentTo(N2, Heartbeat.class).round();
+      f.receive(N2, new Accepted(f.status().epoch(), 0, List.of(), round, false));
+      f.advanceClock(50).tick().persist();
+    }
   }
 
   @Test
