@@ -47,6 +47,7 @@
     <module>testing/s3-server</module>
     <module>transport-grpc</module>
     <module>integrations/coordination</module>
+    <module>integrations/kv</module>
     <module>integrations/micrometer</module>
     <module>integrations/opentelemetry</module>
     <module>storage/disk</module>
@@ -239,6 +240,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-kv</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -961,6 +967,7 @@
                 <sourceFileInclude>io/quorate/s3/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/s3/aws/effect/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/s3/guice/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/samples/kv/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/check/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/sim/clock/*.java</sourceFileInclude>

@@ -56,7 +56,7 @@ final class BundleTest {
       artifacts = directories.map(each -> each.getFileName().toString()).toList();
     }
     assertThat(artifacts)
-        .contains("quorate", "quorate-bom", "quorate-node", "quorate-coordination")
+        .contains("quorate", "quorate-bom", "quorate-node", "quorate-coordination", "quorate-kv")
         .doesNotContain("quorate-cli", "quorate-bench", "quorate-samples");
     for (String artifact : artifacts) {
       String base = group.resolve(artifact).resolve(VERSION) + "/" + artifact + "-" + VERSION;

@@ -38,7 +38,7 @@ class ReplicatedTextsTest {
           "core/src/main/java/io/quorate/core/events/EventRingBuffer",
           "core/src/main/java/io/quorate/core/outbox/{Outbox,Timer*,WaitingEffect*}",
           "core/src/main/java/io/quorate/core/session/FailureText",
-          "samples/src/main/java/io/quorate/samples/kv/{KvCommand,KvResult,KvStateMachine,Wire*}",
+          "integrations/kv/src/main/java/io/quorate/samples/kv/{KvCommand,KvResult,KvStateMachine,Wire*}",
           "storage/rocksdb/src/main/java/io/quorate/rocksdb/RocksState*");
 
   /** Methods and constructors whose texts are only logged, or explain why a replica stops. */
