@@ -161,7 +161,7 @@ final class BackendSwitchPlanner {
     }
     if (report.role() == Role.HALTED
         || report.protocol().phase().equals(ReplicaStatus.ASIDE)
-        || report.protocol().details().containsKey(ReplicaReport.SUSPENDED)) {
+        || report.suspension().isPresent()) {
       addProblem(node, "the replica is " + report.health());
       return;
     }

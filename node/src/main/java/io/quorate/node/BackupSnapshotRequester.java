@@ -99,7 +99,7 @@ final class BackupSnapshotRequester {
 
   /** Returns the group id that a replica reports. */
   static GroupIdentity groupId(ReplicaReport from) {
-    return GroupIdentity.parse(from.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"));
+    return from.identity();
   }
 
   /**

@@ -367,7 +367,8 @@ public final class QuorateNode implements AutoCloseable {
 
   /**
    * Returns the recent status of this replica without blocking. Applications should use only the
-   * {@link io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
+   * {@link io.quorate.api.ReplicaSummary} methods of the result, its {@code stopReason}, {@code
+   * suspension} and {@code identity}. The rest is for tools.
    */
   public ReplicaReport status() {
     RunningReplica current = requireRunning();
@@ -429,15 +430,21 @@ public final class QuorateNode implements AutoCloseable {
   private boolean checkReady() {
     boolean ready = isReady();
     String reason = requireRunning().replica().haltReason();
-    if (reason == null) {
-      return ready;
-    }
-    // A shutdown has no stop reason, and a replica that has missed a switch rejoins by itself.
-    String label = status().protocol().details().get(StopReason.DETAIL);
-    if (halted.isDone() || (label != null && !label.equals(StopReason.SWITCH_MISSED.label()))) {
+    if (reason != null && (halted.isDone() || failure().isPresent())) {
       throw new Halted("replica " + config.node() + " has stopped: " + reason);
     }
-    return false;
+    return ready && reason == null;
+  }
+
+  /**
+   * Returns why this replica has halted or was excluded from its group, so that it needs an
+   * operator. This method does not block, and is cheaper than {@link #status}.
+   */
+  public Optional<StopReason> failure() {
+    // A shutdown has no stop reason, and a replica that has missed a switch rejoins by itself.
+    return requireRunning().replica().haltReason() == null
+        ? Optional.empty()
+        : status().stopReason().filter(reason -> reason != StopReason.SWITCH_MISSED);
   }
 
   /**

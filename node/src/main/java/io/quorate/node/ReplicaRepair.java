@@ -145,10 +145,7 @@ public final class ReplicaRepair {
   private boolean isElecting(BackupSnapshotRequester source, Optional<NodeId> from) {
     List<ReplicaReport> peers = eligiblePeers(source.candidates(), from);
     return peers.stream().noneMatch(ReplicaReport::healthy)
-        && peers.stream()
-            .anyMatch(peer ->
-                peer.leader().isEmpty()
-                    && !peer.protocol().details().containsKey(ReplicaReport.SUSPENDED));
+        && peers.stream().anyMatch(peer -> peer.leader().isEmpty() && peer.suspension().isEmpty());
   }
 
   private List<ReplicaReport> eligiblePeers(List<ReplicaReport> candidates, Optional<NodeId> from) {

@@ -197,8 +197,7 @@ final class QuorateContender implements Contender {
     /** Fails early if a user's state machine hangs or is not deterministic. */
     @Override
     public void check() {
-      String reason =
-          customMachine ? node.status().protocol().details().get(ReplicaReport.SUSPENDED) : null;
+      String reason = customMachine ? node.status().suspension().orElse(null) : null;
       if (reason != null) {
         throw new RunFailedException("a replica is suspended: " + reason);
       }

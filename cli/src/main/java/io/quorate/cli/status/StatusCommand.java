@@ -133,8 +133,8 @@ public final class StatusCommand extends Subcommand {
         .map(ReplicaStatusResult::report)
         .filter(Objects::nonNull)
         .filter(report -> report.role() == Role.LEADER)
-        .map(report -> report.protocol().details().get(GroupIdentity.DETAIL))
-        .filter(Objects::nonNull)
+        .map(ReplicaReport::identity)
+        .filter(GroupIdentity::isKnown)
         .distinct()
         .count();
   }

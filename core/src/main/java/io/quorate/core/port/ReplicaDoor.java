@@ -4,7 +4,6 @@ package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
@@ -44,7 +43,6 @@ public interface ReplicaDoor extends Gateway {
 
   /** Returns the history of the replica's group, whose id may be unknown. Never blocks. */
   default GroupHistory history() {
-    return GroupHistory.of(
-        GroupIdentity.parse(report().protocol().details().getOrDefault(GroupIdentity.DETAIL, "0")));
+    return GroupHistory.of(report().identity());
   }
 }

@@ -6,9 +6,12 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicaSummary;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -121,7 +124,34 @@ public record ReplicaReport(
 
   @Override
   public boolean isServed() {
-    return protocol.leader() != null && !protocol.details().containsKey(SUSPENDED);
+    return protocol.leader() != null && suspension().isEmpty();
+  }
+
+  /**
+   * Returns why this replica has halted, is excluded or is suspended. A reason that only a later
+   * release knows is returned as {@link StopReason#UNEXPECTED_ERROR}.
+   */
+  public Optional<StopReason> stopReason() {
+    return detail(StopReason.DETAIL)
+        .map(label ->
+            Arrays.stream(StopReason.values())
+                .filter(reason -> reason.label().equals(label))
+                .findAny()
+                .orElse(StopReason.UNEXPECTED_ERROR));
+  }
+
+  /** Returns the sentence that explains why this replica rejects clients, if it is suspended. */
+  public Optional<String> suspension() {
+    return detail(SUSPENDED);
+  }
+
+  /** Returns the group's random id, which is {@link GroupIdentity#UNKNOWN} until it is known. */
+  public GroupIdentity identity() {
+    return detail(GroupIdentity.DETAIL).map(GroupIdentity::parse).orElse(GroupIdentity.UNKNOWN);
+  }
+
+  private Optional<String> detail(String key) {
+    return Optional.ofNullable(protocol.details().get(key));
   }
 
   /** Returns true if this follower is behind its group, and is not receiving entries. */
