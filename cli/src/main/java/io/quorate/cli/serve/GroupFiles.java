@@ -85,8 +85,7 @@ final class GroupFiles {
   QuorateConfig read(Path file) {
     QuorateConfig config = readRegular(file);
     String group = config.group().value();
-    List<Path> preferred =
-        List.of(directory.resolve(group + ".conf"), directory.resolve(group + ".join.conf"));
+    List<Path> preferred = preferredFiles(group);
     boolean isPreferred = preferred.contains(file);
     if (isPreferred && !listed.containsAll(preferred)) {
       return config;
@@ -102,6 +101,16 @@ final class GroupFiles {
       }
     }
     return config;
+  }
+
+  /** Returns true if another file is named after this file's group, and so takes precedence. */
+  boolean isCopy(Path file) {
+    List<Path> preferred = preferredFiles(groupOf(file));
+    return !preferred.contains(file) && preferred.stream().anyMatch(listed::contains);
+  }
+
+  private List<Path> preferredFiles(String group) {
+    return List.of(directory.resolve(group + ".conf"), directory.resolve(group + ".join.conf"));
   }
 
   private QuorateConfig readRegular(Path file) {

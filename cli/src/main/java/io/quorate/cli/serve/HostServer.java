@@ -8,7 +8,6 @@ import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +24,7 @@ final class HostServer {
   private final GroupFiles files;
   private final String node;
   private final ServedGroup.Context context;
+  private final boolean ignoreFailed;
 
   /** Sorted, so that all hosts start their groups in the same order and few lack a quorum. */
   private final Map<Path, ServedGroup> groups = new ConcurrentSkipListMap<>();
@@ -34,12 +34,13 @@ final class HostServer {
   private final CountDownLatch stopping = new CountDownLatch(1);
   private Set<Path> listed = Set.of();
   private boolean listingFailed;
-  private volatile boolean caughtUp;
+  private volatile HostHealth health = new HostHealth(true, false, 0, "is starting");
 
-  HostServer(GroupFiles files, String node, ServedGroup.Context context) {
-    this.files = files;
+  HostServer(String node, ServedGroup.Context context, boolean ignoreFailed) {
+    this.files = context.directory();
     this.node = node;
     this.context = context;
+    this.ignoreFailed = ignoreFailed;
   }
 
   /** Serves until the process is shut down. Throws if no group can be started at all. */
@@ -54,12 +55,18 @@ final class HostServer {
     try {
       do {
         log.reloadIfChanged();
-        anyStarted = anyStarted || count(State.JOINING, State.CATCHING_UP, State.READY) > 0;
-        if (!anyStarted && !groups.isEmpty() && count(State.FAILED) == groups.size()) {
+        anyStarted = anyStarted || groups.values().stream().anyMatch(ServedGroup::isRunning);
+        if (!anyStarted
+            && !groups.isEmpty()
+            && groups.values().stream().allMatch(group -> group.state() == State.FAILED)) {
           throw new StartException("no group in " + files.directory() + " can be started");
         }
         scan();
-        caughtUp = caughtUp || (anyStarted && count(State.NEW, State.CATCHING_UP) == 0);
+        health =
+            HostHealth.of(
+                groups.values().stream().map(ServedGroup::summary).toList(),
+                health.caughtUp(),
+                ignoreFailed);
       } while (!stopping.await(SCAN_MILLIS, TimeUnit.MILLISECONDS));
     } finally {
       if (stopping.getCount() > 0) {
@@ -117,23 +124,12 @@ final class HostServer {
     }
   }
 
-  /** Returns false if all groups have failed, so that a restart could do no harm. */
-  boolean isAlive() {
-    return stopping.getCount() > 0 && (groups.isEmpty() || countFailed() < groups.size());
-  }
-
-  /** Returns true once the members that started with the process have caught up. */
-  boolean isReady() {
-    return caughtUp && isAlive();
-  }
-
-  long countFailed() {
-    return count(State.FAILED, State.RETRYING);
-  }
-
-  private long count(State... states) {
-    List<State> wanted = List.of(states);
-    return groups.values().stream().filter(group -> wanted.contains(group.state())).count();
+  /** Returns the health as of the last scan. */
+  HostHealth health() {
+    HostHealth last = health;
+    return stopping.getCount() > 0
+        ? last
+        : new HostHealth(false, false, last.failed(), "is ending");
   }
 
   /** The shutdown hook. Exits with status 0 instead of the signal's status. */

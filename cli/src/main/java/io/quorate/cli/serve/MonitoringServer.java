@@ -79,7 +79,7 @@ final class MonitoringServer implements AutoCloseable {
   /** Attaches a server of several groups. */
   void attach(HostServer groups) {
     addProcessMetrics();
-    Gauge.builder("quorate.groups.failed", groups::countFailed)
+    Gauge.builder("quorate.groups.failed", () -> groups.health().failed())
         .description("Number of groups that have halted or cannot start")
         .register(registry);
     host = groups;
@@ -117,9 +117,13 @@ final class MonitoringServer implements AutoCloseable {
   private Response healthResponse(boolean readiness) {
     HostServer groups = host;
     if (groups != null) {
-      // A failed group must not fail the health check, because a restart would stop the others.
-      boolean ok = readiness ? groups.isReady() : groups.isAlive();
-      ObjectNode json = Json.object().put("ok", ok).put("failed_groups", groups.countFailed());
+      HostHealth health = groups.health();
+      boolean ok = readiness ? health.ready() : health.alive();
+      ObjectNode json =
+          Json.object()
+              .put("ok", ok)
+              .put("failed_groups", health.failed())
+              .put("why", health.why());
       return new Response(ok ? 200 : 503, JSON, json + "\n");
     }
     MonitoredNode present = monitored;
@@ -143,8 +147,7 @@ final class MonitoringServer implements AutoCloseable {
 
   private static boolean isHealthy(ReplicaReport report) {
     ReplicaStatus status = report.protocol();
-    boolean stopped =
-        status.role() == Role.HALTED || status.details().containsKey(StopReason.DETAIL);
+    boolean stopped = status.role() == Role.HALTED || report.stopReason().isPresent();
     return report.healthy()
         || (status.leader() == null && !stopped && !report.hasLocalNetworkFault());
   }
@@ -159,10 +162,7 @@ final class MonitoringServer implements AutoCloseable {
           .put("role", FormatUtils.formatRole(status.role()))
           .put("epoch", status.epoch())
           .put("leader", leader == null ? null : leader.value());
-      String stopReason = status.details().get(StopReason.DETAIL);
-      if (stopReason != null) {
-        json.put(StopReason.DETAIL, stopReason);
-      }
+      report.stopReason().ifPresent(stop -> json.put(StopReason.DETAIL, stop.label()));
     }
     return new Response(ok ? 200 : 503, JSON, json + "\n");
   }

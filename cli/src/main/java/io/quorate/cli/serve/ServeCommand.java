@@ -13,7 +13,6 @@ import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.protocol.StopReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.QuorateConfig;
@@ -112,6 +111,12 @@ public final class ServeCommand extends Subcommand {
   private String jars;
 
   @Option(
+      names = "--ignore-failed-groups",
+      description =
+          "With a directory, pass /ready even if a group that ran before the restart has failed.")
+  private boolean ignoreFailedGroups;
+
+  @Option(
       names = "--print-config",
       description = "Print the effective configuration, including defaults, and exit.")
   private boolean printConfig;
@@ -122,6 +127,10 @@ public final class ServeCommand extends Subcommand {
       return serveDirectory();
     }
     QuorateConfig effective = loadConfig(config, join);
+    if (ignoreFailedGroups) {
+      throw CommandException.usageError(
+          "--ignore-failed-groups needs a directory of groups, but " + config + " is a file");
+    }
     if (printConfig) {
       PrintWriter out = out();
       effective.warnings().forEach(this::warn);
@@ -168,13 +177,13 @@ public final class ServeCommand extends Subcommand {
           new ServedGroup.Context(
               new QuorateHost(),
               new ConcurrentHashMap<>(),
-              files::read,
+              files,
               stateMachines(),
               settings,
               monitoring,
               out(),
               err());
-      return new HostServer(files, node, context).run(log);
+      return new HostServer(node, context, ignoreFailedGroups).run(log);
     }
   }
 
@@ -272,9 +281,7 @@ public final class ServeCommand extends Subcommand {
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
       if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
-        String stopReason = status.details().get(StopReason.DETAIL);
-        return status.roleReason()
-            + (stopReason == null ? "" : " (stop reason: " + stopReason + ")");
+        return status.roleReason() + stopReasonSuffix(report);
       }
       if (!ready && caughtUp && report.isServed()) {
         ready = true;
@@ -285,6 +292,10 @@ public final class ServeCommand extends Subcommand {
       }
     } while (!stopping.await(ready ? WATCH_MILLIS : STARTUP_POLL_MILLIS, TimeUnit.MILLISECONDS));
     return null;
+  }
+
+  static String stopReasonSuffix(ReplicaReport report) {
+    return report.stopReason().map(reason -> " (stop reason: " + reason.label() + ")").orElse("");
   }
 
   static String notReadyMessage(ReplicaReport report, QuorateNode replica) {
@@ -300,9 +311,8 @@ public final class ServeCommand extends Subcommand {
           + replica.address()
           + "' or 'quorate admin replace'";
     }
-    String suspension = status.details().get(ReplicaReport.SUSPENDED);
-    if (suspension != null) {
-      return status.self() + " is suspended: " + suspension;
+    if (report.suspension().isPresent()) {
+      return status.self() + " is suspended: " + report.suspension().get();
     }
     if (status.phase().equals(ReplicaStatus.SWITCHING)) {
       return status.self() + " is " + status.roleReason();

@@ -6,7 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.core.protocol.StopReason;
+import io.quorate.core.protocol.StopReason.Action;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
@@ -14,11 +14,11 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.ServeSettings;
 import io.quorate.node.plugin.StartException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ final class ServedGroup {
   record Context(
       QuorateHost host,
       Map<GroupId, Path> files,
-      Function<Path, QuorateConfig> reader,
+      GroupFiles directory,
       Supplier<StateMachine> stateMachines,
       ServeSettings settings,
       @Nullable MonitoringServer monitoring,
@@ -55,18 +55,32 @@ final class ServedGroup {
     RETRYING,
     /** Halted or unable to start. It starts again when its file changes. */
     FAILED,
+    /** Running, but excluded from the quorum until an operator recovers it. */
+    EXCLUDED,
     /** Removed from the group. It starts again when its file changes. */
     REMOVED,
     /** Stopped, because its file is gone. */
-    GONE
+    GONE;
+
+    boolean isStarting() {
+      return this == NEW || this == CATCHING_UP;
+    }
+
+    boolean isFailed() {
+      return this == RETRYING || this == FAILED || this == EXCLUDED;
+    }
   }
 
   private final Path file;
   private final Context context;
   private volatile State state = State.NEW;
+
+  /** It is true for a file that cannot be read, because an earlier release may have read it. */
+  private volatile boolean mayHaveRun = true;
+
   private CompletableFuture<String> halt = new CompletableFuture<>();
   private @Nullable GroupId group;
-  private @Nullable QuorateNode node;
+  private volatile @Nullable QuorateNode node;
   private @Nullable ReplicaMetrics metrics;
   private long modifiedMillis;
   private long startedNanos;
@@ -79,6 +93,14 @@ final class ServedGroup {
 
   State state() {
     return state;
+  }
+
+  boolean isRunning() {
+    return node != null;
+  }
+
+  HostHealth.Group summary() {
+    return new HostHealth.Group(String.valueOf(file.getFileName()), state, mayHaveRun);
   }
 
   /** Updates the state, and returns the blocking step that is due, if any. */
@@ -102,7 +124,9 @@ final class ServedGroup {
     if (halt.isDone()) {
       return () -> stopHalted(running);
     }
-    if (state != State.READY) {
+    if (running.failure().filter(reason -> reason.action() == Action.EXCLUDE).isPresent()) {
+      state = State.EXCLUDED;
+    } else if (state != State.READY) {
       state = belonging == QuorateNode.Belonging.WAITS ? State.JOINING : State.CATCHING_UP;
       if (running.isReady()) {
         state = State.READY;
@@ -120,9 +144,10 @@ final class ServedGroup {
     modifiedMillis = file.toFile().lastModified();
     startedNanos = System.nanoTime();
     warned = false;
-    QuorateConfig config = context.reader().apply(file);
+    QuorateConfig config = context.directory().read(file);
     Path other = context.files().putIfAbsent(config.group(), file);
     if (other != null) {
+      mayHaveRun = false;
       // The file may have been renamed, in which case the group is about to be stopped.
       throw StartException.retryable(
           "group "
@@ -133,6 +158,8 @@ final class ServedGroup {
           null);
     }
     group = config.group();
+    // A later attempt would find the files of the first one.
+    mayHaveRun &= !Files.notExists(config.dataDirectory());
     if (!config.serve().equals(context.settings())) {
       report(
           "'http' and 'logging' are taken from the first file, and differ here. Use the same values"
@@ -148,9 +175,7 @@ final class ServedGroup {
   }
 
   private void stopHalted(QuorateNode halted) {
-    String label = halted.status().protocol().details().get(StopReason.DETAIL);
-    String reason =
-        "halted: " + halt.join() + (label == null ? "" : " (stop reason: " + label + ")");
+    String reason = "halted: " + halt.join() + ServeCommand.stopReasonSuffix(halted.status());
     node = null;
     modifiedMillis = file.toFile().lastModified();
     context.host().stopAsFailed(halted.config().group(), reason);
@@ -159,6 +184,7 @@ final class ServedGroup {
 
   /** Records the failure of a step. */
   void fail(Throwable failure) {
+    mayHaveRun &= !context.directory().isCopy(file);
     boolean retries = failure instanceof StartException refused && refused.isRetryable();
     report(ErrorHandler.describe(failure));
     report(

@@ -21,6 +21,10 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -205,13 +209,59 @@ final class HostedGroupsTest {
 
   @Test
   @Tag("full")
+  void groupThatFailsAfterARestartKeepsTheHostUnready() throws IOException {
+    String http = FreePorts.address();
+    String settings = "backend = raft, http = \"" + http + "\"";
+    file("alpha", settings);
+    QuorateConfig beta = config("beta", settings);
+    assertThat(increment(host.start(beta, new KvStateMachine()))).isEqualTo(1);
+    host.close();
+    Files.writeString(beta.dataDirectory().resolve("identity"), "damaged");
+    Files.copy(directory.resolve("alpha.conf"), directory.resolve("old-copy.conf"));
+
+    try (TestProcess serve = serve("--ignore-failed-groups")) {
+      serve.awaitLine("group alpha");
+      Await.untilAsserted(
+          () -> assertThat(get(http, "/ready")).startsWith("200").contains("\"failed_groups\":2"));
+      assertThat(serve.terminate().awaitExit()).isZero();
+    }
+    try (TestProcess serve = serve()) {
+      serve.awaitLine("group alpha");
+      Await.untilAsserted(() ->
+          assertThat(get(http, "/ready")).startsWith("503").contains("restart: beta.conf. Fix"));
+      assertThat(get(http, "/health")).startsWith("200");
+
+      Files.delete(directory.resolve("beta.conf"));
+      Await.untilAsserted(() -> assertThat(get(http, "/ready")).startsWith("200"));
+    }
+  }
+
+  private TestProcess serve(String... options) {
+    return TestProcess.java(
+            Main.class,
+            Stream.concat(
+                    Stream.of("serve", "--node=n1", "--config", directory.toString()),
+                    Stream.of(options))
+                .toArray(String[]::new))
+        .start();
+  }
+
+  private static String get(String address, String path) {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + path)).build();
+      HttpResponse<String> response =
+          Await.value(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
+      return response.statusCode() + " " + response.body();
+    }
+  }
+
+  @Test
+  @Tag("full")
   void serveOutlivesAHaltedGroupAndFollowsItsDirectory() throws IOException {
     file("alpha", "backend = raft");
     Path beta = file("beta", "backend = s3");
     file("typo", "backend = rift");
-    try (TestProcess serve =
-        TestProcess.java(Main.class, "serve", "--node=n1", "--config", directory.toString())
-            .start()) {
+    try (TestProcess serve = serve()) {
       serve.awaitLine("group alpha");
       serve.awaitLine("group beta");
       assertThat(put("beta").code()).isZero();
