@@ -3,20 +3,16 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.recovery.RecoveryTimestampGenerator;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.List;
 import java.util.NavigableMap;
 
 /**
@@ -35,23 +31,36 @@ import java.util.NavigableMap;
  * <p>The replica's files stay open until this object is closed.
  */
 public final class LastSurvivor implements AutoCloseable {
-  private final DataDirectoryBackendInfo stored;
-  private final StorageEngine.Opened files;
+  private final StoppedReplica replica;
   private final Membership membership;
   private final ForcedRecovery start;
-  private final long second;
+  private final long second = RecoveryTimestampGenerator.nextSecond();
 
-  private LastSurvivor(
-      DataDirectoryBackendInfo stored,
-      StorageEngine.Opened files,
-      Membership membership,
-      ForcedRecovery start,
-      long second) {
-    this.stored = stored;
-    this.files = files;
-    this.membership = membership;
-    this.start = start;
-    this.second = second;
+  private LastSurvivor(StoppedReplica replica) throws Backend.CannotRecover {
+    QuorateConfig config = replica.config();
+    StorageEngine.Opened files = replica.files();
+    if (replica.stored().isSwitchIncomplete(files)) {
+      throw new StartException(
+          config.node()
+              + " was stopped during a backend switch. Start it with 'quorate serve' to"
+              + " complete the switch, then stop it and try again");
+    }
+    if (files.members() == null) {
+      throw new Backend.CannotRecover("this storage engine does not persist group membership");
+    }
+    this.replica = replica;
+    membership = replica.membership();
+    // Never cancel a switch to an object store. It needs no quorum, and the store may already
+    // contain newer writes.
+    start =
+        ForcedRecovery.plan(
+            ReplicaPlugins.backendOf(config, replica.stored().spec()),
+            config.node(),
+            membership,
+            files.log(),
+            files.snapshots(),
+            second,
+            seal -> !ReplicaPlugins.backendOf(config, seal.successor()).needs().objects());
   }
 
   /**
@@ -64,12 +73,8 @@ public final class LastSurvivor implements AutoCloseable {
    */
   public static LastSurvivor open(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
-    Backend backend = backendOf(config, stored.spec());
-    StorageEngine storage = plugins.storage();
-    Path directory = config.dataDirectory();
-    if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
-      throw new StartException(directory + " contains no replica data");
+    if (!plugins.backend().needs().objects()) { // Otherwise the backend explains the alternative.
+      StoppedReplica.requireExists(config, plugins);
     }
     NodeId running = PeerProbe.findRunningMember(config);
     if (running != null) {
@@ -82,56 +87,19 @@ public final class LastSurvivor implements AutoCloseable {
               + running
               + " first");
     }
-    StorageEngine.Opened files = stored.open(config, storage);
+    StoppedReplica replica = StoppedReplica.open(config, plugins);
     boolean opened = false;
     try {
-      if (stored.isSwitchIncomplete(files)) {
-        throw new StartException(
-            config.node()
-                + " was stopped during a backend switch. Start it with 'quorate serve' to"
-                + " complete the switch, then stop it and try again");
-      }
-      LastSurvivor survivor = read(config, stored, backend, files);
+      var survivor = new LastSurvivor(replica);
       opened = true;
       return survivor;
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     } finally {
       if (!opened) {
-        files.close();
+        replica.close();
       }
     }
-  }
-
-  private static Backend backendOf(QuorateConfig config, BackendSpec spec) {
-    return ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, spec)).backend();
-  }
-
-  private static LastSurvivor read(
-      QuorateConfig config,
-      DataDirectoryBackendInfo stored,
-      Backend backend,
-      StorageEngine.Opened files)
-      throws Backend.CannotRecover {
-    SmallFile record = files.members();
-    if (record == null) {
-      throw new Backend.CannotRecover("this storage engine does not persist group membership");
-    }
-    Membership membership =
-        Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);
-    long second = RecoveryTimestampGenerator.nextSecond();
-    // Never cancel a switch to an object store. It needs no quorum, and the store may already
-    // contain newer writes.
-    ForcedRecovery start =
-        ForcedRecovery.plan(
-            backend,
-            config.node(),
-            membership,
-            files.log(),
-            files.snapshots(),
-            second,
-            seal -> !backendOf(config, seal.successor()).needs().objects());
-    return new LastSurvivor(stored, files, membership, start, second);
   }
 
   /** Returns the old group's members, as last known to the replica. */
@@ -143,12 +111,12 @@ public final class LastSurvivor implements AutoCloseable {
    * Returns the backend of the replica's log, which after a switch may not be the configured one.
    */
   public String backend() {
-    return stored.spec().name();
+    return replica.stored().spec().name();
   }
 
   /** Returns the number of backend switches that precede the replica's log. */
   public int generation() {
-    return stored.generation();
+    return replica.stored().generation();
   }
 
   /**
@@ -198,6 +166,6 @@ public final class LastSurvivor implements AutoCloseable {
   /** Closes the replica's files. */
   @Override
   public void close() {
-    files.close();
+    replica.close();
   }
 }

@@ -125,8 +125,8 @@ public final class NodeBuilder {
 
   /**
    * Registers a listener that receives the initial role and then each change of role, epoch or
-   * leader. It is called in order, on a dedicated thread, and may block or throw without affecting
-   * the replica. A slow listener may miss intermediate changes, but always receives the latest.
+   * leader. It is called in order, on a shared pool, and may block or throw without affecting the
+   * replica. A slow listener may miss intermediate changes, but always receives the latest.
    */
   public NodeBuilder onRole(Consumer<RoleChange> listener) {
     listeners.add(Objects.requireNonNull(listener, "listener"));

@@ -9,14 +9,10 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.group.peers.Membership;
-import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
-import io.quorate.node.plugin.StorageEngine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -218,16 +214,11 @@ public final class QuorateHost implements AutoCloseable {
   }
 
   private static boolean isRemovedOrAbsent(QuorateConfig config, ReplicaPlugins plugins) {
-    if (plugins.storage().filesOfReplica(config.dataDirectory()).isEmpty()) {
+    if (!StoppedReplica.exists(config, plugins)) {
       return true;
     }
-    try (StorageEngine.Opened files =
-        DataDirectoryBackendInfo.of(config, plugins).open(config, plugins.storage())) {
-      SmallFile members = files.members();
-      return members != null && Membership.read(members, config.node(), List.of(), 0).isRemoved();
-    } catch (StorageFault e) {
-      throw new StartException(
-          "the data in " + config.dataDirectory() + " cannot be read: " + e.getMessage(), e);
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      return replica.membership().isRemoved();
     }
   }
 

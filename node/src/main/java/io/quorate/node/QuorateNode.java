@@ -207,8 +207,7 @@ public final class QuorateNode implements AutoCloseable {
               new HashSet<>());
       watch.start(replica::awaitReplica, NonClosingLog.of(log));
     } catch (StorageFault e) {
-      throw new StartException(
-          "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
+      throw StoppedReplica.unusable(config, e);
     } finally {
       starting.countDown();
       if (running == null) {

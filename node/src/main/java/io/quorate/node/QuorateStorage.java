@@ -11,7 +11,6 @@ import com.google.inject.util.Modules;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
@@ -178,7 +177,7 @@ public final class QuorateStorage {
               config.node(),
               List.copyOf(config.members().keySet()),
               plugins.backend(),
-              spec -> ReplicaPlugins.of(DataDirectoryBackendInfo.overlay(config, spec)).backend(),
+              spec -> ReplicaPlugins.backendOf(config, spec),
               peers);
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
@@ -208,16 +207,9 @@ public final class QuorateStorage {
    */
   public static void readmit(QuorateConfig config, Predicate<String> confirm) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    if (plugins.storage().filesOfReplica(config.dataDirectory()).isEmpty()) {
-      throw new StartException(config.dataDirectory() + " contains no replica data");
-    }
-    try (StorageEngine.Opened files =
-        DataDirectoryBackendInfo.of(config, plugins).open(config, plugins.storage())) {
-      SmallFile file = files.members();
-      Membership membership =
-          file == null
-              ? Membership.unknown(config.node(), 0)
-              : Membership.read(file, config.node(), List.of(), 0);
+    StoppedReplica.requireExists(config, plugins);
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      Membership membership = replica.membership();
       String reason = membership.exclusionReason();
       if (reason == null) {
         throw new StartException(config.node() + " is not excluded. Start it with 'quorate serve'");
@@ -238,8 +230,7 @@ public final class QuorateStorage {
         membership.readmit();
       }
     } catch (StorageFault e) {
-      throw new StartException(
-          "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
+      throw StoppedReplica.unusable(config, e);
     }
   }
 

@@ -9,6 +9,7 @@ import com.google.inject.Key;
 import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.spi.Message;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.node.config.ConfigurationException;
@@ -54,6 +55,11 @@ record ReplicaPlugins(
             ? noObjects(backend)
             : injector.getInstance(ObjectStorage.class),
         injector.getInstance(Network.class));
+  }
+
+  /** Returns the backend that a group with this configuration runs after a switch. */
+  static Backend backendOf(QuorateConfig config, BackendSpec spec) {
+    return of(DataDirectoryBackendInfo.overlay(config, spec)).backend();
   }
 
   /** Creates the component that a single plugin binds. */

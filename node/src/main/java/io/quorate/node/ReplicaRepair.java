@@ -6,23 +6,19 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
 import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
-import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -52,14 +48,14 @@ public final class ReplicaRepair {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
+  private final StoppedReplica replica;
   private final QuorateConfig config;
   private final StorageEngine.Opened files;
-  private final int generation;
 
-  private ReplicaRepair(QuorateConfig config, StorageEngine.Opened files, int generation) {
-    this.config = config;
-    this.files = files;
-    this.generation = generation;
+  private ReplicaRepair(StoppedReplica replica) {
+    this.replica = replica;
+    config = DataDirectoryBackendInfo.overlay(replica.config(), replica.stored().spec());
+    files = replica.files();
   }
 
   /**
@@ -73,30 +69,16 @@ public final class ReplicaRepair {
   public static Result run(QuorateConfig config, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    Path directory = config.dataDirectory();
-    if (plugins.storage().filesOfReplica(directory).isEmpty()) {
-      throw new StartException(
-          directory
-              + " contains no replica data. Run this command on the machine that hosts "
-              + config.node()
-              + ", with that replica's 'data-dir' setting");
-    }
-    try {
-      DataDirectoryBackendInfo stored = DataDirectoryBackendInfo.of(config, plugins);
-      QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, stored.spec());
-      try (StorageEngine.Opened files = stored.open(config, plugins.storage());
-          QuorateClient client = QuorateClient.connect(config.groupConfig())) {
-        return new ReplicaRepair(effective, files, stored.generation())
-            .repair(client, from, progress);
-      }
+    StoppedReplica.requireExists(config, plugins);
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins);
+        QuorateClient client = QuorateClient.connect(config.groupConfig())) {
+      return new ReplicaRepair(replica).repair(client, from, progress);
     } catch (StartException e) {
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof DirectoryLockedException) {
-          throw new StartException(
-              cause.getMessage() + ". Stop replica " + config.node() + " before you repair it", e);
-        }
-      }
-      throw e;
+      Throwable lock = StoppedReplica.lockOf(e);
+      throw lock == null
+          ? e
+          : new StartException(
+              lock.getMessage() + ". Stop replica " + config.node() + " before you repair it", e);
     }
   }
 
@@ -171,12 +153,7 @@ public final class ReplicaRepair {
   }
 
   private void requireSameGroup(ReplicaReport peer) throws IOException {
-    SmallFile members = files.members();
-    GroupIdentity own =
-        members == null
-            ? GroupIdentity.UNKNOWN
-            : Membership.read(members, config.node(), List.copyOf(config.members().keySet()), 0)
-                .identity();
+    GroupIdentity own = replica.membership().identity();
     GroupHistory theirs = GroupHistory.of(BackupSnapshotRequester.groupId(peer));
     if (GroupHistory.of(own).relationTo(theirs).differs()) {
       throw groupMismatchError(peer.node());
@@ -208,7 +185,8 @@ public final class ReplicaRepair {
     Optional<SharedLog> log = QuorateStorage.sharedLog(config);
     // Skip the check if there is no shared log. If the replica has missed a backend switch, its log
     // has already been removed from the bucket.
-    if (log.isEmpty() || LogSeal.generationOf(LogSeal.of(header.draft("peer"))) > generation) {
+    if (log.isEmpty()
+        || LogSeal.generationOf(LogSeal.of(header.draft("peer"))) > replica.stored().generation()) {
       return true;
     }
     Set<ChainHash> hashes = new LinkedHashSet<>();

@@ -8,9 +8,7 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
-import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.plugin.StartException;
-import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -31,12 +29,11 @@ public record ResultAcceptance(boolean running, long index) {
    */
   public static ResultAcceptance run(QuorateConfig config) throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    if (plugins.storage().filesOfReplica(config.dataDirectory()).isEmpty()) {
+    if (!StoppedReplica.exists(config, plugins)) {
       return acceptState(config);
     }
-    try (StorageEngine.Opened files =
-        DataDirectoryBackendInfo.of(config, plugins).open(config, plugins.storage())) {
-      SmallFile file = files.results();
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      SmallFile file = replica.files().results();
       byte[] bytes = file == null ? null : file.read();
       ResultHashCheckpoint saved = bytes == null ? null : ResultHashCheckpoint.decode(bytes);
       if (file == null || saved == null) {
@@ -46,10 +43,8 @@ public record ResultAcceptance(boolean running, long index) {
       file.replace(saved.acceptingAll().encode());
       return new ResultAcceptance(false, saved.end().index());
     } catch (StartException e) {
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof DirectoryLockedException) {
-          return acceptState(config);
-        }
+      if (StoppedReplica.lockOf(e) != null) {
+        return acceptState(config);
       }
       throw e;
     }
