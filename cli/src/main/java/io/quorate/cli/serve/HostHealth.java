@@ -19,9 +19,9 @@ record HostHealth(boolean alive, boolean caughtUp, long failed, String why) {
   /**
    * One file of the directory.
    *
-   * @param mayHaveRun false if it is certain that the file ran no replica before this process
+   * @param isCopy whether another file is responsible for its group
    */
-  record Group(String file, State state, boolean mayHaveRun) {}
+  record Group(String file, State state, boolean isCopy) {}
 
   /**
    * Decides from the current state of the groups.
@@ -35,11 +35,12 @@ record HostHealth(boolean alive, boolean caughtUp, long failed, String why) {
       return new HostHealth(false, wasCaughtUp, failed, "all groups have failed");
     }
     // A rolling update must stop here, or it takes the quorum of these groups on the next host.
-    String lost = list(groups, group -> group.state.isFailed() && group.mayHaveRun);
+    // Even a group without files may have run before, because its volume may be missing.
+    String lost = list(groups, group -> group.state.isFailed() && !group.isCopy);
     String pending = list(groups, group -> group.state.isStarting());
     if (!wasCaughtUp && !ignoreFailed && !lost.isEmpty()) {
       String why =
-          "failed since the restart: %s. Fix or remove each file, or pass --ignore-failed-groups";
+          "failed since the start: %s. Fix or remove each file, or pass --ignore-failed-groups";
       return new HostHealth(true, false, failed, why.formatted(lost));
     }
     if (!wasCaughtUp && !pending.isEmpty()) {

@@ -80,7 +80,7 @@ final class MonitoringServer implements AutoCloseable {
   void attach(HostServer groups) {
     addProcessMetrics();
     Gauge.builder("quorate.groups.failed", () -> groups.health().failed())
-        .description("Number of groups that have halted or cannot start")
+        .description("Number of groups that have halted, are excluded or cannot start")
         .register(registry);
     host = groups;
   }

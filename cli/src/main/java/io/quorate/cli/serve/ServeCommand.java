@@ -113,7 +113,7 @@ public final class ServeCommand extends Subcommand {
   @Option(
       names = "--ignore-failed-groups",
       description =
-          "With a directory, pass /ready even if a group that ran before the restart has failed.")
+          "With a directory, pass /ready even if some groups have failed since the start.")
   private boolean ignoreFailedGroups;
 
   @Option(

@@ -14,7 +14,6 @@ import io.quorate.node.QuorateNode;
 import io.quorate.node.ServeSettings;
 import io.quorate.node.plugin.StartException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -74,10 +73,7 @@ final class ServedGroup {
   private final Path file;
   private final Context context;
   private volatile State state = State.NEW;
-
-  /** It is true for a file that cannot be read, because an earlier release may have read it. */
-  private volatile boolean mayHaveRun = true;
-
+  private volatile boolean isCopy;
   private CompletableFuture<String> halt = new CompletableFuture<>();
   private @Nullable GroupId group;
   private volatile @Nullable QuorateNode node;
@@ -100,7 +96,7 @@ final class ServedGroup {
   }
 
   HostHealth.Group summary() {
-    return new HostHealth.Group(String.valueOf(file.getFileName()), state, mayHaveRun);
+    return new HostHealth.Group(String.valueOf(file.getFileName()), state, isCopy);
   }
 
   /** Updates the state, and returns the blocking step that is due, if any. */
@@ -147,7 +143,7 @@ final class ServedGroup {
     QuorateConfig config = context.directory().read(file);
     Path other = context.files().putIfAbsent(config.group(), file);
     if (other != null) {
-      mayHaveRun = false;
+      isCopy = true;
       // The file may have been renamed, in which case the group is about to be stopped.
       throw StartException.retryable(
           "group "
@@ -158,8 +154,7 @@ final class ServedGroup {
           null);
     }
     group = config.group();
-    // A later attempt would find the files of the first one.
-    mayHaveRun &= !Files.notExists(config.dataDirectory());
+    isCopy = false;
     if (!config.serve().equals(context.settings())) {
       report(
           "'http' and 'logging' are taken from the first file, and differ here. Use the same values"
@@ -184,7 +179,7 @@ final class ServedGroup {
 
   /** Records the failure of a step. */
   void fail(Throwable failure) {
-    mayHaveRun &= !context.directory().isCopy(file);
+    isCopy |= context.directory().isCopy(file);
     boolean retries = failure instanceof StartException refused && refused.isRetryable();
     report(ErrorHandler.describe(failure));
     report(

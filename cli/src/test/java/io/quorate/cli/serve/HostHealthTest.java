@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the answers of {@code /health} and {@code /ready} for a directory of groups. */
 final class HostHealthTest {
-  /** A state that starts with "+" belongs to a file that has never run a replica here. */
+  /** A state that starts with "+" belongs to a copy of another file. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -23,7 +23,6 @@ final class HostHealthTest {
           READY READY            | false     | false    | true  | true  | 0
           READY NEW              | false     | false    | true  | false | 0
           READY CATCHING_UP      | false     | true     | true  | false | 0
-          READY +CATCHING_UP     | false     | false    | true  | false | 0
           READY JOINING          | false     | false    | true  | true  | 0
           READY REMOVED GONE     | false     | false    | true  | true  | 0
           READY FAILED FAILED    | false     | false    | true  | false | 2
@@ -61,7 +60,7 @@ final class HostHealthTest {
           new HostHealth.Group(
               groups.size() + ".conf",
               State.valueOf(state.replace("+", "")),
-              !state.startsWith("+")));
+              state.startsWith("+")));
     }
     return groups;
   }

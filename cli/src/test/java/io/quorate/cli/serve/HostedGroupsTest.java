@@ -228,7 +228,7 @@ final class HostedGroupsTest {
     try (TestProcess serve = serve()) {
       serve.awaitLine("group alpha");
       Await.untilAsserted(() ->
-          assertThat(get(http, "/ready")).startsWith("503").contains("restart: beta.conf. Fix"));
+          assertThat(get(http, "/ready")).startsWith("503").contains("start: beta.conf. Fix"));
       assertThat(get(http, "/health")).startsWith("200");
 
       Files.delete(directory.resolve("beta.conf"));
