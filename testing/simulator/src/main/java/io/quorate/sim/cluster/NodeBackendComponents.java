@@ -226,6 +226,10 @@ final class NodeBackendComponents {
     return core;
   }
 
+  boolean wasStarted() {
+    return transport != null && PeerConnections.of(transport).wasStarted();
+  }
+
   /** Returns the membership of the last backend that was started, even if it has stopped. */
   @Nullable Membership members() {
     return members;

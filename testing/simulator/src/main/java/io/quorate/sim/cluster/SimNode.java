@@ -309,9 +309,12 @@ public final class SimNode implements SimActorHost.HostMachine {
     return known != null && known.isMembershipUnconfirmed();
   }
 
-  /** Returns the replica's view of the membership, or null if the replica is down or paused. */
+  /**
+   * Returns the replica's view of the membership. Returns null if the replica is down or paused, or
+   * if its last backend has failed to start.
+   */
   public @Nullable Membership membership() {
-    return !isUp() || isPaused() ? null : backend.members();
+    return !isUp() || isPaused() || !backend.wasStarted() ? null : backend.members();
   }
 
   /** Returns true if this machine was started to join the group, and has not been added. */

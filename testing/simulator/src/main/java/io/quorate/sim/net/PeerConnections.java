@@ -98,6 +98,11 @@ public final class PeerConnections {
     listener = replica;
   }
 
+  /** Returns true if a replica has started on this transport, even if it has stopped since. */
+  public boolean wasStarted() {
+    return listener != null;
+  }
+
   Listener listener() {
     return Objects.requireNonNull(listener);
   }
