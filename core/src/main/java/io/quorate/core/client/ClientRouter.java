@@ -27,6 +27,10 @@ final class ClientRouter {
   private final AtomicInteger readReplicaIndex = new AtomicInteger();
   private volatile @Nullable NodeId watchReplica;
   private @Nullable NodeId lastFailed;
+
+  /** The replica that was last tried without a hint. Hints cannot keep others from their turn. */
+  private NodeId lastGuess;
+
   private long lastProbeNanos = Long.MIN_VALUE / 2;
 
   /**
@@ -44,6 +48,7 @@ final class ClientRouter {
     this.onLeaderReplaced = onLeaderReplaced;
     this.readReplicaIndex.set(directory.chooseReadReplica(random));
     this.leader = directory.nodes().get(0);
+    this.lastGuess = leader;
   }
 
   /** Returns the presumed leader. */
@@ -101,7 +106,8 @@ final class ClientRouter {
       leader = hint;
       return true;
     }
-    leader = after(contacted);
+    lastGuess = after(after(lastGuess).equals(contacted) ? contacted : lastGuess);
+    leader = lastGuess;
     return false;
   }
 
