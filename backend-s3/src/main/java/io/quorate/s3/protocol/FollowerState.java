@@ -272,9 +272,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   /** Returns the leader if it is alive but cannot reach this replica, or null otherwise. */
   @Nullable NodeId unreachableLeader() {
-    return isFollowing() && detector.isLeaderUnreachable()
-        ? rootCache.requireRoot().leader().node()
-        : null;
+    return isFollowing() && detector.isLeaderUnreachable() ? state.leader() : null;
   }
 
   void startTakeover(String reason, Now now, Effects out) {

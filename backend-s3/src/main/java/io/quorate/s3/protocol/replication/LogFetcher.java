@@ -23,6 +23,7 @@ import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,7 @@ public final class LogFetcher {
   private final long bytesMax;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private final TreeMap<Long, FetchResult> buffered = new TreeMap<>();
+  private final TreeSet<Long> inFlight = new TreeSet<>();
   private boolean running;
   private boolean paused;
   private boolean localSnapshotVerified;
@@ -93,7 +95,6 @@ public final class LogFetcher {
   private long knownCommitSlot;
   private long round;
   private long nextFetch;
-  private int inFlight;
   private int readAhead = 1;
   private long bufferedBytes;
   private long estimatedEntryBytes = 1;
@@ -148,7 +149,7 @@ public final class LogFetcher {
     round++;
     buffered.clear();
     bufferedBytes = 0;
-    inFlight = 0;
+    inFlight.clear();
     nextFetch = 0;
   }
 
@@ -200,20 +201,27 @@ public final class LogFetcher {
       // has been read.
       return log.unappliedBytes() < bytesMax;
     }
-    return inFlight < readsMax
-        && log.unappliedBytes() + bufferedBytes + (inFlight + 1) * estimatedEntryBytes <= bytesMax;
+    return inFlight.size() < readsMax
+        && log.unappliedBytes() + bufferedBytes + (inFlight.size() + 1) * estimatedEntryBytes
+            <= bytesMax;
   }
 
   private void get(long slot, long epoch, Now now, Effects out) {
     long expectedRound = round;
     String key = context.keys().slot(epoch, slot);
     boolean committed = slot <= rootCache.knownCommitSlot();
-    inFlight++;
+    inFlight.add(slot);
     requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == expectedRound,
+        () -> round == expectedRound && inFlight.contains(slot),
+        (failures, then) -> {
+          // Otherwise each pushed entry would leave a request behind during a store outage.
+          if (slot <= log.committed().slot()) {
+            inFlight.remove(slot);
+          }
+        },
         (result, sentNanos, then, effects) -> {
-          inFlight--;
+          inFlight.remove(slot);
           byte[] bytes = result instanceof ObjectResult.Found found ? found.bytes() : null;
           FetchResult fetched = new FetchResult(slot, epoch, key, bytes, sentNanos, committed);
           buffered.put(slot, fetched);

@@ -9,18 +9,29 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.SystemClock;
+import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.replica.ReadinessCheck;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.SimKvStateMachine;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +167,80 @@ public class BrokenMinorityTest {
       }
       assertThat(reads.getLast()).as("the last read").isCompleted();
     }
+  }
+
+  @Test
+  public void outdatedHintDoesNotKeepAClientFromTheOtherReplicas() {
+    List<NodeId> nodes = Stream.of("n1", "n2", "n3", "n4").map(NodeId::of).toList();
+    // Only n4 serves. n3 still names n1 as the leader, and the others know of none.
+    var replicas =
+        new GatewayDirectory() {
+          @Override
+          public List<NodeId> nodes() {
+            return nodes;
+          }
+
+          @Override
+          public Gateway gateway(NodeId node) {
+            return switch (node.value()) {
+              case "n3" -> answeringReads(Refusal.notLeader(nodes.getFirst()));
+              case "n4" -> answeringReads(null);
+              default -> answeringReads(Refusal.notLeader(null));
+            };
+          }
+
+          @Override
+          public void close() {}
+        };
+    var clock = new SystemClock();
+    try (LogClient client =
+        LogClient.start(
+            replicas, clock, new ThreadHost(clock), ClientOptions.DEFAULT, new Random(1))) {
+      assertThat(client.read(new byte[0], ReadConsistency.LINEARIZABLE))
+          .as("the read behind the hint")
+          .succeedsWithin(SOON);
+    }
+  }
+
+  private static Gateway answeringReads(@Nullable Refusal refusal) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("read") && arguments[2] instanceof Gateway.ReplySink sink) {
+            if (refusal == null) {
+              sink.done((long) arguments[3], 1, 1, new byte[0]);
+            } else {
+              sink.refused((long) arguments[3], refusal);
+            }
+          }
+          return method.isDefault()
+              ? InvocationHandler.invokeDefault(proxy, method, arguments)
+              : null;
+        };
+    return (Gateway)
+        Proxy.newProxyInstance(
+            Gateway.class.getClassLoader(), new Class<?>[] {Gateway.class}, handler);
+  }
+
+  @Test
+  public void s3FollowerWithoutAStoreDoesNotRetryReadsOfPushedEntries() {
+    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(3).start();
+    s.puts(1, 1, 0);
+    SimNode broken = s.follower(1);
+    s.happens("store-cut " + broken.id());
+    s.happens("deafen " + broken.id() + " for 600ms"); // It starts to read the log.
+    s.run(Duration.ofSeconds(2));
+    long before = requestsInTenSeconds(s);
+
+    s.puts(1, 50, 0);
+
+    assertThat(requestsInTenSeconds(s)).as("requests after the pushes").isLessThan(2 * before);
+  }
+
+  private static long requestsInTenSeconds(Scenario s) {
+    SimBucket bucket = requireNonNull(s.cluster().bucket());
+    long start = bucket.requests();
+    s.run(Duration.ofSeconds(10));
+    return bucket.requests() - start;
   }
 
   @Test

@@ -70,6 +70,24 @@ class ProgressMutantsTest implements MutantSuite {
             "heartbeatsInTheBucketDoNotKeepABlockedS3FollowerReady",
             "ready while it cannot catch up"),
         MutantCase.story(
+            SourceMutant.named("continue the search for a leader after the hinted replica")
+                .replace(
+                    "io.quorate.core.client.ClientRouter",
+                    "leader = lastGuess;",
+                    "leader = after(contacted);"),
+            BrokenMinorityTest.class,
+            "outdatedHintDoesNotKeepAClientFromTheOtherReplicas",
+            "the read behind the hint"),
+        MutantCase.story(
+            SourceMutant.named("retry the read of an S3 entry that has been pushed")
+                .replace(
+                    "io.quorate.s3.protocol.replication.LogFetcher",
+                    "if (slot <= log.committed().slot()) {",
+                    "if (false) {"),
+            BrokenMinorityTest.class,
+            "s3FollowerWithoutAStoreDoesNotRetryReadsOfPushedEntries",
+            "requests after the pushes"),
+        MutantCase.story(
             SourceMutant.named("blame the bucket for a snapshot that does not fit on the disk")
                 .replace(
                     "io.quorate.s3.protocol.replication.SnapshotDownloader",
