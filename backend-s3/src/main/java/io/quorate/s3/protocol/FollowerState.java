@@ -383,7 +383,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void completeLivenessCheck(LeaderLivenessCheck check, Now now, Effects out) {
     boolean quiet = detector.isDisconnected() || detector.isLogIdle(now);
-    if (quiet && !check.logHasGrown()) {
+    if (detector.clientsLackLeader() || (quiet && !check.logHasGrown())) {
       startTakeover(state.reason(), now, out);
       return;
     }

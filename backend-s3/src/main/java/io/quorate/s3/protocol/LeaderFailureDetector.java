@@ -46,6 +46,7 @@ final class LeaderFailureDetector {
   private long clientWaitingSinceNanos = Long.MAX_VALUE;
 
   private long lastRedirectNanos = NEVER;
+  private boolean clientsLackLeader;
 
   /** When each peer last reported that it has no contact with the leader either. */
   private final Map<NodeId, Long> peersWithoutLeader = new TreeMap<>();
@@ -70,6 +71,7 @@ final class LeaderFailureDetector {
     bucketHeartbeatNanos = NEVER;
     leaderClientRequests = 0;
     clientWaitingSinceNanos = Long.MAX_VALUE;
+    clientsLackLeader = false;
     peersWithoutLeader.clear();
   }
 
@@ -80,6 +82,7 @@ final class LeaderFailureDetector {
   void markAlive(Now now) {
     lastContactNanos = now.monotonicNanos();
     disconnected = false;
+    clientsLackLeader = false;
   }
 
   /**
@@ -149,12 +152,21 @@ final class LeaderFailureDetector {
     }
     long limitNanos =
         timing.stepDownAfter().toNanos() + context.config().leaseWaitNanos(root.leaseMillis());
-    if (clientWaitingSinceNanos <= lastRedirectNanos - limitNanos) {
+    clientsLackLeader = clientWaitingSinceNanos <= lastRedirectNanos - limitNanos;
+    if (clientsLackLeader) {
       return false;
     }
     bucketHeartbeatNanos = now.monotonicNanos();
     disconnected = false;
     return true;
+  }
+
+  /**
+   * Returns true if the last heartbeat in the bucket was ignored. A growing log is then no reason
+   * to keep the leader, because its own timers and effects write entries too.
+   */
+  boolean clientsLackLeader() {
+    return clientsLackLeader;
   }
 
   /** Records that the log has grown. */
@@ -216,7 +228,8 @@ final class LeaderFailureDetector {
       return Long.MAX_VALUE;
     }
     timeoutStartNanos = Math.max(timeoutStartNanos, bucketHeartbeatNanos);
-    long logIdleAtNanos = lastLogGrowthNanos + timing.tailQuiet().toNanos();
+    long logIdleAtNanos =
+        clientsLackLeader ? NEVER : lastLogGrowthNanos + timing.tailQuiet().toNanos();
     return Math.max(timeoutStartNanos + timeoutNanos(root), logIdleAtNanos) - now.monotonicNanos();
   }
 

@@ -83,6 +83,15 @@ final class S3MutantsTest implements MutantSuite {
             "majorityTakesOverFromAnIsolatedLeaderThatHasAClient",
             "the majority serves its client"),
         story(
+            SourceMutant.named("keep an unreachable leader whose log grows")
+                .replace(
+                    "io.quorate.s3.protocol.LeaderFailureDetector",
+                    "clientsLackLeader ? NEVER :",
+                    ""),
+            UnreachablePeersTest.class,
+            "majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows",
+            "the majority serves its client"),
+        story(
             SourceMutant.named("keep a leader that no client reaches")
                 .replace(
                     "io.quorate.s3.protocol.LeaderFailureDetector",

@@ -207,6 +207,28 @@ public final class UnreachablePeersTest {
   }
 
   @Test
+  void majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows() {
+    SimNode isolated = s.follower(1);
+    s.isolate(isolated);
+    s.run(SETTLE);
+    assertThat(s.leader()).isEqualTo(isolated);
+    s.happens("cut-client c1 " + isolated.id());
+    s.happens("cut-client c2 " + s.follower(1).id());
+    s.happens("cut-client c2 " + s.follower(2).id());
+
+    for (int i = 0; i < 8; i++) {
+      Pending write = s.client(1).put(1, i);
+      for (int j = 0; j < 25; j++) {
+        s.client(2).put(2, j);
+        s.run(Duration.ofMillis(200));
+      }
+      assertThat(i < 5 || write.succeeded()).as("the majority serves its client").isTrue();
+    }
+
+    assertThat(b.root().epoch()).as("the epoch").isEqualTo(3);
+  }
+
+  @Test
   void connectedGroupDoesNotSignalThroughTheBucket() {
     Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
     SimNode old = s.leader();
