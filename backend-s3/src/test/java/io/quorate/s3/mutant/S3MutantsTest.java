@@ -132,10 +132,17 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("keep leading while the state cannot be hashed")
                 .replace(
-                    "io.quorate.core.runtime.apply.ResultVerifier", "hasher.isQueued()", "false"),
+                    "io.quorate.core.runtime.apply.ResultVerifier", "!hasher.isRunning()", "false"),
             S3ScenariosTest.class,
             "aNewLeaderThatCannotHashItsStateStepsDown",
             "the call completes"),
+        story(
+            SourceMutant.named("keep leading while a peer cannot hash its state")
+                .replace(
+                    "io.quorate.core.runtime.apply.ResultVerifier", "!hasher.isRunning()", "false"),
+            S3ScenariosTest.class,
+            "aNewLeaderWhosePeerCannotHashItsStateIsSuspended",
+            "the suspension of the new leader"),
         story(
             SourceMutant.named("log results that no peer has confirmed")
                 .replace(

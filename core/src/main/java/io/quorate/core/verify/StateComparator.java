@@ -50,6 +50,9 @@ public final class StateComparator {
   private final TreeSet<NodeId> capable = new TreeSet<>();
   private final TreeMap<NodeId, Exchange> exchanges = new TreeMap<>();
 
+  /** When each comparison is overdue. A new connection restarts the exchange, but not this time. */
+  private final TreeMap<NodeId, Long> deadlines = new TreeMap<>();
+
   /** The slot whose hash each peer is waiting for. */
   private final TreeMap<NodeId, Long> requested = new TreeMap<>();
 
@@ -77,6 +80,7 @@ public final class StateComparator {
   /** Discards all comparisons and their outcomes. */
   public void reset() {
     exchanges.clear();
+    deadlines.clear();
     hasher.resume();
   }
 
@@ -92,7 +96,7 @@ public final class StateComparator {
       exchange.slot = hasher.pause();
       exchange.sendNanos = nowNanos;
       exchange.responseDueNanos = nowNanos + PeerVerificationState.TIMEOUT_NANOS;
-      exchange.hashDueNanos = nowNanos + HASH_TIMEOUT_NANOS;
+      exchange.hashDueNanos = deadlines.computeIfAbsent(peer, key -> nowNanos + HASH_TIMEOUT_NANOS);
       exchanges.put(peer, exchange);
     }
     if (exchange.isOpen()) {

@@ -125,13 +125,10 @@ public final class StateHasher {
     return slot <= reachedSlot && valueAt(slot) == StateHash.PENDING;
   }
 
-  /** Returns true if a captured state waits for the snapshot thread, which is not hashing. */
-  public synchronized boolean isQueued() {
-    List<Job> open =
-        jobs.values().stream()
-            .filter(job -> job.captured && job.value == StateHash.PENDING)
-            .toList();
-    return !open.isEmpty() && open.stream().allMatch(job -> job.source != null);
+  /** Returns true while a state is being captured or hashed, but not while it is only queued. */
+  public synchronized boolean isRunning() {
+    return jobs.values().stream()
+        .anyMatch(job -> job.captured && job.value == StateHash.PENDING && job.source == null);
   }
 
   /** Returns true if a hash is scheduled at or after this slot. */

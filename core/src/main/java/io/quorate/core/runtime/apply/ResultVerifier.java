@@ -67,8 +67,8 @@ public final class ResultVerifier implements Actor {
   /** Bounds the wait for silent peers, because each new connection restarts their own timeout. */
   private static final long WAIT_NANOS_MAX = 4_000_000_000L;
 
-  /** How long a new leader keeps the group waiting if it cannot start to hash its state. */
-  private static final long HASH_START_TIMEOUT_NANOS = 10_000_000_000L;
+  /** How long a new leader keeps the group waiting for a comparison while it is not hashing. */
+  private static final long IDLE_LEADER_NANOS = 10_000_000_000L;
 
   /** How long a replica whose replay differs waits for a peer with which to compare its state. */
   private static final long REPLAY_PEER_TIMEOUT_NANOS = 10_000_000_000L;
@@ -151,6 +151,7 @@ public final class ResultVerifier implements Actor {
   private long suspendNanos = NEVER;
   private long backoffUntilNanos = Long.MIN_VALUE;
   private long comparingSinceNanos = NEVER;
+  private long idleSinceNanos = NEVER;
   private long replayHaltNanos = NEVER;
   private @Nullable ReplayMismatch resolving;
   private boolean returnedMismatchedResult;
@@ -572,10 +573,12 @@ public final class ResultVerifier implements Actor {
     long unverifiable =
         overdue || verdict instanceof MajorityResultChecker.NoMajority ? requestedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
+    boolean idle = mismatchMessage != null && isIdleLeader();
+    idleSinceNanos = idle ? Math.min(idleSinceNanos, nowNanos) : NEVER;
     if (mismatchMessage == null) {
       suspendNanos = NEVER;
       suspensionReason = null;
-    } else if (!wasDisputed || (comparing && !blocksGroup(nowNanos))) {
+    } else if (!wasDisputed || (comparing && idleSinceNanos > nowNanos - IDLE_LEADER_NANOS)) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
     } else if (nowNanos >= suspendNanos && suspensionReason == null) {
       LOG.error("this replica is rejecting client requests: {}", mismatchMessage);
@@ -588,14 +591,12 @@ public final class ResultVerifier implements Actor {
   }
 
   /**
-   * Returns true if this new leader waits for a snapshot thread that is busy or hangs. A hash that
-   * has started gets more time, because the next leader might have to start one as well.
+   * Returns true if this new leader waits for a snapshot thread, its own or a peer's, that may be
+   * busy or hung. Its own running hash gets more time, because the next leader might need one as
+   * well.
    */
-  private boolean blocksGroup(long nowNanos) {
-    return leaderWaits
-        && role.get().role() == Role.LEADER
-        && nowNanos - comparingSinceNanos >= HASH_START_TIMEOUT_NANOS
-        && hasher.isQueued();
+  private boolean isIdleLeader() {
+    return leaderWaits && role.get().role() == Role.LEADER && !hasher.isRunning();
   }
 
   private String describeMismatch(MajorityResultChecker.UnresolvedMismatch mismatch) {

@@ -6,6 +6,7 @@ import static io.quorate.sim.contract.SumStateMachine.TRIGGER;
 import static io.quorate.sim.contract.SumStateMachineFixture.machineOf;
 import static io.quorate.sim.contract.SumStateMachineFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.api.Receipt;
 import io.quorate.core.apply.ApplyOptions;
@@ -14,6 +15,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.SumStateMachine.Variant;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -178,6 +180,25 @@ public interface EqualStatesContract {
 
     group.add(1);
     assertThat(group.read()).isEqualTo(9);
+  }
+
+  @Test
+  default void aNewLeaderWhosePeerCannotHashItsStateIsSuspended() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    assumeTrue(group.usesObjectStore(), "other backends commit nothing with such peers");
+    SimNode odd = group.follower(0);
+    for (SimNode peer : List.of(group.leader(), group.follower(1))) {
+      peer.disk().stallUntil(Long.MAX_VALUE / 2);
+      peer.order(new AdminCommand.TakeSnapshot());
+    }
+    group.run(Duration.ofSeconds(1));
+    machineOf(odd).setVariant(Variant.UNSTABLE_RESULT);
+    group.add(TRIGGER);
+    group.leader().order(new AdminCommand.TransferLeadership(odd.id()));
+
+    group.run(Duration.ofSeconds(16));
+
+    assertThat(reportOf(odd).suspension()).as("the suspension of the new leader").isPresent();
   }
 
   @Test

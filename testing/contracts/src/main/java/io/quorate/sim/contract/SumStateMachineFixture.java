@@ -73,6 +73,10 @@ final class SumStateMachineFixture {
     return cluster.nodes();
   }
 
+  boolean usesObjectStore() {
+    return cluster.bucket() != null;
+  }
+
   SimNode leader() {
     runUntil("a leader is elected", () -> cluster.leader() != null);
     return requireNonNull(cluster.leader());

@@ -2,6 +2,8 @@
 
 package io.quorate.it.testkit;
 
+import static io.quorate.core.verify.StateComparator.Outcome.OVERDUE;
+import static io.quorate.core.verify.StateComparator.Outcome.PENDING;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +18,10 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
+import io.quorate.core.verify.ResultHashHistory;
+import io.quorate.core.verify.StateComparator;
+import io.quorate.core.verify.StateHash;
+import io.quorate.core.verify.StateHasher;
 import io.quorate.node.replica.ReadinessCheck;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimMachines;
@@ -241,6 +247,22 @@ public class BrokenMinorityTest {
     long start = bucket.requests();
     s.run(Duration.ofSeconds(10));
     return bucket.requests() - start;
+  }
+
+  @Test
+  public void peerThatKeepsReconnectingDoesNotProlongAStateComparison() {
+    var hasher = new StateHasher(new ResultHashHistory(), StateHash.NONE, failure -> {});
+    hasher.start(() -> {}, () -> false);
+    var comparator = new StateComparator(hasher, (to, message) -> {});
+    NodeId peer = NodeId.of("n2");
+    List<StateComparator.Outcome> outcomes = new ArrayList<>();
+
+    for (long seconds : new long[] {0, 59, 60}) {
+      comparator.onConnected(peer, true);
+      outcomes.add(comparator.compare(peer, Duration.ofSeconds(seconds).toNanos()));
+    }
+
+    assertThat(outcomes).as("the outcomes").containsExactly(PENDING, PENDING, OVERDUE);
   }
 
   @Test

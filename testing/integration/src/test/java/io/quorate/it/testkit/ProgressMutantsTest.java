@@ -88,6 +88,15 @@ class ProgressMutantsTest implements MutantSuite {
             "s3FollowerWithoutAStoreDoesNotRetryReadsOfPushedEntries",
             "requests after the pushes"),
         MutantCase.story(
+            SourceMutant.named("restart the timeout of a state comparison with each connection")
+                .replace(
+                    "io.quorate.core.verify.StateComparator",
+                    "exchanges.remove(peer);",
+                    "exchanges.remove(peer); deadlines.remove(peer);"),
+            BrokenMinorityTest.class,
+            "peerThatKeepsReconnectingDoesNotProlongAStateComparison",
+            "the outcomes"),
+        MutantCase.story(
             SourceMutant.named("blame the bucket for a snapshot that does not fit on the disk")
                 .replace(
                     "io.quorate.s3.protocol.replication.SnapshotDownloader",
