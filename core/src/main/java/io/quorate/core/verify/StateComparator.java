@@ -174,7 +174,7 @@ public final class StateComparator {
           send.accept(each.getKey(), new StateRequest(exchange.slot));
         }
         due = Math.min(due, exchange.sendNanos);
-        pause |= !exchange.slotAgreed && !isOverdue(exchange, nowNanos);
+        pause |= !exchange.slotAgreed && nowNanos < exchange.responseDueNanos;
       }
     }
     if (!pause) {
