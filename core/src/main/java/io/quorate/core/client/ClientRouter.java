@@ -31,6 +31,9 @@ final class ClientRouter {
   /** The replica that was last tried without a hint. Hints cannot keep others from their turn. */
   private NodeId lastGuess;
 
+  /** A replica that has been tried out of turn. It skips its next turn, because it may hang. */
+  private @Nullable NodeId lastHinted;
+
   private long lastProbeNanos = Long.MIN_VALUE / 2;
 
   /**
@@ -104,9 +107,14 @@ final class ClientRouter {
       directory.unreachable(hint);
     } else if (usable) {
       leader = hint;
+      lastHinted = hint;
       return true;
     }
-    lastGuess = after(after(lastGuess).equals(contacted) ? contacted : lastGuess);
+    lastGuess = after(lastGuess);
+    if (lastGuess.equals(lastHinted)) {
+      lastHinted = null;
+      lastGuess = after(lastGuess);
+    }
     leader = lastGuess;
     return false;
   }
@@ -162,6 +170,7 @@ final class ClientRouter {
         return;
       }
       leader = found;
+      lastHinted = found;
     }
     onLeaderReplaced.accept(unresponsive);
   }
