@@ -260,7 +260,7 @@ final class RandomOperator {
     substitutes.forEach(fleet::stop);
     if (usesObjectStore() || substitutes.isEmpty()) {
       inventory.substitutes.clear();
-      substitutes.forEach(substitute -> replaceDisk(substitute).start());
+      substitutes.forEach(substitute -> fleet.start(replaceDisk(substitute)));
     } else if (random.chance(0.3)) {
       trace("mounts the original disks of", inventory.substitutes.keySet().toString());
       inventory.substitutes.clear();
