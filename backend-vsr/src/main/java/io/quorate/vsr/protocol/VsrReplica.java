@@ -357,8 +357,8 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   /**
-   * Handles a message from an earlier view. A primary or a recovering replica may notify the sender
-   * of the current view.
+   * Handles a message from an earlier view. A primary, a learner or a recovering replica may notify
+   * the sender of the current view.
    */
   private void onStaleView(NodeId from, VsrMessage message, Now now, Effects out) {
     Primary activePrimary = primary;
@@ -371,6 +371,9 @@ public final class VsrReplica implements ReplicaCore {
             || message instanceof RequestStartView;
     if (activePrimary != null && needsStartView) {
       activePrimary.onLateViewChange(from, out);
+    } else if (message instanceof Commit && !group.isVoter(self) && !log.isRecovering()) {
+      // A learner cannot propose a view, and the primary of its own view may be down.
+      log.send(new Outgoing(from, new RequestStartView(log.view(), 0)), out);
     } else if (message instanceof Commit || message instanceof Prepare) {
       recovery.onStalePrimaryMessage(from, now, out);
     }

@@ -91,6 +91,15 @@ final class VsrMutantsTest implements MutantSuite {
             "recoveringPrimarySendsNoOpsInItsOwnView",
             "previously truncated ops"),
         story(
+            SourceMutant.named("let a learner wait for the primary of its own view")
+                .replace(
+                    "io.quorate.vsr.protocol.VsrReplica",
+                    "message instanceof Commit && !group.isVoter(self)",
+                    "false"),
+            MemberChangeTest.class,
+            "learnerInALaterViewNotifiesThePrimary",
+            "the notification of the primary"),
+        story(
             MembershipMutants.laggingVoterIgnored(),
             VsrScenariosTest.class,
             "slowFollowerLagStaysBounded",

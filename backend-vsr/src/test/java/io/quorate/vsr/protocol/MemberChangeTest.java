@@ -8,16 +8,24 @@ import static io.quorate.vsr.protocol.VsrFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.Part;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
 import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests reconfiguration (VRR §7). */
@@ -76,6 +84,25 @@ public final class MemberChangeTest {
 
     primary.run(60).receive(N4, new GetMembers(0)).persist();
     assertThat(primary.sentTo(N4, StartView.class)).hasSize(before + 2);
+  }
+
+  /** A learner that follows a backend switch late starts in the view after the group's. */
+  @Test
+  public void learnerInALaterViewNotifiesThePrimary() {
+    List<Member> members =
+        List.of(
+            new Member(N1, Part.LEARNER, "a:1"),
+            new Member(N2, Part.VOTER, "b:1"),
+            new Member(N3, Part.VOTER, "c:1"));
+    VsrFixture learner = new VsrFixture().start().persist();
+    learner.receive(N2, new Members(0, new GroupView(1, new Configuration(members, 0)))).persist();
+    learner.receive(N3, new StartViewChange(1, 2, false)).persist();
+
+    learner.receive(N2, new Commit(0, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
+
+    assertThat(learner.sentTo(N2, RequestStartView.class))
+        .as("the notification of the primary")
+        .contains(new RequestStartView(1, 0));
   }
 
   /** A learner receives ops once its addition is committed, but does not count towards a quorum. */
