@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result type
  */
 final class RetryingCall<T> implements ReplySink {
-  private static final int BACKOFF_DOUBLINGS_MAX = 4;
+  /** A longer pause after a hung replica would keep the call from a working one for too long. */
+  private static final int BACKOFF_DOUBLINGS_MAX = 2;
 
   /** The type of call, which determines routing and retries. */
   enum Kind {

@@ -266,6 +266,22 @@ public class BrokenMinorityTest {
   }
 
   @Test
+  public void readThatHasTimedOutOftenIsRetriedSoonAfterTheGroupReturns() {
+    Scenario s = Scenario.of(Backends.simulated("s3")).nodes(3).start();
+    LogClient client = s.cluster().client("c9", ClientOptions.DEFAULT);
+    s.cluster().members().forEach(id -> s.cluster().network().link("c9", id.value()).cut());
+    var read =
+        client.read(
+            SimKvStateMachine.queryOf(1), ReadConsistency.LINEARIZABLE, Duration.ofMinutes(5));
+    s.run(Duration.ofSeconds(65));
+
+    s.heal();
+
+    s.until(read::isDone, Duration.ofSeconds(12), "the read is retried");
+    assertThat(read).isCompleted();
+  }
+
+  @Test
   public void readPassesSeveralHungReplicas() {
     Scenario s = Scenario.of(Backends.simulated("s3")).nodes(5).start();
     List<NodeId> known = new ArrayList<>(s.cluster().members());

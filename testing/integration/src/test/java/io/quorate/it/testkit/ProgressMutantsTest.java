@@ -97,6 +97,15 @@ class ProgressMutantsTest implements MutantSuite {
             "peerThatKeepsReconnectingDoesNotProlongAStateComparison",
             "the outcomes"),
         MutantCase.story(
+            SourceMutant.named("pause for half a minute after several timeouts")
+                .replace(
+                    "io.quorate.core.client.RetryingCall",
+                    "BACKOFF_DOUBLINGS_MAX = 2",
+                    "BACKOFF_DOUBLINGS_MAX = 4"),
+            BrokenMinorityTest.class,
+            "readThatHasTimedOutOftenIsRetriedSoonAfterTheGroupReturns",
+            "the read is retried"),
+        MutantCase.story(
             SourceMutant.named("blame the bucket for a snapshot that does not fit on the disk")
                 .replace(
                     "io.quorate.s3.protocol.replication.SnapshotDownloader",
