@@ -88,6 +88,15 @@ final class PaxosMutants {
         "keep leading with a damaged undecided entry", LEADER, "isBlockedByDamage(now))", "false)");
   }
 
+  /** Returns a mutant in which a replica does not ask learners for a damaged entry. */
+  static SourceMutant learnersNotAsked() {
+    return mutant(
+        "repair only from voters",
+        "io.quorate.core.quorum.LogRepair",
+        "members().forEach(member -> others.add(member.node()))",
+        "voters().forEach(others::add)");
+  }
+
   /** Returns a mutant in which each duplicate response causes another request. */
   static SourceMutant fetchWithoutProgress() {
     return mutant(

@@ -75,6 +75,11 @@ final class PaxosMutantsTest implements MutantSuite {
             ProposerTest.class,
             "leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry",
             "the role of the blocked leader"),
+        story(
+            PaxosMutants.learnersNotAsked(),
+            DamagedLogScenariosTest.class,
+            "repairsVotersFromALearner",
+            "the repaired voters"),
         story(PaxosMutants.gapLeft(), ProposerTest.class, "fillsGapWithNoOp", ""),
         story(
             PaxosMutants.appliedOutOfOrder(),

@@ -4,6 +4,7 @@ package io.quorate.paxos.scenario;
 
 import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
 import static io.quorate.sim.contract.DamagedLogStories.corrupt;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.paxos.PaxosConfig;
@@ -13,6 +14,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.DamagedLogStories;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that corrupt log entries are repaired from intact copies on peers. */
@@ -53,6 +55,25 @@ public final class DamagedLogScenariosTest {
     }
     s.cluster().nodes().forEach(s::restart);
     s.puts(2, 5, 100);
+    checkRepaired(s);
+  }
+
+  @Test
+  public void repairsVotersFromALearner() {
+    Scenario s = startGroup();
+    List<SimNode> voters = List.copyOf(s.cluster().nodes());
+    s.puts(1, 30, 100);
+    s.happens("add-learner n4");
+    s.run(TIMEOUT);
+    voters.forEach(s::crash);
+    voters.forEach(voter -> corrupt(voter, 5));
+
+    voters.forEach(s::restart);
+    s.run(TIMEOUT);
+
+    assertThat(voters)
+        .as("the repaired voters")
+        .allMatch(voter -> voter.disk().damaged().isEmpty());
     checkRepaired(s);
   }
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Repairs entries that are damaged on this replica's disk by requesting intact copies from the
- * other voters, one voter at a time. Repair runs regardless of the replica's role. If no replica
- * has a copy of an entry, the protocol decides whether the entry can be discarded.
+ * other members, one at a time. Repair runs regardless of the replica's role. If no replica has a
+ * copy of an entry, the protocol decides whether the entry can be discarded.
  */
 public final class LogRepair {
   private static final int SLOTS_PER_REQUEST_MAX = 64;
@@ -36,7 +36,7 @@ public final class LogRepair {
   private final VolatileState state;
   private final Messages messages;
   private final long timeoutNanos;
-  private int nextVoterIndex;
+  private int nextPeerIndex;
   private long deadlineNanos = Long.MAX_VALUE;
   private @Nullable NodeId successor;
 
@@ -44,7 +44,7 @@ public final class LogRepair {
    * Creates an instance with no repair in progress.
    *
    * @param rule the protocol's name for repair in traces
-   * @param timeoutNanos how long to wait for one voter's reply
+   * @param timeoutNanos how long to wait for one member's reply
    */
   public LogRepair(
       String rule, ReplicaLog log, VolatileState state, Messages messages, long timeoutNanos) {
@@ -80,8 +80,8 @@ public final class LogRepair {
   }
 
   /**
-   * Requests the damaged entries from the next voter if a request is due. Returns true if a request
-   * was sent.
+   * Requests the damaged entries from the next member if a request is due. Returns true if a
+   * request was sent.
    */
   public boolean tick(Now now, Effects out) {
     if (now.monotonicNanos() < deadlineNanos) {
@@ -93,16 +93,18 @@ public final class LogRepair {
     }
     deadlineNanos = now.monotonicNanos() + timeoutNanos;
     List<FaultySlot> wanted = log.faulty().toMend(SLOTS_PER_REQUEST_MAX);
-    List<NodeId> others = new ArrayList<>(log.configurations().current().voters());
+    // A learner may have the only intact copy that is reachable.
+    List<NodeId> others = new ArrayList<>();
+    log.configurations().current().members().forEach(member -> others.add(member.node()));
     others.remove(state.self());
     if (wanted.isEmpty() || others.isEmpty()) {
       return false;
     }
     out.send(
         new Outgoing(
-            others.get(Math.floorMod(nextVoterIndex, others.size())),
+            others.get(Math.floorMod(nextPeerIndex, others.size())),
             messages.fetchRequest(wanted)));
-    nextVoterIndex++;
+    nextPeerIndex++;
     return true;
   }
 
@@ -121,8 +123,8 @@ public final class LogRepair {
               "repaired "
                   + repaired.size()
                   + (repaired.size() == 1 ? " damaged entry" : " damaged entries")));
-      // Ask the same voter again immediately, because it may have more of the damaged entries.
-      nextVoterIndex--;
+      // Ask the same member again immediately, because it may have more of the damaged entries.
+      nextPeerIndex--;
       deadlineNanos = now.monotonicNanos();
     }
     return repaired;
@@ -136,7 +138,7 @@ public final class LogRepair {
   public void requestSnapshot(NodeId holder, long slot, Effects out) {
     NodeId leader = state.leader();
     if (state.isLeader()) {
-      successor = holder;
+      successor = log.configurations().current().isVoter(holder) ? holder : successor;
     } else if (leader != null) {
       out.send(new Outgoing(leader, messages.snapshotRequest(slot)));
     }
