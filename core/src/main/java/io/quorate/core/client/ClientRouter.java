@@ -8,6 +8,9 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.KeepAliveCommand;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -28,11 +31,8 @@ final class ClientRouter {
   private volatile @Nullable NodeId watchReplica;
   private @Nullable NodeId lastFailed;
 
-  /** The replica that was last tried without a hint. Hints cannot keep others from their turn. */
-  private NodeId lastGuess;
-
-  /** A replica that has been tried out of turn. It skips its next turn, because it may hang. */
-  private @Nullable NodeId lastHinted;
+  /** The replicas that have refused a call or timed out, the most recent one last. */
+  private final List<NodeId> tried = new ArrayList<>();
 
   private long lastProbeNanos = Long.MIN_VALUE / 2;
 
@@ -51,7 +51,6 @@ final class ClientRouter {
     this.onLeaderReplaced = onLeaderReplaced;
     this.readReplicaIndex.set(directory.chooseReadReplica(random));
     this.leader = directory.nodes().get(0);
-    this.lastGuess = leader;
   }
 
   /** Returns the presumed leader. */
@@ -101,22 +100,26 @@ final class ClientRouter {
     if (!contacted.equals(leader)) {
       return true; // Another call has already switched to a different replica.
     }
+    tried.remove(contacted);
+    tried.add(contacted);
     if (hint == null) {
       lastFailed = contacted;
     } else if (!nodes().contains(hint)) {
       directory.unreachable(hint);
     } else if (usable) {
       leader = hint;
-      lastHinted = hint;
       return true;
     }
-    lastGuess = after(lastGuess);
-    if (lastGuess.equals(lastHinted)) {
-      lastHinted = null;
-      lastGuess = after(lastGuess);
-    }
-    leader = lastGuess;
+    leader = leastRecentlyTried(contacted);
     return false;
+  }
+
+  /** In a fixed order, an outdated hint could close a cycle that never reaches some replicas. */
+  private NodeId leastRecentlyTried(NodeId contacted) {
+    List<NodeId> nodes = new ArrayList<>(nodes());
+    tried.retainAll(nodes);
+    Collections.rotate(nodes, -(nodes.indexOf(contacted) + 1));
+    return Collections.min(nodes, Comparator.comparingInt(tried::indexOf));
   }
 
   /** Returns the replica on which a new watch starts. */
@@ -170,7 +173,6 @@ final class ClientRouter {
         return;
       }
       leader = found;
-      lastHinted = found;
     }
     onLeaderReplaced.accept(unresponsive);
   }

@@ -73,7 +73,7 @@ class ProgressMutantsTest implements MutantSuite {
             SourceMutant.named("continue the search for a leader after the hinted replica")
                 .replace(
                     "io.quorate.core.client.ClientRouter",
-                    "leader = lastGuess;",
+                    "leader = leastRecentlyTried(contacted);",
                     "leader = after(contacted);"),
             BrokenMinorityTest.class,
             "outdatedHintDoesNotKeepAClientFromTheOtherReplicas",
