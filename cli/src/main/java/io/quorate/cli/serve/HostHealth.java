@@ -39,9 +39,8 @@ record HostHealth(boolean alive, boolean caughtUp, long failed, String why) {
     String lost = list(groups, group -> group.state.isFailed() && !group.isCopy);
     String pending = list(groups, group -> group.state.isStarting());
     if (!wasCaughtUp && !ignoreFailed && !lost.isEmpty()) {
-      String why =
-          "failed since the start: %s. Fix or remove each file, or pass --ignore-failed-groups";
-      return new HostHealth(true, false, failed, why.formatted(lost));
+      String advice = ". Fix or remove each file, or pass --ignore-failed-groups";
+      return new HostHealth(true, false, failed, "failed since the start: " + lost + advice);
     }
     if (!wasCaughtUp && !pending.isEmpty()) {
       return new HostHealth(true, false, failed, "still catching up: " + pending);
