@@ -134,7 +134,9 @@ class ProgressMutantsTest implements MutantSuite {
                 .replace(
                     "io.quorate.core.runtime.shared.MembershipTracker",
                     "upToDate.isEmpty()",
-                    "true"),
+                    "true")
+                // VSR has a second protection, which would hide the bug.
+                .replace("io.quorate.vsr.protocol.VsrReplica", "log.learnMembers(committed);", ""),
             LivenessScenariosTest.class,
             "aRestartedReplicaKeepsTheNewAddressOfAPeer",
             "the addresses on"),
