@@ -331,9 +331,11 @@ public final class PaxosReplica implements ReplicaCore {
 
   /** Returns the reason for rejecting a Prepare request, or null if the request can be granted. */
   private @Nullable String rejectionReason(NodeId from, Prepare request, Now now) {
+    // The leader's own request does not end its lease, because it may be from before a restart.
+    boolean leaderRetries = from.equals(state.leader()) && !config.leases().reads();
     if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
         && !request.insists()
-        && !from.equals(state.leader())) {
+        && !leaderRetries) {
       return "the current leader is still active";
     }
     if (!state.isIntact()) {

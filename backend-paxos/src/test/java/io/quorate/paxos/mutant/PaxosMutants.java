@@ -215,6 +215,15 @@ final class PaxosMutants {
         "}\n    restartTimer");
   }
 
+  /** Returns a mutant in which an acceptor takes any Prepare of the leader as its resignation. */
+  static SourceMutant leaseEndedByLatePrepare() {
+    return mutant(
+        "promise the leader a ballot during its lease (rule: Wait for lease expiry before promising)",
+        REPLICA,
+        "from.equals(state.leader()) && !config.leases().reads()",
+        "from.equals(state.leader())");
+  }
+
   /**
    * Returns a mutant in which new voters take over without the entries that the old voters decided.
    */

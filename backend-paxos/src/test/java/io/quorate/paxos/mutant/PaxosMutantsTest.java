@@ -250,6 +250,11 @@ final class PaxosMutantsTest implements MutantSuite {
             "restartedAcceptorWaitsForLeaseExpiry",
             ""),
         story(
+            PaxosMutants.leaseEndedByLatePrepare(),
+            LeaseTest.class,
+            "latePrepareOfLeaderDoesNotEndLease",
+            ""),
+        story(
             MembershipMutants.learnersVote(),
             PaxosScenariosTest.class,
             "learnersHaveNoVote",

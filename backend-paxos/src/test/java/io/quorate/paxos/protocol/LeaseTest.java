@@ -113,4 +113,12 @@ public final class LeaseTest {
     assertThat(grantsPromise(f, new Prepare(5, 9, 0, false))).isFalse();
     assertThat(grantsPromise(f.advanceClock(1), new Prepare(5, 9, 0, false))).isTrue();
   }
+
+  @Test // Rule: Wait for lease expiry before promising
+  public void latePrepareOfLeaderDoesNotEndLease() {
+    Prepare late = new Prepare(5, 9, 0, false);
+    PaxosFixture f = group().advanceClock(1_000).receive(N3, HEARTBEAT).persist();
+    assertThat(grantsPromise(f.advanceClock(149), late)).isFalse();
+    assertThat(grantsPromise(f.advanceClock(1), late)).isTrue();
+  }
 }
