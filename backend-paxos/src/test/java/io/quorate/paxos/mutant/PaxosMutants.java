@@ -218,7 +218,8 @@ final class PaxosMutants {
   /** Returns a mutant in which an acceptor takes any Prepare of the leader as its resignation. */
   static SourceMutant leaseEndedByLatePrepare() {
     return mutant(
-        "promise the leader a ballot during its lease (rule: Wait for lease expiry before promising)",
+        "promise the leader a ballot during its lease (rule: Wait for lease expiry before"
+            + " promising)",
         REPLICA,
         "from.equals(state.leader()) && !config.leases().reads()",
         "from.equals(state.leader())");

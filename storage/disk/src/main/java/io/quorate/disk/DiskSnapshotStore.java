@@ -105,7 +105,11 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public synchronized List<SnapshotRef> found() {
+  public List<SnapshotRef> found() {
+    return complete != null ? list() : scanManifests();
+  }
+
+  private synchronized List<SnapshotRef> scanManifests() {
     requireOpen();
     return complete != null ? list() : scan(/* verify= */ false);
   }

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * a handshake reports the most recent startup of the other side that it knows of. A replica that
  * has no record of that startup has lost data, and is excluded from quorums until it is recovered.
  *
- * <p>This class is thread-safe. Methods that update the record block until the update is durable.
- * If that write fails, they continue anyway, because a full disk must not prevent replicas from
- * connecting.
+ * <p>This class is thread-safe. Its synchronized methods may wait for the disk, so network threads
+ * and the replica loop must use only the others. An update becomes visible after it was written, or
+ * after the write has failed, because a full disk must not prevent replicas from connecting.
  */
 public final class Membership {
   static final String SEE_DOCS = "; see 'Lost or damaged files' in docs/operating/recovery.md";
@@ -62,7 +62,7 @@ public final class Membership {
   private final HistoryWitnesses witnesses = new HistoryWitnesses();
 
   /** See {@link PeerState#clearedBy}. */
-  private final SortedSet<NodeId> clearedBy = new TreeSet<>();
+  private volatile List<NodeId> clearedBy = List.of();
 
   private volatile PeerState.FeatureLevels levels =
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
@@ -71,9 +71,9 @@ public final class Membership {
   private boolean historyDigests;
   private volatile String address = "";
   private LongSupplier monotonicNanos = () -> 0;
-  private @Nullable Supplier<ReplicaStatus> status;
+  private volatile @Nullable Supplier<ReplicaStatus> status;
   private volatile @Nullable Configuration latestConfiguration;
-  private long lastSlot;
+  private volatile long lastSlot;
 
   private Membership(
       @Nullable SmallFile file,
@@ -245,11 +245,11 @@ public final class Membership {
    * Returns the last committed configuration. If the member list is kept in an object store,
    * returns the configuration that the protocol last reported instead.
    */
-  public synchronized Configuration configuration() {
+  public Configuration configuration() {
     return view().configuration();
   }
 
-  /** Returns the {@link #configuration} with its slot. Never blocks on disk I/O. */
+  /** Returns the {@link #configuration} with its slot. */
   public GroupView view() {
     MembershipState state = record.memberState();
     Configuration latest = latestConfiguration;
@@ -258,7 +258,7 @@ public final class Membership {
   }
 
   /** Returns the slot of the last committed membership change, or 0 if there has been none. */
-  public synchronized long configurationSlot() {
+  public long configurationSlot() {
     return record.memberState().slot();
   }
 
@@ -266,12 +266,12 @@ public final class Membership {
    * Returns true if this replica is a member, and false if it is waiting to be added or was
    * removed.
    */
-  public synchronized boolean isMember() {
+  public boolean isMember() {
     return file == null || record.memberState().isMember();
   }
 
   /** Returns true if this replica has learned that it was removed from the group. */
-  public synchronized boolean isRemoved() {
+  public boolean isRemoved() {
     return record.memberState().isRemoved();
   }
 
@@ -279,7 +279,7 @@ public final class Membership {
    * Returns true if this replica lost its disk and no peer has confirmed its membership since.
    * Until a peer does so, the replica cannot tell whether it was removed from the group.
    */
-  public synchronized boolean isMembershipUnconfirmed() {
+  public boolean isMembershipUnconfirmed() {
     return record.memberState().isJoinSlotUnknown();
   }
 
@@ -287,7 +287,7 @@ public final class Membership {
    * Returns the members that, according to their last handshake, run a release that does not
    * support membership changes.
    */
-  public synchronized List<NodeId> legacyMembers() {
+  public List<NodeId> legacyMembers() {
     return configuration().members().stream().map(Member::node).filter(this::isLegacy).toList();
   }
 
@@ -299,7 +299,7 @@ public final class Membership {
   }
 
   /** Records the latest configuration in the log, committed or not. */
-  public synchronized void setLatestConfiguration(Configuration latest) {
+  public void setLatestConfiguration(Configuration latest) {
     latestConfiguration = latest;
   }
 
@@ -351,7 +351,7 @@ public final class Membership {
 
   /**
    * Returns the directory of this replica or of a connected peer. Returns null if there is none, or
-   * if the log has given the name to another directory since the handshake. Never blocks.
+   * if the log has given the name to another directory since the handshake.
    */
   public @Nullable MemberDirectory admittedDirectory(NodeId node) {
     MembershipRecord known = record;
@@ -396,13 +396,13 @@ public final class Membership {
     return displaced;
   }
 
-  /** Returns the feature level that this replica or a connected peer allows, or 0. Never blocks. */
+  /** Returns the feature level that this replica or a connected peer allows, or 0. */
   public int featureLevelOf(NodeId node) {
     PeerState peer = connected.containsKey(node) ? accepted.get(node) : null;
     return node.equals(self) ? levels.allowed() : peer == null ? 0 : peer.levels().allowed();
   }
 
-  /** Returns true if a peer's last handshake came from d022432b or earlier. Never blocks. */
+  /** Returns true if a peer's last handshake came from d022432b or earlier. */
   public boolean hasLevelZeroPeer() {
     return levelZeroPeer;
   }
@@ -440,7 +440,7 @@ public final class Membership {
     monotonicNanos = nanos;
   }
 
-  /** Returns the addresses that this replica and its connected peers announce. Never blocks. */
+  /** Returns the addresses that this replica and its connected peers announce. */
   public Map<NodeId, String> announcedAddresses() {
     Map<NodeId, String> addresses = new TreeMap<>();
     addresses.put(self, address);
@@ -453,7 +453,7 @@ public final class Membership {
     return addresses;
   }
 
-  /** Records that an accepted peer has sent a message or has disconnected. Never blocks. */
+  /** Records that an accepted peer has sent a message or has disconnected. */
   public void setConnected(NodeId peer, boolean isConnected) {
     if (!isConnected) {
       connected.remove(peer);
@@ -462,7 +462,7 @@ public final class Membership {
     }
   }
 
-  /** Returns the group's history, as far as this replica knows it. Never blocks on disk I/O. */
+  /** Returns the group's history, as far as this replica knows it. */
   public GroupHistory history() {
     return record.history();
   }
@@ -470,7 +470,6 @@ public final class Membership {
   /**
    * Returns true if a log that ends at the given slot does not yet reach the point at which this
    * directory joined. Its configurations may then list an earlier holder of this replica's name.
-   * Never blocks.
    */
   boolean isCatchingUp(long lastLogSlot) {
     MembershipRecord known = record;
@@ -479,10 +478,7 @@ public final class Membership {
         && lastLogSlot < known.directory().slot();
   }
 
-  /**
-   * Returns true if a configuration's only voter is an earlier holder of this replica's name. Never
-   * blocks.
-   */
+  /** Returns true if a configuration's only voter is an earlier holder of this replica's name. */
   public boolean isEarlierHolderOnlyVoter(Configuration latest, long lastLogSlot) {
     return (isCatchingUp(lastLogSlot) || record.directory().isDisplaced()) && isOnlyVoter(latest);
   }
@@ -491,7 +487,7 @@ public final class Membership {
     return members.voters().equals(List.of(self));
   }
 
-  /** Returns the id of each peer's last recorded startup. Never blocks. */
+  /** Returns the id of each peer's last recorded startup. */
   public SortedMap<NodeId, Long> peerStarts() {
     return record.peerStarts();
   }
@@ -519,7 +515,7 @@ public final class Membership {
     return startId;
   }
 
-  /** Returns the group id known to this replica. Never blocks on disk I/O. */
+  /** Returns the group id known to this replica. */
   public GroupIdentity identity() {
     return record.identity();
   }
@@ -559,17 +555,17 @@ public final class Membership {
   }
 
   /** Returns why this replica is excluded from the group, or null if it is not. */
-  public synchronized @Nullable String exclusionReason() {
+  public @Nullable String exclusionReason() {
     Exclusion exclusion = exclusion();
     return exclusion == null ? null : exclusion.message();
   }
 
-  /** Returns this replica's exclusion, or null if it is not excluded. Never blocks. */
+  /** Returns this replica's exclusion, or null if it is not excluded. */
   public @Nullable Exclusion exclusion() {
     return record.exclusion();
   }
 
-  /** Returns why no peer accepts this directory under its name yet, or null. Never blocks. */
+  /** Returns why no peer accepts this directory under its name yet, or null. */
   public @Nullable String waitReason() {
     if (waitReason == null
         && record.directory().isDisplaced()
@@ -617,51 +613,55 @@ public final class Membership {
    * Returns true if this replica has recorded the other replica's latest startup. Visible for
    * testing.
    */
-  public synchronized boolean hasRecordedStartupOf(Membership other) {
+  public boolean hasRecordedStartupOf(Membership other) {
     Met known = record.peer(other.self).met();
     return known != null && known.last().id() == other.startId;
   }
 
   /** Returns the handshake to send to a peer. */
-  public synchronized Handshake handshake(NodeId to) {
-    return stateFor(to).encode();
+  public Handshake handshake(NodeId to) {
+    return stateFor(to, record, latestConfiguration).encode();
   }
 
-  private PeerState stateFor(NodeId to) {
-    Greeting greeting = handshakeFor(to);
-    Member registered = usesRemoteRegistry ? configuration().member(to) : null;
+  /** Takes the record and the configuration as arguments, because both can change meanwhile. */
+  private PeerState stateFor(NodeId to, MembershipRecord known, @Nullable Configuration logged) {
+    Greeting greeting = greetingFor(to, known, logged);
+    MembershipState state = known.memberState();
+    Configuration latest = Objects.requireNonNullElse(logged, state.committed());
+    Member registered = usesRemoteRegistry ? latest.member(to) : null;
     return new PeerState(
         greeting,
-        history(),
-        record.directory(),
+        known.history(),
+        known.directory(),
         address,
         registered == null
-            ? record.peer(to).with(greeting.receiver())
+            ? known.peer(to).with(greeting.receiver())
             : new PeerRecord(MemberDirectory.UNKNOWN, null, registered.address()),
         levels,
         status != null && replicaStatus().role() == Role.LEADER,
-        exclusion() != null,
-        !record.memberState().isConfirmed()
-            || (record.directory().status() == LocalDirectory.Status.ADMITTED
-                && configurationSlot() < record.directory().slot())
-            || record.mayHaveMissedHolder(self, to, latest()),
+        known.exclusion() != null,
+        !state.isConfirmed()
+            || (known.directory().status() == LocalDirectory.Status.ADMITTED
+                && state.slot() < known.directory().slot())
+            || known.mayHaveMissedHolder(self, to, latest),
         to.value(),
-        List.copyOf(clearedBy));
-  }
-
-  private Configuration latest() {
-    return Objects.requireNonNullElse(latestConfiguration, configuration());
+        clearedBy);
   }
 
   /** Returns the part of the handshake that every release understands. */
-  public synchronized Greeting handshakeFor(NodeId to) {
-    if (file == null || record.starts().isEmpty()) {
+  public Greeting handshakeFor(NodeId to) {
+    return greetingFor(to, record, latestConfiguration);
+  }
+
+  private Greeting greetingFor(NodeId to, MembershipRecord known, @Nullable Configuration logged) {
+    if (file == null || known.starts().isEmpty()) {
       Admission admission = usesRemoteRegistry ? REGISTERED : Admission.UNTOLD;
-      return new Greeting(Starts.NONE, false, 0, null, admission, record.identity());
+      return new Greeting(Starts.NONE, false, 0, null, admission, known.identity());
     }
-    Admission admission = record.memberState().admissionFor(to, latestConfiguration);
+    Admission admission = known.memberState().admissionFor(to, logged);
+    Met receiver = withProgress(to, known.peer(to).met());
     return new Greeting(
-        record.starts(), isRecovering(), lastSlot, peerRecord(to), admission, record.identity());
+        known.starts(), isRecovering(), lastSlot, receiver, admission, known.identity());
   }
 
   /**
@@ -700,15 +700,19 @@ public final class Membership {
     }
     boolean catchingUp =
         status != null && !isRecovering() && isCatchingUp(replicaStatus().lastSlot());
-    PeerState ours = stateFor(from);
+    Configuration logged = latestConfiguration;
+    Configuration latest = Objects.requireNonNullElse(logged, record.memberState().committed());
+    PeerState ours = stateFor(from, record, logged);
     if (!ours.isWipedVoter()) {
-      clearedBy.clear();
+      clearedBy = List.of();
     } else if (compatible && theirs.isAddressedTo(self) && theirs.clears(ours)) {
-      clearedBy.add(from);
+      SortedSet<NodeId> more = new TreeSet<>(clearedBy);
+      more.add(from);
+      clearedBy = List.copyOf(more);
     }
     var policy =
         new AdmissionPolicy(
-            self, record, latest(), ours, from, theirs, dialed, catchingUp, witnesses);
+            self, record, latest, ours, from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
     if (verdict == null) {
       // A removed machine may be connected under this name. The log would displace it, but this
@@ -748,18 +752,14 @@ public final class Membership {
 
   /** Persists the last slot that a peer acknowledged, after its connection has ended. */
   public synchronized void onDisconnect(NodeId from) {
-    Met known = peerRecord(from);
+    Met known = withProgress(from, record.peer(from).met());
     if (known != null) {
       persist(record.with(from, record.peer(from).with(known)));
     }
   }
 
-  /**
-   * Returns the stored record of a peer. If this replica is the leader, the record is updated with
-   * the peer's replication progress.
-   */
-  private @Nullable Met peerRecord(NodeId peer) {
-    Met known = record.peer(peer).met();
+  /** Adds a peer's replication progress to its record, if this replica is the leader. */
+  private @Nullable Met withProgress(NodeId peer, @Nullable Met known) {
     ReplicaStatus replicaStatus = replicaStatus();
     if (known == null || replicaStatus.role() != Role.LEADER) {
       return known;
@@ -790,17 +790,12 @@ public final class Membership {
     if (changed.equals(record)) {
       return;
     }
-    Starts durable = record.starts();
-    record = changed;
-    SmallFile place = file;
-    if (place != null) {
-      try {
-        place.replace(MembersFileCodec.encode(changed, historyDigests));
-      } catch (StorageFault e) {
-        // The record is written again on its next change. Peers must not see a creation stamp that
-        // a restart would undo, because the directory would then look like an old copy.
-        record = changed.with(durable);
-      }
+    try {
+      write(changed);
+    } catch (StorageFault e) {
+      // The record is written again on its next change. Peers must not see a creation stamp that
+      // a restart would undo, because the directory would then look like an old copy.
+      record = changed.with(record.starts());
     }
   }
 }

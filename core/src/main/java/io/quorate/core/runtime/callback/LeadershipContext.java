@@ -108,9 +108,12 @@ final class LeadershipContext implements Lead {
    * Marks the leadership as ended and interrupts its tasks. Returns them so that the caller can
    * wait for them.
    */
-  synchronized CallbackGroup end() {
-    ended = true;
-    timers.forEach(timer -> timer.cancel(false));
+  CallbackGroup end() {
+    synchronized (this) {
+      ended = true;
+      timers.forEach(timer -> timer.cancel(false));
+    }
+    // An interrupt waits for the task's file I/O, and the shared timer needs this lock.
     callbacks.interrupt();
     return callbacks;
   }

@@ -165,7 +165,8 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
      */
     private void timeOut() {
       fail("the handler timed out after " + attempt.timeout().toMillis() + " ms", false);
-      task.cancel(true);
+      // An interrupt waits for the handler's file I/O, which must not delay the other timeouts.
+      THREADS.execute(() -> task.cancel(true));
     }
 
     /** Cancels the attempt's timeout. Returns false if the attempt had already finished. */

@@ -21,9 +21,12 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,7 @@ final class MembershipTest {
     private final NodeId self;
     private byte @Nullable [] disk;
     private boolean full;
+    private Runnable duringWrite = () -> {};
     private long lastSlot;
     private Role role = Role.FOLLOWER;
     private List<ReplicaStatus.Peer> peers = List.of();
@@ -61,6 +65,7 @@ final class MembershipTest {
 
                 @Override
                 public void replace(byte[] bytes) {
+                  duringWrite.run();
                   if (full) {
                     throw new StorageFault("full");
                   }
@@ -91,6 +96,27 @@ final class MembershipTest {
 
   private final TestNode a = new TestNode(A);
   private final TestNode b = new TestNode(B);
+
+  @Test
+  void handshakeNeitherWaitsForAWriteNorReportsIt() {
+    List<Greeting> sent = new ArrayList<>();
+    Runnable networkThread =
+        () -> {
+          a.replica.setLatestConfiguration(a.replica.configuration());
+          assertThat(a.replica.legacyMembers()).isEmpty();
+          assertThat(a.replica.exclusionReason()).isNull();
+          sent.add(a.replica.handshake(B).greeting());
+        };
+    a.duringWrite =
+        () ->
+            assertThat(CompletableFuture.runAsync(networkThread, task -> new Thread(task).start()))
+                .succeedsWithin(Duration.ofMinutes(1));
+
+    assertThat(a.handshakeWith(b)).isTrue();
+
+    assertThat(sent).singleElement().extracting(Greeting::receiver).isNull();
+    assertThat(a.replica.handshakeFor(B).receiver()).isNotNull();
+  }
 
   @Test
   void reportsALevelZeroPeerUntilItIsUpgraded() {

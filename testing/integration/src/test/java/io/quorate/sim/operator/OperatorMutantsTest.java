@@ -167,15 +167,14 @@ final class OperatorMutantsTest implements MutantSuite {
             "locked out"),
         MutantCase.story(
             SourceMutant.named("admit a joining directory while recovering")
-                .replace(Membership.class, "!record.memberState().isConfirmed()", "!isMember()")
+                .replace(Membership.class, "!state.isConfirmed()", "!isMember()")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsALeftoverJoiningDirectory",
             "is admitted"),
         MutantCase.story(
             SourceMutant.named("let a follower admit an empty directory as an added voter")
-                .replace(
-                    Membership.class, "record.mayHaveMissedHolder(self, to, latest())", "false"),
+                .replace(Membership.class, "known.mayHaveMissedHolder(self, to, latest)", "false"),
             WrongHolderTest.class,
             "followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader",
             "the follower's objection"),
