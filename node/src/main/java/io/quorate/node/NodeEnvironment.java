@@ -25,6 +25,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.replica.Replica;
@@ -54,14 +55,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Owns the files, the port and the object store of a {@link QuorateNode}, and assembles the
  * components of each backend that the node runs. This class is thread-safe.
  */
 final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(QuorateNode.class);
+  private static final Logger LOG = ReplicaLogger.of(QuorateNode.class);
 
   /**
    * The components that all backends of a node share.

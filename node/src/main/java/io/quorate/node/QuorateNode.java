@@ -25,6 +25,8 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.CallbackExecutor;
 import io.quorate.core.runtime.LoggingObserver;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
@@ -59,7 +61,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A replica that runs in this process.
@@ -74,7 +75,6 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe.
  */
 public final class QuorateNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(QuorateNode.class);
 
   /**
    * Bounds a graceful shutdown if its own, shorter timeouts cannot fire because its thread hangs.
@@ -83,6 +83,8 @@ public final class QuorateNode implements AutoCloseable {
 
   private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(20);
 
+  private final Logger logger;
+  private final ReplicaContext context;
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
   private final Clock clock;
@@ -123,6 +125,8 @@ public final class QuorateNode implements AutoCloseable {
     this.backend = config.backend();
     this.clock = clock;
     this.application = application;
+    this.context = ReplicaContext.of(config.group(), config.node());
+    this.logger = ReplicaLogger.of(QuorateNode.class, context);
   }
 
   /** Returns a builder for a replica with effect handlers, role listeners or leader tasks. */
@@ -174,10 +178,14 @@ public final class QuorateNode implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException(config.node() + " is already started");
     }
-    config.warnings().forEach(LOG::warn);
+    context.run(this::startReplica);
+  }
+
+  private void startReplica() {
+    config.warnings().forEach(logger::warn);
     ApplicationComponents app = application.get();
     RoleNotifier.Callbacks roles = withBackups(app.roles());
-    ActorHost host = new ThreadHost(clock);
+    ActorHost host = new ThreadHost(clock, context);
     ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
     RoleNotifier watch = new RoleNotifier(roles, observer, halted::complete);
     ConsensusMetrics metrics = new ConsensusMetrics(backups);
@@ -228,7 +236,7 @@ public final class QuorateNode implements AutoCloseable {
       try {
         listener.run();
       } catch (RuntimeException e) {
-        LOG.warn("a backend change listener threw an exception", e);
+        logger.warn("a backend change listener threw an exception", e);
       }
     }
   }
@@ -459,7 +467,7 @@ public final class QuorateNode implements AutoCloseable {
         halted
             .thenAcceptAsync(listener, CallbackExecutor.INSTANCE)
             .exceptionally(failure -> {
-              LOG.warn("a halt listener threw an exception", failure);
+              logger.warn("a halt listener threw an exception", failure);
               return null;
             });
   }
@@ -510,7 +518,7 @@ public final class QuorateNode implements AutoCloseable {
     stopping.replica().prepareShutdown(prepared::countDown);
     try {
       if (!prepared.await(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.info("the graceful shutdown timed out after {}", SHUTDOWN_TIMEOUT);
+        logger.info("the graceful shutdown timed out after {}", SHUTDOWN_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.Lead;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.metrics.BackupHealth;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.Waits;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A leader task that takes scheduled backups and deletes the oldest ones. The schedule is derived
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * because they may hold writes that a restore or forced recovery lost.
  */
 final class ScheduledBackupTask implements Lead.Duty {
-  private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackupTask.class);
+  private static final Logger LOG = ReplicaLogger.of(ScheduledBackupTask.class);
   private static final String SUFFIX = ".backup";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);

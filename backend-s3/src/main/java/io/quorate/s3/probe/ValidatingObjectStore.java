@@ -5,6 +5,8 @@ package io.quorate.s3.probe;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A store wrapper that allows a group to be created only after the store has passed the {@link
@@ -25,10 +26,11 @@ import org.slf4j.LoggerFactory;
  * the outage. Thread-safe.
  */
 public final class ValidatingObjectStore implements ObjectStore {
-  private static final Logger LOG = LoggerFactory.getLogger(ValidatingObjectStore.class);
   private static final int ATTEMPTS_MAX = 4;
   private static final long ATTEMPT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  private final Logger log =
+      ReplicaLogger.of(ValidatingObjectStore.class, ReplicaContext.current());
   private final ObjectStore store;
   private final String location;
   private final String rootKey;
@@ -85,7 +87,7 @@ public final class ValidatingObjectStore implements ObjectStore {
           return Optional.empty();
         }
         case ObjectResult.Absent absent -> {
-          LOG.info(
+          log.info(
               "checking that {} meets the consistency requirements before creating the group",
               location);
           return probe();

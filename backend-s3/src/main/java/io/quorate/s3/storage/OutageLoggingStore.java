@@ -5,20 +5,21 @@ package io.quorate.s3.storage;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning once a minute while all requests to a store fail, and again when the store
  * recovers. Thread-safe.
  */
 final class OutageLoggingStore implements ObjectStore {
-  private static final Logger LOG = LoggerFactory.getLogger(OutageLoggingStore.class);
   private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  private final Logger log = ReplicaLogger.of(OutageLoggingStore.class, ReplicaContext.current());
   private final ObjectStore store;
   private final String location;
   private boolean failing;
@@ -40,7 +41,7 @@ final class OutageLoggingStore implements ObjectStore {
           try {
             String line = recordResult(result, System.nanoTime());
             if (!line.isEmpty()) {
-              LOG.warn(line);
+              log.warn(line);
             }
           } finally { // Notify the listener even if logging fails.
             listener.onDone(result);

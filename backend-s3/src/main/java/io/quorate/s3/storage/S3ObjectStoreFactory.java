@@ -5,6 +5,8 @@ package io.quorate.s3.storage;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
@@ -15,11 +17,9 @@ import io.quorate.s3.probe.ValidatingObjectStore;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Opens the configured directory or bucket, and probes the bucket unless that is disabled. */
 public final class S3ObjectStoreFactory implements ObjectStorage {
-  private static final Logger LOG = LoggerFactory.getLogger(S3ObjectStoreFactory.class);
 
   private final StoreLocation location;
   private final String prefix;
@@ -55,7 +55,8 @@ public final class S3ObjectStoreFactory implements ObjectStorage {
     }
     String description = "the bucket " + bucket.access().location();
     ObjectKeys keys = new ObjectKeys(prefix, group);
-    store.checkLifecycleRules(keys.prefix(), warning -> LOG.warn("{}: {}", description, warning));
+    Logger log = ReplicaLogger.of(S3ObjectStoreFactory.class, ReplicaContext.current());
+    store.checkLifecycleRules(keys.prefix(), warning -> log.warn("{}: {}", description, warning));
     if (!bucket.probe()) {
       return new OutageLoggingStore(store, description);
     }

@@ -30,6 +30,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private static final long NEVER = Long.MAX_VALUE;
 
   private final String name;
+  private final ReplicaContext context;
   private final Actor actor;
   private final ActorHost.FailureHandler onFailure;
   private final Clock clock;
@@ -53,11 +54,13 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   ActorRunner(
       String name,
+      ReplicaContext context,
       Actor actor,
       ActorHost.FailureHandler onFailure,
       Clock clock,
       ThreadHost.Pools pools) {
     this.name = name;
+    this.context = context;
     this.actor = actor;
     this.onFailure = onFailure;
     this.clock = clock;
@@ -112,6 +115,8 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
    */
   private boolean runTurn() {
     boolean more;
+    ReplicaContext caller = ReplicaContext.current();
+    context.enter();
     runningThread = Thread.currentThread();
     try {
       if (closed) {
@@ -123,6 +128,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
       onFailure.onFailure(failure);
       return false;
     } finally {
+      caller.enter();
       runningThread = null;
       if (closed) {
         stopped.countDown();

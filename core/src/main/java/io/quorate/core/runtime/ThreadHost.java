@@ -54,20 +54,27 @@ public final class ThreadHost implements ActorHost {
 
   private final Clock clock;
   private final Pools pools;
+  private final ReplicaContext context;
 
   /** Creates a host that reads {@code clock} each time it runs an actor. */
   public ThreadHost(Clock clock) {
-    this(clock, SHARED);
+    this(clock, ReplicaContext.NONE);
   }
 
-  ThreadHost(Clock clock, Pools pools) {
+  /** Creates a host for the actors of one replica. */
+  public ThreadHost(Clock clock, ReplicaContext context) {
+    this(clock, context, SHARED);
+  }
+
+  ThreadHost(Clock clock, ReplicaContext context, Pools pools) {
+    this.context = context;
     this.clock = clock;
     this.pools = pools;
   }
 
   @Override
   public Handle host(String name, Actor actor, FailureHandler onFailure) {
-    ActorRunner runner = new ActorRunner(name, actor, onFailure, clock, pools);
+    ActorRunner runner = new ActorRunner(name, context, actor, onFailure, clock, pools);
     runner.wake();
     return runner;
   }

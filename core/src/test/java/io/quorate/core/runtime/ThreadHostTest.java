@@ -37,7 +37,8 @@ class ThreadHostTest {
       hostOn(new WorkerPool("test", 1, Duration.ofDays(1), Duration.ofNanos(1)));
 
   private static ThreadHost hostOn(WorkerPool pool) {
-    return new ThreadHost(new SystemClock(), new ThreadHost.Pools(pool, pool, pool, pool, pool));
+    return new ThreadHost(
+        new SystemClock(), ReplicaContext.NONE, new ThreadHost.Pools(pool, pool, pool, pool, pool));
   }
 
   private static Handle start(ThreadHost host, String name, Runnable turn) {
@@ -117,7 +118,9 @@ class ThreadHostTest {
           }
         };
     var pools = new ThreadHost.Pools(free, free, free, free, occupied);
-    Handle handle = new ThreadHost(new SystemClock(), pools).host("log", writer, failure -> {});
+    Handle handle =
+        new ThreadHost(new SystemClock(), ReplicaContext.NONE, pools)
+            .host("log", writer, failure -> {});
     try {
       assertThat(synced.await(20, TimeUnit.SECONDS)).isTrue();
     } finally {

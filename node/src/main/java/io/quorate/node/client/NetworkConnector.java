@@ -7,6 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -20,11 +21,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects the client of a group through a {@link Network}. */
 public record NetworkConnector(GroupId group, Network network) implements ReplicaConnector {
-  private static final Logger LOG = LoggerFactory.getLogger(NetworkConnector.class);
+  private static final Logger LOG = ReplicaLogger.of(NetworkConnector.class);
 
   /** Converts addresses to the form that the client uses. */
   public static Map<NodeId, String> toText(Map<NodeId, Endpoint> endpoints) {

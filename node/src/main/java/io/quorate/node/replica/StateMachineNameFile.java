@@ -5,20 +5,20 @@ package io.quorate.node.replica;
 import io.quorate.api.statemachine.StateMachineNames;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records which state machine a log belongs to, so that a renamed or wrong class is refused before
  * the first snapshot too.
  */
 public final class StateMachineNameFile {
-  private static final Logger LOG = LoggerFactory.getLogger(StateMachineNameFile.class);
+  private static final Logger LOG = ReplicaLogger.of(StateMachineNameFile.class);
 
   private StateMachineNameFile() {}
 

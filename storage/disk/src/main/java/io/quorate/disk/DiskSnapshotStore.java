@@ -6,6 +6,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
 import java.io.FileNotFoundException;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores snapshots as files in the data directory (see {@link SnapshotFile}). A snapshot is
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * deleted by {@link #prune} once a valid one exists.
  */
 public final class DiskSnapshotStore implements SnapshotStore {
-  private static final Logger LOG = LoggerFactory.getLogger(DiskSnapshotStore.class);
+  private static final Logger LOG = ReplicaLogger.of(DiskSnapshotStore.class);
   private static final String COMPLETE = ".snapshot";
   private static final String SAVING = ".saving";
   private static final String RECEIVING = ".receiving";

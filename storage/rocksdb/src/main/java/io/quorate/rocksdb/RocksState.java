@@ -6,6 +6,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.apply.RocksDigestSelector;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.disk.DataDirectory;
 import java.io.IOError;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An on-disk key-value store that holds the state of a {@link RocksStateMachine}. Keys are sorted
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * and the object returned by {@link #capture} may be used concurrently.
  */
 public final class RocksState implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RocksState.class);
+  private static final Logger LOG = ReplicaLogger.of(RocksState.class);
   private static final long CACHE_BYTES = 64L << 20;
 
   /**

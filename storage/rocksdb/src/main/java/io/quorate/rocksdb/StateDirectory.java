@@ -3,6 +3,7 @@
 package io.quorate.rocksdb;
 
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.disk.DataDirectory;
 import io.quorate.disk.files.DurableFiles;
 import java.io.FileOutputStream;
@@ -19,7 +20,6 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one {@code RocksState}.
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * the snapshot that belongs to the newer checkpoint may not be complete yet.
  */
 final class StateDirectory implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
+  private static final Logger LOG = ReplicaLogger.of(StateDirectory.class);
   private static final String LOCK = "state-lock";
   private static final String DAMAGED = "damaged";
   private static final String INCOMPLETE_SUFFIX = ".making";

@@ -2,18 +2,19 @@
 
 package io.quorate.grpc.access;
 
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds a replica's current access rules. If reloaded settings are invalid, the previous rules stay
  * in effect and one warning is logged. This class is thread-safe.
  */
 public final class AccessControl {
-  private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
+  private final Logger log = ReplicaLogger.of(AccessControl.class, ReplicaContext.current());
   private final Supplier<AccessRules> source;
   private final boolean canChange;
   private volatile AccessRules rules;

@@ -10,6 +10,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
@@ -47,11 +48,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The gRPC implementation of the network used by nodes and clients. */
 public final class GrpcNetwork implements Network {
-  private static final Logger log = LoggerFactory.getLogger(GrpcNetwork.class);
+  private static final Logger log = ReplicaLogger.of(GrpcNetwork.class);
 
   /** How long a stopping node waits for in-flight client calls. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.HandshakeSequence;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
@@ -27,12 +28,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Accepts inbound peer connections. */
 final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
-  private static final Logger log = LoggerFactory.getLogger(PeerAcceptor.class);
 
+  private final Logger log;
   private final PeerConfig config;
   private final PeerRegistry peers;
   private final InboundMessageHandler inbox;
@@ -44,6 +44,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   PeerAcceptor(
       PeerConfig config, PeerRegistry peers, InboundMessageHandler inbox, TransportStats stats) {
     this.config = config;
+    this.log = ReplicaLogger.of(PeerAcceptor.class, config.context());
     this.peers = peers;
     this.inbox = inbox;
     this.stats = stats;

@@ -4,6 +4,7 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
@@ -118,5 +119,9 @@ public record PeerConfig(
             "expected 0 < backoffMin <= backoffMax, but got " + backoffMin + ", " + backoffMax);
       }
     }
+  }
+
+  ReplicaContext context() {
+    return ReplicaContext.of(group, self);
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.HandshakeSequence;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
@@ -29,7 +30,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the outbound connection to one peer, making one attempt at a time with backoff. Other
@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * inbound connection from the peer exists.
  */
 final class PeerDialer {
-  private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
   private static final long START_DELAY_NANOS = 200_000_000;
 
+  private final Logger log;
   private final PeerConfig config;
   private final PeerLink link;
   private final Endpoint endpoint;
@@ -77,6 +77,7 @@ final class PeerDialer {
     this.channels = channels;
     this.initiator = initiator;
     this.config = config;
+    this.log = ReplicaLogger.of(PeerDialer.class, config.context());
     this.link = link;
     this.endpoint = endpoint;
     this.inbox = inbox;

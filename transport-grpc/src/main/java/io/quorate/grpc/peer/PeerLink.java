@@ -6,19 +6,20 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.ConnectionFailureReason;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connection state for one peer: at most one active stream, and the last connection problem.
  */
 final class PeerLink {
-  private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
+  private final Logger log;
   private final NodeId peer;
   private final TransportStats stats;
   private volatile @Nullable PeerStream activeStream;
@@ -26,9 +27,10 @@ final class PeerLink {
   private @Nullable UUID activeRunId; // guarded by this
   private boolean closed;
 
-  PeerLink(NodeId peer, TransportStats stats) {
+  PeerLink(ReplicaContext context, NodeId peer, TransportStats stats) {
     this.peer = peer;
     this.stats = stats;
+    this.log = ReplicaLogger.of(PeerLink.class, context);
   }
 
   NodeId peer() {

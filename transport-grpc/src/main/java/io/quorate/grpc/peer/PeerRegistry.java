@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.greeting.HandshakeSequence;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.mux.ChannelPool;
 import java.util.Collections;
@@ -16,11 +17,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The current set of peers, with the link and dialer for each. */
 final class PeerRegistry {
-  private static final Logger log = LoggerFactory.getLogger(PeerRegistry.class);
+  private static final Logger log = ReplicaLogger.of(PeerRegistry.class);
 
   private final PeerConfig config;
   private final ChannelPool channels;
@@ -51,7 +51,8 @@ final class PeerRegistry {
     if (closed || node.equals(config.self())) {
       return;
     }
-    PeerLink link = links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
+    PeerLink link =
+        links.computeIfAbsent(node, peer -> new PeerLink(config.context(), peer, stats));
     boolean first = new HandshakeSequence(config.self(), node).isInitiator();
     PeerDialer dialer = new PeerDialer(config, link, endpoint, inbox, stats, this, channels, first);
     PeerDialer before = dialers.put(node, dialer);
@@ -140,7 +141,7 @@ final class PeerRegistry {
 
   /** Returns the link to an accepted peer, creating it if the peer was unknown. */
   PeerLink admit(NodeId node) {
-    return links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
+    return links.computeIfAbsent(node, peer -> new PeerLink(config.context(), peer, stats));
   }
 
   SortedMap<NodeId, PeerLink> links() {

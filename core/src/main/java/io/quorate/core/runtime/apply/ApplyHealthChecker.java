@@ -8,6 +8,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.verify.Divergence;
 import io.quorate.core.verify.ReplayMismatch;
 import io.quorate.core.verify.ReplayResultChecker;
@@ -17,7 +18,6 @@ import io.quorate.core.verify.StateHasher;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs checks before and after each applied entry, so that a replica does not serve clients from a
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * #suspensionReason}.
  */
 public final class ApplyHealthChecker {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplyHealthChecker.class);
+  private static final Logger LOG = ReplicaLogger.of(ApplyHealthChecker.class);
 
   private final Applier applier;
   private final ResultVerifier verifier;

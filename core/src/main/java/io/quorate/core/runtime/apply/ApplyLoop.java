@@ -8,19 +8,19 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the state machine: applies committed entries, serves reads between them, and captures
  * snapshots. A slow state machine never delays the replica loop.
  */
 public final class ApplyLoop implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplyLoop.class);
+  private static final Logger LOG = ReplicaLogger.of(ApplyLoop.class);
 
   private final CommittedEntryProcessor backlog;
   private final EntryApplier applier;

@@ -5,11 +5,11 @@ package io.quorate.core.runtime.apply;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.Entry;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a call into the state machine that does not return. The replica loop samples the current
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * the apply loop need not read the clock, and pauses of the whole process are ignored.
  */
 public final class ApplyWatchdog {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplyWatchdog.class);
+  private static final Logger LOG = ReplicaLogger.of(ApplyWatchdog.class);
   private static final int SAMPLES = 10;
 
   private record Stall(long call, String reason) {}

@@ -11,6 +11,7 @@ import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.CorruptionReporter;
@@ -20,7 +21,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries in order, reading them from disk if they are no longer in memory. While
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * still run. No entry is ever skipped. Confined to the apply loop.
  */
 public final class CommittedEntryProcessor {
-  private static final Logger LOG = LoggerFactory.getLogger(CommittedEntryProcessor.class);
+  private static final Logger LOG = ReplicaLogger.of(CommittedEntryProcessor.class);
   private static final long RETRY_PAUSE_NANOS = 5_000_000_000L;
   private static final long SNAPSHOT_TIMEOUT_NANOS = 5_000_000_000L;
   private static final int ENTRIES_PER_TURN_MAX = 64;

@@ -6,16 +6,16 @@ import io.quorate.core.apply.FailureListener;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.UserFailureLog;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs and counts the application's failures that do not halt the replica. */
 public final class FailureReporter implements FailureListener {
-  private static final Logger LOG = LoggerFactory.getLogger(FailureReporter.class);
+  private static final Logger LOG = ReplicaLogger.of(FailureReporter.class);
   private static final int UNHANDLED_TYPES_MAX = 64;
 
   private final UserFailureLog failureLog = new UserFailureLog(LOG);

@@ -6,20 +6,20 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.verify.Divergence;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs results that differed although the states were equal. It keeps the latest
  * unverified entries to name the command, because an S3 replica has no local log. Thread-safe.
  */
 final class MismatchReporter {
-  private static final Logger LOG = LoggerFactory.getLogger(MismatchReporter.class);
+  private static final Logger LOG = ReplicaLogger.of(MismatchReporter.class);
   private static final long BYTES_MAX = 1 << 20;
   private static final long WARN_EVERY_NANOS = 60_000_000_000L;
 

@@ -8,13 +8,13 @@ import io.quorate.core.apply.CapturedSnapshot;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.HaltController;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the state of a replica that has halted for a loss in the bucket, because that state may be
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * that lacks its writes. Used by the apply loop, and after that has stopped, by the closing thread.
  */
 public final class RescueSnapshotWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(RescueSnapshotWriter.class);
+  private static final Logger LOG = ReplicaLogger.of(RescueSnapshotWriter.class);
 
   private final Applier applier;
   private final SnapshotStore store;

@@ -4,17 +4,17 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists a {@link ResultHashCheckpoint}, so that the results of replayed commands can be checked
  * after a restart. The replica also works without this file.
  */
 public final class ResultHashFile {
-  private static final Logger LOG = LoggerFactory.getLogger(ResultHashFile.class);
+  private static final Logger LOG = ReplicaLogger.of(ResultHashFile.class);
 
   private final @Nullable SmallFile file;
   private boolean warned;

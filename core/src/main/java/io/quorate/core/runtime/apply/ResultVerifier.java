@@ -9,6 +9,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.verify.AppliedPosition;
@@ -33,7 +34,6 @@ import java.util.function.Supplier;
 import org.jctools.queues.atomic.MpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link MajorityResultChecker} of one replica and acts on the outcome. The replica halts
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * verified. All methods except {@link #turn} are thread-safe.
  */
 public final class ResultVerifier implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(ResultVerifier.class);
+  private static final Logger LOG = ReplicaLogger.of(ResultVerifier.class);
 
   private static final long ROUND_DELAY_NANOS = 250_000_000;
 

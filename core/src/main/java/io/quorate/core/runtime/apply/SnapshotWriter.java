@@ -14,6 +14,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
@@ -28,11 +29,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes one captured snapshot at a time, while the apply loop continues. */
 public final class SnapshotWriter implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
+  private static final Logger LOG = ReplicaLogger.of(SnapshotWriter.class);
 
   /**
    * The maximum time to wait for result verification before writing a snapshot. Verification can be

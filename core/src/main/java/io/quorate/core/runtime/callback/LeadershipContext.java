@@ -6,6 +6,7 @@ import io.quorate.api.Lead;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.NotLeader;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements {@link Lead} for one period of leadership, and tracks its tasks. */
 final class LeadershipContext implements Lead {
-  private static final Logger LOG = LoggerFactory.getLogger(LeadershipContext.class);
+  private static final Logger LOG = ReplicaLogger.of(LeadershipContext.class);
 
   private final long epoch;
   private final ReplicatedLog log;

@@ -3,18 +3,18 @@
 package io.quorate.core.runtime.callback;
 
 import io.quorate.api.RoleChange;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers role changes to one listener in order. A slow listener misses the oldest changes, but
  * never the latest.
  */
 final class RoleChangeQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(RoleChangeQueue.class);
+  private static final Logger LOG = ReplicaLogger.of(RoleChangeQueue.class);
   private static final int WAITING_MAX = 64;
 
   private final Consumer<RoleChange> listener;

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.callback;
 
+import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.core.runtime.WorkerPool;
@@ -29,10 +30,11 @@ final class ThreadCallbackScheduler implements CallbackScheduler {
 
   private static Executor withCallerContext(WorkerPool threads, String threadName) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    ReplicaContext context = ReplicaContext.current();
     return callback ->
         threads.execute(() -> {
           ThreadPools.setContext(threadName, loader);
-          callback.run();
+          context.run(callback);
         });
   }
 

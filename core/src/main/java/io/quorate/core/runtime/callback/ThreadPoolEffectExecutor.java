@@ -8,6 +8,8 @@ import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.ReplicaContext;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.core.runtime.shared.UserFailureLog;
 import java.time.Duration;
@@ -23,13 +25,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs handlers on platform threads that the whole process shares, and interrupts them on timeout.
  */
 public final class ThreadPoolEffectExecutor implements EffectHost {
-  private static final Logger LOG = LoggerFactory.getLogger(ThreadPoolEffectExecutor.class);
+  private static final Logger LOG = ReplicaLogger.of(ThreadPoolEffectExecutor.class);
   private static final Executor THREADS = ThreadPools.cached("quorate-effect");
   private static final ScheduledExecutorService TIMEOUTS =
       ThreadPools.timer("quorate-effect-timeout");
@@ -127,9 +128,11 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
         return;
       }
       try {
+        ReplicaContext context = ReplicaContext.current();
         long timeoutNanos = TimeUnit.NANOSECONDS.convert(attempt.timeout());
-        timeout = TIMEOUTS.schedule(this::timeOut, timeoutNanos, TimeUnit.NANOSECONDS);
-        THREADS.execute(task);
+        timeout =
+            TIMEOUTS.schedule(context.wrap(this::timeOut), timeoutNanos, TimeUnit.NANOSECONDS);
+        THREADS.execute(context.wrap(task));
       } catch (OutOfMemoryError e) {
         fail("cannot start a thread for the effect handler: " + e.getMessage(), false);
       }

@@ -13,6 +13,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.UserFailureLog;
@@ -22,7 +23,6 @@ import io.quorate.core.version.PeerVersions;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages state machine versions on the leader. It activates a version once all voters support it,
@@ -43,7 +43,7 @@ public final class StateMachineVersionManager {
   private final ApplyProgress progress;
   private final Batcher batcher;
   private final UserFailureLog failureLog =
-      new UserFailureLog(LoggerFactory.getLogger(StateMachineVersionManager.class));
+      new UserFailureLog(ReplicaLogger.of(StateMachineVersionManager.class));
 
   private long leaderEpoch = -1;
   private long notBeforeNanos;

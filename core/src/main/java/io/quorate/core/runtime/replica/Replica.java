@@ -33,6 +33,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.CommitPipeline;
@@ -54,7 +55,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles, starts and stops a replica, which consists of the protocol state machine and the
@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * run them.
  */
 public final class Replica implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+  private static final Logger LOG = ReplicaLogger.of(Replica.class);
 
   /**
    * The components of a replica. It takes ownership of the transport and the storage.

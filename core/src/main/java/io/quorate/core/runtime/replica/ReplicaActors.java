@@ -5,17 +5,17 @@ package io.quorate.core.runtime.replica;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
 import io.quorate.core.runtime.shared.HaltController;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts, wakes and stops the actors of a replica. If one of them fails, the replica halts. */
 final class ReplicaActors {
-  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+  private static final Logger LOG = ReplicaLogger.of(Replica.class);
 
   private final ActorHost host;
   private final String namePrefix;

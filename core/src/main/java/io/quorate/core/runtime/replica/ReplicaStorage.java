@@ -12,6 +12,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.snapshot.SnapshotSectionLocator;
@@ -20,7 +21,6 @@ import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable state of a replica, and its recovery at startup.
@@ -36,7 +36,7 @@ public record ReplicaStorage(
     ObjectStore objects,
     Membership members,
     @Nullable SmallFile results) {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
+  private static final Logger LOG = ReplicaLogger.of(ReplicaStorage.class);
 
   /**
    * Restores the newest readable snapshot. An older snapshot can be used as long as the log still

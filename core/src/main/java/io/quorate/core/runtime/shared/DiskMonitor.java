@@ -11,9 +11,9 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks free disk space, and decides which commands to reject when space is low. The log writer
@@ -37,8 +37,7 @@ public final class DiskMonitor {
   private final Clock clock;
   private final LogStore log;
   private final StateMachine stateMachine;
-  private final UserFailureLog failureLog =
-      new UserFailureLog(LoggerFactory.getLogger(DiskMonitor.class));
+  private final UserFailureLog failureLog = new UserFailureLog(ReplicaLogger.of(DiskMonitor.class));
 
   /** Whether the log is stored on the local disk rather than in an object store. */
   private final boolean logIsLocal;

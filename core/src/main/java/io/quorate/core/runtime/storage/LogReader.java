@@ -13,6 +13,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.HaltController;
@@ -21,7 +22,6 @@ import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs the disk I/O for catch-up: reads old entries and snapshot chunks for peers, and writes
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * acknowledgements.
  */
 public final class LogReader implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+  private static final Logger LOG = ReplicaLogger.of(LogReader.class);
   private static final long NO_SPACE_PAUSE_NANOS = 5_000_000_000L;
 
   /**

@@ -10,13 +10,13 @@ import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.HaltController;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically reads the whole log, so that damage is repaired while other replicas still have the
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>It does not detect damaged header copies, which are rewritten at the next startup.
  */
 public final class LogScrubber implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(LogScrubber.class);
+  private static final Logger LOG = ReplicaLogger.of(LogScrubber.class);
   private static final int BYTES_PER_TURN_MAX = 256 << 10;
   // The pause between reads, which limits scrubbing to about 12 MiB/s.
   private static final long PAUSE_NANOS = 20_000_000;

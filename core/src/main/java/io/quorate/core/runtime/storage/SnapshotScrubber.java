@@ -7,6 +7,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
 import java.io.IOException;
@@ -15,14 +16,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the snapshots that were not fully read at startup, newest first, and requests a new
  * snapshot if one is damaged. It is throttled to avoid slowing other work.
  */
 public final class SnapshotScrubber implements Actor, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrubber.class);
+  private static final Logger LOG = ReplicaLogger.of(SnapshotScrubber.class);
   private static final int BYTES_PER_TURN = 1 << 20;
   // The pause between reads, which limits verification to 100 MiB/s.
   private static final long PAUSE_NANOS = 10_000_000;

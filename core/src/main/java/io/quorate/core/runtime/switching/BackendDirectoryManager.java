@@ -19,6 +19,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which backend a data directory belongs to, and converts the directory for another backend.
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * after a crash. One thread at a time may modify the directory, and any thread may read from it.
  */
 final class BackendDirectoryManager {
-  private static final Logger LOG = LoggerFactory.getLogger(BackendDirectoryManager.class);
+  private static final Logger LOG = ReplicaLogger.of(BackendDirectoryManager.class);
   private static final byte[] NO_HARD_STATE = {};
 
   private final NodeId self;

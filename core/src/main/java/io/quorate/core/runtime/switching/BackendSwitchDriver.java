@@ -16,6 +16,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
@@ -33,14 +34,13 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes one replica through a backend switch. Each turn derives the next step from the replica's
  * state and its data directory, so a switch resumes after any interruption.
  */
 final class BackendSwitchDriver implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(BackendSwitchDriver.class);
+  private static final Logger LOG = ReplicaLogger.of(BackendSwitchDriver.class);
 
   /** The initial interval between status requests while clients are waiting for the switch. */
   private static final long FAST_POLL_NANOS = 10_000_000;

@@ -7,6 +7,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.ReplyUtils;
@@ -14,13 +15,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares a replica to stop without delaying its group. A step that fails or times out is skipped.
  */
 final class GracefulShutdown implements Actor {
-  private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+  private static final Logger LOG = ReplicaLogger.of(GracefulShutdown.class);
 
   private enum Step {
     /** Waits for a majority to confirm this replica's latest command results. */

@@ -4,14 +4,14 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.runtime.ReplicaLogger;
 import java.io.IOException;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Deletes the previous backend's log from its object store, in the background and with retries. */
 final class OldLogCleaner {
-  private static final Logger LOG = LoggerFactory.getLogger(OldLogCleaner.class);
+  private static final Logger LOG = ReplicaLogger.of(OldLogCleaner.class);
   private static final long RETRY_NANOS = 5_000_000_000L;
 
   private final ReplicaEnvironment environment;

@@ -22,6 +22,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
@@ -36,7 +37,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a replica, switches its backend, and stops it. Real and simulated nodes both use this
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * the state machine and the snapshots stay the same. Thread-safe.
  */
 public final class ReplicaLifecycle implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
+  private static final Logger LOG = ReplicaLogger.of(ReplicaLifecycle.class);
 
   /** How long closing waits for an object store request. Abandoning such a request is safe. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);

@@ -30,7 +30,7 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
           Map.entry("io.quorate.core.apply", Set.of("ReloadingClassLoader")),
           Map.entry("io.quorate.core.client", Set.of("ResponseFuture")),
           Map.entry("io.quorate.core.log", Set.of("Bytes")),
-          Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor")),
+          Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor", "ReplicaLogger")),
           Map.entry("java.io", Set.of("ByteArrayInputStream")),
           Map.entry("java.security", Set.of("MessageDigest")),
           Map.entry(
