@@ -234,6 +234,8 @@ final class ConfigReader {
         root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
     RocksDigest rocksDigest =
         root.section("state-machine").choice("rocks-digest", RocksDigest.AUTO);
+    Duration shutdownHashTimeout =
+        StateMachineConfigSection.readShutdownHashTimeout(root.section("state-machine"));
     ApplyOptions stateMachine =
         StateMachineConfigSection.read(root.section("state-machine"))
             .withEvents(EventsConfigSection.read(root.section("events")));
@@ -284,6 +286,7 @@ final class ConfigReader {
         snapshotIntervalFactorMax,
         featureLevelMax,
         rocksDigest,
+        shutdownHashTimeout,
         root.has("access"),
         stateMachine);
   }

@@ -16,6 +16,7 @@ import io.quorate.node.config.TlsSettings;
 import io.quorate.node.settings.ConfigSource;
 import io.quorate.node.settings.LeaderConfigSection;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ public final class QuorateConfig {
   private final ApplyOptions stateMachine;
   private final int featureLevelMax;
   private final RocksDigest rocksDigest;
+  private final Duration shutdownHashTimeout;
   private final boolean accessControl;
 
   QuorateConfig(
@@ -72,12 +74,14 @@ public final class QuorateConfig {
       int snapshotIntervalFactorMax,
       int featureLevelMax,
       RocksDigest rocksDigest,
+      Duration shutdownHashTimeout,
       boolean accessControl,
       ApplyOptions stateMachine) {
     this.stateMachine = stateMachine;
     this.featureLevelMax = featureLevelMax;
     this.accessControl = accessControl;
     this.rocksDigest = rocksDigest;
+    this.shutdownHashTimeout = shutdownHashTimeout;
     this.node = node;
     this.group = group;
     this.joins = joins;
@@ -261,6 +265,10 @@ public final class QuorateConfig {
     return rocksDigest;
   }
 
+  Duration shutdownHashTimeout() {
+    return shutdownHashTimeout;
+  }
+
   /** Returns the settings of {@code quorate.state-machine}. */
   ApplyOptions stateMachine() {
     return stateMachine;
@@ -347,6 +355,7 @@ public final class QuorateConfig {
             : snapshotIntervalFactorMax,
         featureLevelMax,
         rocksDigest,
+        shutdownHashTimeout,
         accessControl,
         stateMachine);
   }

@@ -9,10 +9,11 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.WorkerPool;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -231,7 +232,8 @@ public final class QuorateHost implements AutoCloseable {
       all = new HashSet<>(locked);
       all.addAll(groups.keySet());
     }
-    Executor pool = ThreadPools.bounded("quorate-close", CLOSING_THREADS);
+    // Groups on a hung disk must not use up their timeouts one after another.
+    Executor pool = new WorkerPool("quorate-close", CLOSING_THREADS, Duration.ofSeconds(10));
     CompletableFuture.allOf(
             all.stream()
                 .map(group -> CompletableFuture.runAsync(() -> stop(group), pool))

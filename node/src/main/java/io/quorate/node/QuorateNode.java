@@ -76,17 +76,13 @@ import org.slf4j.Logger;
  */
 public final class QuorateNode implements AutoCloseable {
 
-  /**
-   * Bounds a graceful shutdown if its own, shorter timeouts cannot fire because its thread hangs.
-   */
-  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(7);
-
   private static final Duration READY_POLL_INTERVAL = Duration.ofMillis(20);
 
   private final Logger logger;
   private final ReplicaContext context;
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
+  private final NodeShutdown shutdown;
   private final Clock clock;
   private final Supplier<ApplicationComponents> application;
   private final BackupHealth backups = new BackupHealth();
@@ -126,6 +122,7 @@ public final class QuorateNode implements AutoCloseable {
     this.clock = clock;
     this.application = application;
     this.context = ReplicaContext.of(config.group(), config.node());
+    this.shutdown = new NodeShutdown(config, context);
     this.logger = ReplicaLogger.of(QuorateNode.class, context);
   }
 
@@ -498,8 +495,11 @@ public final class QuorateNode implements AutoCloseable {
    * Shuts this replica down gracefully. It transfers leadership if it is the leader, disconnects
    * its clients, stops, and closes its files.
    *
-   * <p>Blocks for up to a few seconds, plus up to {@code state-machine.apply-timeout} if the state
-   * machine hangs. Further calls have no effect.
+   * <p>Blocks for a few seconds, plus up to {@code state-machine.shutdown-hash-timeout} if the
+   * state is large. If the state machine or the disk hangs, it gives up after a further {@code
+   * state-machine.apply-timeout} plus 10 s, and a hung disk keeps the data directory locked. That
+   * limit does not apply to a call from one of this replica's callbacks, or while the replica saves
+   * the last copy of a state that its bucket has lost. Further calls have no effect.
    */
   @Override
   public synchronized void close() {
@@ -514,15 +514,7 @@ public final class QuorateNode implements AutoCloseable {
       stopping.clients().forEach(LogClient::releaseSessions);
       stopping.log().releaseSessions();
     }
-    CountDownLatch prepared = new CountDownLatch(1);
-    stopping.replica().prepareShutdown(prepared::countDown);
-    try {
-      if (!prepared.await(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        logger.info("the graceful shutdown timed out after {}", SHUTDOWN_TIMEOUT);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    shutdown.prepare(stopping.replica());
     stopping.network().stopServing();
     stop(stopping);
   }
@@ -543,8 +535,7 @@ public final class QuorateNode implements AutoCloseable {
     stopping.roles().close();
     stopping.clients().forEach(LogClient::abort);
     stopping.log().abort();
-    stopping.replica().close();
-    stopping.environment().close();
+    shutdown.close(stopping.replica(), stopping.environment());
     running = null;
   }
 

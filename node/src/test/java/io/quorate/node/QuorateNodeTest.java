@@ -150,6 +150,7 @@ class QuorateNodeTest {
         1,
         ControlState.LEVEL_MAX,
         config.rocksDigest(),
+        config.shutdownHashTimeout(),
         /* accessControl= */ false,
         ApplyOptions.DEFAULT);
   }
@@ -318,6 +319,7 @@ class QuorateNodeTest {
             1,
             ControlState.LEVEL_MAX,
             config.rocksDigest(),
+            config.shutdownHashTimeout(),
             /* accessControl= */ false,
             ApplyOptions.DEFAULT);
 

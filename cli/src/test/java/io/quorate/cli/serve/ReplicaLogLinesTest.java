@@ -10,7 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.local.Await;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;

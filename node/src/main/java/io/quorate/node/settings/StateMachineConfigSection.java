@@ -4,6 +4,7 @@ package io.quorate.node.settings;
 
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CommandId;
+import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.config.ConfigSection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,14 @@ public final class StateMachineConfigSection {
         section.duration(
             "apply-timeout", defaults.applyTimeout(), Duration.ofMillis(100), Duration.ofDays(1)),
         readSkippedCommands(section));
+  }
+
+  public static Duration readShutdownHashTimeout(ConfigSection section) {
+    return section.duration(
+        "shutdown-hash-timeout",
+        ReplicaLifecycle.SHUTDOWN_HASH_TIMEOUT,
+        Duration.ofMillis(500),
+        Duration.ofDays(1));
   }
 
   private static List<CommandId> readSkippedCommands(ConfigSection section) {

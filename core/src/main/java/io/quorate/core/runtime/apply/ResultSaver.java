@@ -2,20 +2,24 @@
 
 package io.quorate.core.runtime.apply;
 
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.StateHash;
 import io.quorate.core.verify.StateHasher;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Saves confirmed results periodically and at shutdown. Confined to the verifier's thread. */
 final class ResultSaver {
+  private static final Logger LOG = ReplicaLogger.of(ResultSaver.class);
   private static final long SAVE_EVERY_NANOS = 1_000_000_000;
 
-  /** How long a shutdown waits for the hash of the state. */
-  private static final long HASH_TIMEOUT_NANOS = 500_000_000;
+  /** How long a shutdown waits for the state machine and the snapshot thread to begin a hash. */
+  private static final long HASH_START_NANOS = 500_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -29,6 +33,8 @@ final class ResultSaver {
   private long privateIndex;
   private long hashSlot;
   private long hashDueNanos = NEVER;
+  private Duration hashTimeout = Duration.ZERO;
+  private volatile boolean hashWasSlow;
   private @Nullable Consumer<@Nullable ResultHashCheckpoint> afterFlush;
 
   ResultSaver(ResultHashFile file, ResultHashHistory history, StateHasher hasher, int version) {
@@ -39,8 +45,15 @@ final class ResultSaver {
   }
 
   /** See {@link ResultVerifier#flush}. */
-  void startFlush(Consumer<@Nullable ResultHashCheckpoint> callback) {
+  void startFlush(Duration timeout, Consumer<@Nullable ResultHashCheckpoint> callback) {
+    hashTimeout = timeout;
+    hashWasSlow = false;
     afterFlush = callback;
+  }
+
+  /** Returns true if the last flush has had to wait for a running hash. Thread-safe. */
+  boolean hashWasSlow() {
+    return hashWasSlow;
   }
 
   /** Exempts other replicas from reproducing the results up to an index. */
@@ -64,7 +77,7 @@ final class ResultSaver {
     if (flushing && hashDueNanos == NEVER) {
       // With this hash, the next run can check its state without a peer.
       hashSlot = hasher.scheduleOptional(confirmed.slot());
-      hashDueNanos = nowNanos + HASH_TIMEOUT_NANOS;
+      hashDueNanos = nowNanos + HASH_START_NANOS;
     }
     boolean hashing = flushing && hasher.valueAt(hashSlot) == StateHash.PENDING;
     StateHash state = hasher.latest();
@@ -81,8 +94,17 @@ final class ResultSaver {
       savedState = state;
       saveNanos = nowNanos + SAVE_EVERY_NANOS;
     }
+    if (hashing && nowNanos >= hashDueNanos && !hashWasSlow && hasher.isRunning()) {
+      hashWasSlow = true;
+      hashDueNanos += hashTimeout.toNanos() - HASH_START_NANOS;
+    }
     if (hashing && nowNanos < hashDueNanos) {
       return hashDueNanos;
+    }
+    if (hashing && hashWasSlow) {
+      LOG.warn(
+          "stopping without a hash of the state. If new code changes results, restart one replica"
+              + " at a time, or raise state-machine.shutdown-hash-timeout");
     }
     if (flushing) {
       finishFlush(record.after(privateIndex, history));

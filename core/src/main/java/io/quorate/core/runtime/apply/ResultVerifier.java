@@ -24,6 +24,7 @@ import io.quorate.core.verify.StateComparator;
 import io.quorate.core.verify.StateHash;
 import io.quorate.core.verify.StateHasher;
 import io.quorate.core.verify.VerificationMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -293,10 +294,11 @@ public final class ResultVerifier implements Actor {
   /**
    * Verifies and saves all results now, before an orderly shutdown.
    *
+   * @param hashTimeout how long to wait for the hash of the state, if it begins promptly
    * @param callback a callback that receives the results that other replicas must reproduce, or
    *     null if there are none
    */
-  public void flush(Consumer<@Nullable ResultHashCheckpoint> callback) {
+  public void flush(Duration hashTimeout, Consumer<@Nullable ResultHashCheckpoint> callback) {
     if (!enabled || halt.isHalted()) {
       callback.accept(null);
       return;
@@ -304,10 +306,17 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> {
       requestedIndex = history.last().index();
       // An isolated S3 leader confirms its own results. They must not halt the other members.
-      saver.startFlush(record ->
-          callback.accept(
-              record == null || isOnlyVoter() ? record : checker.confirmedByPeers(record)));
+      saver.startFlush(
+          hashTimeout,
+          record ->
+              callback.accept(
+                  record == null || isOnlyVoter() ? record : checker.confirmedByPeers(record)));
     });
+  }
+
+  /** Returns true if a hash is running, or has delayed the last {@link #flush}. */
+  public boolean isDelayedByHash() {
+    return hasher.isRunning() || saver.hashWasSlow();
   }
 
   private boolean isOnlyVoter() {

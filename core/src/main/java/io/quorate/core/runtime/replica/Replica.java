@@ -50,6 +50,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.LogScrubber;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.sleep.SleepMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -411,23 +412,31 @@ public final class Replica implements AutoCloseable {
    * @param done called on any thread once the results are saved; not called if the peers or the log
    *     do not respond
    */
-  public void saveResults(Runnable done) {
-    apply.verifier.flush(record -> {
-      // With an object store, the replica may restart with an empty disk, so also write the results
-      // to the log.
-      if (record == null
-          || !components.backend().needs().objects()
-          || role().role() != Role.LEADER) {
-        done.run();
-        return;
-      }
-      ReplySink sink = ReplyUtils.onReply(succeeded -> done.run());
-      if (shared.batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
-        shared.queue.wake();
-      } else {
-        done.run();
-      }
-    });
+  public void saveResults(Duration hashTimeout, Runnable done) {
+    apply.verifier.flush(
+        hashTimeout,
+        record -> {
+          // With an object store, the replica may restart with an empty disk, so also write the
+          // results
+          // to the log.
+          if (record == null
+              || !components.backend().needs().objects()
+              || role().role() != Role.LEADER) {
+            done.run();
+            return;
+          }
+          ReplySink sink = ReplyUtils.onReply(succeeded -> done.run());
+          if (shared.batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
+            shared.queue.wake();
+          } else {
+            done.run();
+          }
+        });
+  }
+
+  /** Returns true if {@link #saveResults} needs more time because the state is large. */
+  public boolean isSaveDelayedByHash() {
+    return apply.verifier.isDelayedByHash();
   }
 
   /** See {@link SleepingCore#onLeaderTask}. */
@@ -509,6 +518,11 @@ public final class Replica implements AutoCloseable {
    */
   public boolean hasFailed() {
     return halt.isHalted() && !halt.excluded();
+  }
+
+  /** Returns true if the replica has halted with a state that its bucket may no longer have. */
+  public boolean hasLostBucket() {
+    return halt.isBucketLoss();
   }
 
   /** Returns true if the protocol is recovering lost data, or was doing so when it stopped. */

@@ -11,6 +11,7 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.ReplyUtils;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +41,13 @@ final class GracefulShutdown implements Actor {
   final ActorWaker waker = new ActorWaker();
 
   private final Replica replica;
+  private final Duration hashTimeout;
   private final Runnable done;
   private final ArrayDeque<Step> remaining = new ArrayDeque<>(List.of(Step.values()));
   private @Nullable PendingPeerRequest request;
 
-  GracefulShutdown(Replica replica, Runnable done) {
+  GracefulShutdown(Replica replica, Duration hashTimeout, Runnable done) {
+    this.hashTimeout = hashTimeout;
     this.replica = replica;
     this.done = done;
   }
@@ -61,8 +64,10 @@ final class GracefulShutdown implements Actor {
         request = current;
         begin(step, current);
       }
-      if (!current.isComplete(now.monotonicNanos())) {
-        return current.deadlineNanos();
+      long extraNanos =
+          step == Step.SAVE_RESULTS && replica.isSaveDelayedByHash() ? hashTimeout.toNanos() : 0;
+      if (!current.isComplete(now.monotonicNanos() - extraNanos)) {
+        return current.deadlineNanos() + extraNanos;
       }
       if (current.result() == null) {
         logFailure(step, current.failure());
@@ -79,7 +84,7 @@ final class GracefulShutdown implements Actor {
   private void begin(Step step, Gateway.ReplySink sink) {
     Replica.Components components = replica.components();
     switch (step) {
-      case SAVE_RESULTS -> replica.saveResults(() -> complete(sink));
+      case SAVE_RESULTS -> replica.saveResults(hashTimeout, () -> complete(sink));
       case TRANSFER_LEADERSHIP ->
           sendIf(
               replica.role().role() == Role.LEADER

@@ -49,6 +49,9 @@ import org.slf4j.Logger;
 public final class ReplicaLifecycle implements AutoCloseable {
   private static final Logger LOG = ReplicaLogger.of(ReplicaLifecycle.class);
 
+  /** The default time for hashing the state, which fits into the 30 s that Kubernetes allows. */
+  public static final Duration SHUTDOWN_HASH_TIMEOUT = Duration.ofSeconds(15);
+
   /** How long closing waits for an object store request. Abandoning such a request is safe. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -419,18 +422,18 @@ public final class ReplicaLifecycle implements AutoCloseable {
 
   /**
    * Begins a graceful shutdown: saves the command results, transfers leadership, and deregisters
-   * from the object store. This takes a few seconds at most.
+   * from the object store. This takes a few seconds at most, plus the time to hash the state.
    *
    * @param done called on any thread when the replica is ready for {@link #close}
    */
-  public synchronized void prepareShutdown(Runnable done) {
+  public synchronized void prepareShutdown(Duration hashTimeout, Runnable done) {
     Replica running = replica;
     if (!transitionTo(LifecycleState.STOPPING) || running == null) {
       done.run();
       return;
     }
     running.stopBalancing();
-    var shutdown = new GracefulShutdown(running, done);
+    var shutdown = new GracefulShutdown(running, hashTimeout, done);
     ActorHost.FailureHandler onFailure =
         cause -> {
           LOG.warn("the graceful shutdown failed", cause);

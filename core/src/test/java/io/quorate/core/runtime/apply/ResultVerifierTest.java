@@ -220,7 +220,7 @@ final class ResultVerifierTest {
 
   private static @Nullable ResultHashCheckpoint flush(ResultVerifier verifier) {
     List<@Nullable ResultHashCheckpoint> records = new ArrayList<>();
-    verifier.flush(records::add);
+    verifier.flush(Duration.ZERO, records::add);
     verifier.turn(new Now(SECOND, 0));
     return records.getFirst();
   }

@@ -170,7 +170,12 @@ final class NodeProcess {
   void shutDown(Runnable then) {
     int stopping = runNumber;
     Runnable exit = () -> dispatchTo(stopping, () -> exit(then));
-    dispatchTo(stopping, () -> node.lifecycle().prepareShutdown(() -> world.after(0, exit::run)));
+    dispatchTo(
+        stopping,
+        () ->
+            node.lifecycle()
+                .prepareShutdown(
+                    ReplicaLifecycle.SHUTDOWN_HASH_TIMEOUT, () -> world.after(0, exit::run)));
   }
 
   void dispatchTo(int process, Runnable task) {

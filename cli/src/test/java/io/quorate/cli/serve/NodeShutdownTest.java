@@ -1,0 +1,107 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Closes replicas whose state is slow to write. */
+@Tag("full")
+final class NodeShutdownTest {
+  private static final byte[] COMMAND = {0};
+
+  @TempDir private Path directory;
+
+  /** Counts commands. The wording is part of each result, but not of the state. */
+  private static final class Counter implements StateMachine {
+    final CompletableFuture<Boolean> writing = new CompletableFuture<>();
+    final CompletableFuture<Boolean> mayFinish = new CompletableFuture<>();
+    private final byte wording;
+    private byte count;
+
+    Counter(int wording) {
+      this.wording = (byte) wording;
+    }
+
+    Counter takingSeconds(int seconds) {
+      var unused =
+          writing.thenCompose(
+              started -> mayFinish.completeOnTimeout(true, seconds, TimeUnit.SECONDS));
+      return this;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return new byte[] {++count, wording};
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      byte captured = count;
+      return out -> {
+        writing.complete(true);
+        mayFinish.join();
+        out.write(captured);
+      };
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      count = (byte) in.read();
+    }
+  }
+
+  private static byte[] submit(QuorateNode node) {
+    return Await.value(node.log().submit(COMMAND)).result();
+  }
+
+  @Test
+  void largeStateSurvivesARestartWithRewordedResults() {
+    try (var cluster = new LocalCluster(directory, "raft", 1)) {
+      assertThat(submit(cluster.start("n1", new Counter(7).takingSeconds(2))))
+          .containsExactly(1, 7);
+      cluster.stop("n1");
+
+      assertThat(submit(cluster.start("n1", new Counter(8).takingSeconds(0))))
+          .containsExactly(2, 8);
+    }
+  }
+
+  @Test
+  void closeGivesUpOnAHungWriteAndKeepsTheDirectoryLocked() {
+    Counter hung = new Counter(7);
+    try (var cluster = new LocalCluster(directory, "raft", 1)) {
+      cluster.set("state-machine.apply-timeout", "5s");
+      QuorateNode node = cluster.start("n1", hung);
+      assertThat(submit(node)).containsExactly(1, 7);
+      var unused = node.takeSnapshot();
+      assertThat(Await.value(hung.writing)).isTrue();
+
+      cluster.stop("n1");
+
+      Runnable restart = () -> cluster.start("n1", new Counter(7).takingSeconds(0));
+      assertThatThrownBy(restart::run).hasMessageContaining("in use");
+      hung.mayFinish.complete(true);
+      Await.untilAsserted(() -> assertThatCode(restart::run).doesNotThrowAnyException());
+      assertThat(submit(cluster.node("n1"))).containsExactly(2, 7);
+    } finally {
+      hung.mayFinish.complete(true);
+    }
+  }
+}
