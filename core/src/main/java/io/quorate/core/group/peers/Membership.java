@@ -620,7 +620,18 @@ public final class Membership {
 
   /** Returns the handshake to send to a peer. */
   public Handshake handshake(NodeId to) {
-    return stateFor(to, record, latestConfiguration).encode();
+    return consistentStateFor(to).encode();
+  }
+
+  /** A peer's earlier start, paired with its later acknowledgements, would look like lost data. */
+  private PeerState consistentStateFor(NodeId to) {
+    while (true) {
+      MembershipRecord known = record;
+      PeerState state = stateFor(to, known, latestConfiguration);
+      if (known.equals(record)) {
+        return state;
+      }
+    }
   }
 
   /** Takes the record and the configuration as arguments, because both can change meanwhile. */
@@ -650,7 +661,7 @@ public final class Membership {
 
   /** Returns the part of the handshake that every release understands. */
   public Greeting handshakeFor(NodeId to) {
-    return greetingFor(to, record, latestConfiguration);
+    return consistentStateFor(to).greeting();
   }
 
   private Greeting greetingFor(NodeId to, MembershipRecord known, @Nullable Configuration logged) {

@@ -44,6 +44,7 @@ final class MembershipTest {
     private byte @Nullable [] disk;
     private boolean full;
     private Runnable duringWrite = () -> {};
+    private Runnable beforeNextStatus = () -> {};
     private long lastSlot;
     private Role role = Role.FOLLOWER;
     private List<ReplicaStatus.Peer> peers = List.of();
@@ -80,6 +81,9 @@ final class MembershipTest {
     }
 
     private ReplicaStatus status() {
+      Runnable concurrent = beforeNextStatus;
+      beforeNextStatus = () -> {};
+      concurrent.run();
       return new ReplicaStatus(self, role, "", 1, null, "", 1, lastSlot, lastSlot, lastSlot, peers);
     }
 
@@ -116,6 +120,16 @@ final class MembershipTest {
 
     assertThat(sent).singleElement().extracting(Greeting::receiver).isNull();
     assertThat(a.replica.handshakeFor(B).receiver()).isNotNull();
+  }
+
+  @Test
+  void handshakeIsNotTornByAConcurrentAdmission() {
+    assertThat(a.handshakeWith(b)).isTrue();
+    b.start();
+    a.beforeNextStatus = () -> assertThat(a.handshakeWith(b)).isTrue();
+
+    assertThat(a.replica.handshake(B).greeting().receiver().last().id())
+        .isEqualTo(b.replica.startId());
   }
 
   @Test
