@@ -176,6 +176,15 @@ final class VsrMutantsTest implements MutantSuite {
             "leaseDelaysEnteringLaterView",
             "expected: 1L"),
         story(
+            SourceMutant.named("yield a view that a restart can still start")
+                .replace(
+                    "io.quorate.vsr.protocol.viewchange.ViewChange",
+                    "leaseReads && log.lastNormalView() < log.view()",
+                    "false"),
+            ReadTest.class,
+            "forfeitDoesNotEndALaterLease",
+            "yields=true"),
+        story(
             VsrMutants.wallClockTrusted(),
             VsrScenariosTest.class,
             "forwardClockStepExpiresNoLiveSession",

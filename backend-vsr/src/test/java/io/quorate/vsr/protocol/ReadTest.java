@@ -10,8 +10,10 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.VsrConfig.Safeguards;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.ReadIndex;
 import io.quorate.vsr.message.VsrMessage.ReadIndexReply;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
@@ -179,6 +181,14 @@ public final class ReadTest {
     VsrFixture without = new VsrFixture().stored(1, 1, 1).start().persist();
     without.receive(N3, new StartViewChange(1, 2, false));
     assertThat(without.status().epoch()).isEqualTo(2);
+  }
+
+  @Test // After a restart, this replica can lead view 3 while its vote is still in flight.
+  void forfeitDoesNotEndALaterLease() {
+    var compacted = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, null);
+    VsrFixture f = new VsrFixture().config(LEASES).stored(3, 2, 1).start();
+    f.receive(N2, new DoViewChange(3, 2, 3, compacted, 4, List.of())).persist();
+    assertThat(f.lastSentTo(N3, StartViewChange.class)).isEqualTo(new StartViewChange(3, 4, false));
   }
 
   // A backup that learns of a later view does not enter it until the primary's lease has expired.

@@ -38,6 +38,7 @@ public final class ViewChange {
   private final GroupConfiguration group;
   private final SoftState state;
   private final ViewChangeVotes votes;
+  private final boolean leaseReads;
   private final BackupLease lease;
   private final ViewChangeTimer timer;
   private final LogInstaller installer;
@@ -61,6 +62,7 @@ public final class ViewChange {
     this.group = group;
     this.state = state;
     this.votes = new ViewChangeVotes(config.patienceMinNanos());
+    this.leaseReads = config.safeguards().leaseReads();
     this.lease = new BackupLease(config);
     this.timer = new ViewChangeTimer(config, timeout, random);
     this.installer = new LogInstaller(log, readIds);
@@ -183,8 +185,11 @@ public final class ViewChange {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     // A primary that is stepping down sets this flag, so that backups join the view change without
     // waiting for their timeout. This is safe because the primary has already given up its lease.
+    // However, if it has not started the view, it may still do so after a restart.
+    boolean mayGetLease = leaseReads && log.lastNormalView() < log.view();
     boolean yields =
-        group.isPrimaryOf(log.view())
+        !mayGetLease
+            && group.isPrimaryOf(log.view())
             && (collector.isAbandoned() || state.status() == ViewStatus.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
     for (NodeId other : group.otherVoters()) {
