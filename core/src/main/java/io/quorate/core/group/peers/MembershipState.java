@@ -135,6 +135,7 @@ record MembershipState(
     if (isConfirmed()) {
       return this;
     }
+    long absentAt = admission.line() == lineage ? expectedAfter : NOT_EXPECTED;
     return switch (admission.word()) {
       case EXPECTED ->
           new MembershipState(
@@ -142,9 +143,10 @@ record MembershipState(
               committed,
               status,
               joinSlot,
-              Math.max(expectedAfter, admission.slot()),
+              Math.max(absentAt, admission.slot()),
               admission.line());
-      case MEMBER -> memberSince(admission.slot(), admission.line());
+      // A peer that has not reached that slot means an earlier holder of the name.
+      case MEMBER -> admission.slot() > absentAt ? memberSince(admission.slot(), admission.line()) : this;
       case UNTOLD, UNDECIDED, STRANGER -> this;
     };
   }
@@ -170,7 +172,7 @@ record MembershipState(
     if (isJoinSlotUnknown()) {
       return NonMemberOutcome.AHEAD;
     }
-    // A peer that knew only an earlier holder of the name may have reported too low a join slot.
+    // An earlier release may have stored the join slot of an earlier holder of the name.
     return admission.slot() > Math.max(joinSlot, expectedAfter)
         ? NonMemberOutcome.REMOVED
         : NonMemberOutcome.AHEAD;

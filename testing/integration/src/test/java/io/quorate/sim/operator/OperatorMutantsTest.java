@@ -293,8 +293,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",
-                    "Math.max(joinSlot, expectedAfter)",
-                    "joinSlot"),
+                    "admission.slot() > absentAt", "true"),
             WrongHolderTest.class,
             "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
             "was removed"),

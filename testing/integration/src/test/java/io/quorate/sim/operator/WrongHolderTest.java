@@ -572,15 +572,19 @@ final class WrongHolderTest extends OperatorFixture {
     List<NodeId> all = Stream.of("n1", "n2", "n3", "n4").map(NodeId::of).toList();
     NodeId name = all.getLast();
     List<Membership> peers = all.stream().limit(3).map(each -> started(each, all)).toList();
-    // n1 is adding n4 again, n2 has missed its removal, and n3 has seen only that.
+    // n1 is adding n4 again, n2 has missed its removal, and n3 has a snapshot from in between.
     peers.get(0).onCommitted(10, Configuration.ofVoters(all.subList(0, 3)));
     peers.get(0).setLatestConfiguration(Configuration.ofVoters(all));
-    peers.get(2).onCommitted(10, Configuration.ofVoters(all.subList(0, 3)));
+    peers.get(2).onCommitted(15, Configuration.ofVoters(all.subList(0, 3)));
     Membership added = started(name, List.of());
 
     for (int i = 0; i < peers.size(); i++) {
-      assertThat(added.admit(all.get(i), peers.get(i).handshake(name), true, true)).isNull();
+      added.admit(all.get(i), peers.get(i).handshake(name), true, true);
     }
+
+    assertThat(added.exclusionReason()).isNull();
+    added.onCommitted(20, Configuration.ofVoters(all));
+    assertThat(added.admit(all.get(2), peers.get(2).handshake(name), true, true)).isNull();
   }
 
   @Test
