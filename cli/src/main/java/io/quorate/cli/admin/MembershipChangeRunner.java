@@ -102,15 +102,18 @@ final class MembershipChangeRunner {
     long timeoutNanos = timeout.toNanos();
     long lastProgressNanos = System.nanoTime();
     boolean submitted = false;
+    long previousChangeSlot = 0;
     String state = "";
     while (System.nanoTime() - lastProgressNanos < timeoutNanos) {
       LeaderMembershipView view = LeaderMembershipView.tryFetch(client, timeout);
       if (view != null) {
-        if (submitted && isDone(view)) {
+        // A new leader that has not applied the previous change can list the wanted members too.
+        if (submitted && view.report().appliedSlot() >= previousChangeSlot && isDone(view)) {
           return printResult(view, json);
         }
         if (!submitted) {
           requireFreeAddress(view);
+          previousChangeSlot = Math.max(previousChangeSlot, view.view().slot());
           submitted = submit(view, forced);
         }
         String now =

@@ -26,6 +26,7 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
+import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
@@ -194,7 +195,8 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
               leaders().stream()
                   .max(Comparator.comparingLong(each -> report(each).epoch()))
                   .orElse(null);
-          if (leader == null) {
+          // A leader that has not applied the previous change can list the wanted members too.
+          if (leader == null || report(leader).appliedSlot() < inventory.changeSlot) {
             return false;
           }
           Configuration members = status(leader).members();
@@ -202,6 +204,8 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
               && isAnnounced(change, members)
               && members.voters().equals(voters)
               && members.members().size() == inventory.members.size()) {
+            inventory.changeSlot =
+                SimMachines.runtimeOf(leader).components().storage().members().configurationSlot();
             return true;
           }
           if (members.members().stream()

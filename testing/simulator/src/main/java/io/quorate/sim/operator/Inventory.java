@@ -27,6 +27,9 @@ final class Inventory {
   /** The member that is being moved, and cannot be started, or null. */
   @Nullable SimNode inTransit;
 
+  /** The slot of the last membership change that the operator saw complete. */
+  long changeSlot;
+
   BackendSpec backend;
 
   /**
@@ -61,6 +64,7 @@ final class Inventory {
 
   void beginHistory() {
     history++;
+    changeSlot = 0;
     members.clear();
     learners.clear();
     substitutes.clear();
