@@ -411,6 +411,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
+  public String address() {
+    return Objects.toString(config.members().get(config.node()), "");
+  }
+
+  @Override
   public List<NodeId> peers() {
     List<SnapshotRef> snapshots = files.snapshots().found();
     InitialMembership current = members;

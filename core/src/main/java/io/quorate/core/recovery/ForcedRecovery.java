@@ -137,7 +137,9 @@ public final class ForcedRecovery {
     }
     List<SnapshotRef> saved = snapshots.list();
     DurableState recovered = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
-    if (isOnlyVoter(self, membership, recovered)) {
+    if (isOnlyVoter(self, membership, recovered)
+        && !membership.isEarlierHolderOnlyVoter(
+            membership.configuration(), recovered.head().slot())) {
       throw new Backend.CannotRecover(
           self + " is already the only member. Start it with 'quorate serve'");
     }

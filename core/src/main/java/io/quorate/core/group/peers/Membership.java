@@ -571,7 +571,8 @@ public final class Membership {
         && record.directory().isDisplaced()
         && isOnlyVoter(record.memberState().committed())) {
       return "the data directory is empty or outdated: the group's only voter had another one."
-          + " Mount the right disk, or restore a backup";
+          + " Mount the right disk. If it is lost, restore a backup or run"
+          + " 'quorate recover --force-members'";
     }
     return connected.isEmpty() ? waitReason : null;
   }

@@ -146,7 +146,8 @@ record MembershipState(
               Math.max(absentAt, admission.slot()),
               admission.line());
       // A peer that has not reached that slot means an earlier holder of the name.
-      case MEMBER -> admission.slot() > absentAt ? memberSince(admission.slot(), admission.line()) : this;
+      case MEMBER ->
+          admission.slot() > absentAt ? memberSince(admission.slot(), admission.line()) : this;
       case UNTOLD, UNDECIDED, STRANGER -> this;
     };
   }

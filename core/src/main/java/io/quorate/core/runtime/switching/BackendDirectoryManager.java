@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
@@ -242,12 +243,11 @@ final class BackendDirectoryManager {
     if (source != null) {
       converter.adopt(source);
     }
-    if (mayBeDownloaded
-        && !lostDisk
+    if (!lostDisk
         && environment.remoteLog(target) == null
         && members.configuration().isVoter(self)
         && converter.wasReplacedSinceCheck(seal)
-        && (source != null || !hasOldLog())) {
+        && (source != null || isAtOtherAddress(seal) || (mayBeDownloaded && !hasOldLog()))) {
       converter.markDisplaced();
     }
     var pending =
@@ -259,6 +259,12 @@ final class BackendDirectoryManager {
     List<BackendSpec> earlier =
         previous == null ? List.of() : previous.history().after(seal).earlier();
     return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null, null, earlier);
+  }
+
+  /** Returns true if the process that was checked under this name may still run elsewhere. */
+  private boolean isAtOtherAddress(LogSeal seal) {
+    Member checked = seal.members().member(self);
+    return usesObjectStore() && checked != null && !checked.address().equals(environment.address());
   }
 
   /** Returns true if the bucket still has the log, from which an empty directory gets the state. */

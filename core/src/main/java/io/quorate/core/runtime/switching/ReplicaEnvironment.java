@@ -77,6 +77,11 @@ public interface ReplicaEnvironment {
   /** Returns the disk space that is available for snapshots. Thread-safe. */
   long freeBytes();
 
+  /** Returns the address that this replica is configured to announce, or an empty string. */
+  default String address() {
+    return "";
+  }
+
   /** Returns the other replicas whose addresses are known. Thread-safe. */
   List<NodeId> peers();
 

@@ -290,10 +290,20 @@ final class OperatorMutantsTest implements MutantSuite {
             "survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers",
             "no progress"),
         MutantCase.story(
+            SourceMutant.named("let any process of the only voter lead after a switch")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "|| isAtOtherAddress(seal)",
+                    ""),
+            ReusedNameTest.class,
+            "secondProcessOfTheOnlyRaftVoterDoesNotLead",
+            "writes are lost"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",
-                    "admission.slot() > absentAt", "true"),
+                    "admission.slot() > absentAt",
+                    "true"),
             WrongHolderTest.class,
             "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
             "was removed"),

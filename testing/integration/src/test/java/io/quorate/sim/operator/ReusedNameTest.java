@@ -81,6 +81,43 @@ final class ReusedNameTest extends OperatorFixture {
     admin.awaitCaughtUp(inventory.intact());
   }
 
+  @ParameterizedTest
+  @CsvSource({"vsr", "paxos"})
+  void secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced(String to) throws Exception {
+    SimNode second = create("s3");
+    fleet.stop(second);
+    SimNode checked = joining("n1", "b");
+    inventory.members.put(checked.id(), checked);
+    fleet.setFile(checked, inventory.currentFile());
+    fleet.start(checked);
+    startWhenSealed(second, checked);
+
+    admin.switchBackend(fleet.backends().newDefaultSpec(to), List.of(checked));
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(generation(second)).isEqualTo(1);
+    assertThat(second.isLeader()).as("leads alone").isFalse();
+    assertThat(report(second).health()).contains("empty or outdated");
+    fleet.stop(second);
+    force(second);
+  }
+
+  /** Also stops the sealed replica for a moment, before it can delete the old log. */
+  private void startWhenSealed(SimNode late, SimNode sealed) {
+    if (generation(sealed) == 1) {
+      fleet.stop(sealed);
+      fleet.start(late);
+    } else {
+      fleet.world().after(Fleet.MILLI / 10, () -> startWhenSealed(late, sealed));
+    }
+  }
+
+  @Test
+  void secondProcessOfTheOnlyRaftVoterDoesNotLead() {
+    assertThatCode(() -> secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced("raft"))
+        .doesNotThrowAnyException();
+  }
+
   @Test
   void twoWipedVotersFormNoQuorumFromEachOthersSnapshots() {
     create("s3");

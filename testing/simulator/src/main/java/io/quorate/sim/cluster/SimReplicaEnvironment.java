@@ -145,6 +145,11 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   }
 
   @Override
+  public String address() {
+    return node.location().address();
+  }
+
+  @Override
   public List<NodeId> peers() {
     return cluster.activeNodes().stream().filter(peer -> !peer.equals(node.id())).toList();
   }
