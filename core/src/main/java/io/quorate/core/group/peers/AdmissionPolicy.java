@@ -351,12 +351,7 @@ record AdmissionPolicy(
 
   /** Returns this replica's record with what the accepted peer has reported. */
   private MembershipRecord updatedRecord() {
-    MembershipRecord changed =
-        stored.with(stored.memberState().afterAdmission(theirs.greeting().admission()));
-    if (stored.directory().isWaiting() && theirs.admitsAt() >= 0) {
-      changed =
-          changed.with(ours.directory().as(LocalDirectory.Status.ADMITTED, theirs.admitsAt()));
-    }
+    MembershipRecord changed = wasTurnedAway() ? stored : afterAdmission();
     if (theirs.admitsAt() >= 0
         && !stored.identity().isKnown()
         && (!theirs.history().ancestors().isEmpty() || stored.memberState().isJoinSlotUnknown())) {
@@ -364,6 +359,25 @@ record AdmissionPolicy(
       changed = changed.with(theirs.history());
     }
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
+  }
+
+  /**
+   * Returns true if the peer has replied to this waiting directory without recording it. The reply
+   * then lists the name as a member, but means another holder. Earlier releases send no addressee.
+   */
+  private boolean wasTurnedAway() {
+    return dialed
+        && stored.directory().isWaiting()
+        && !theirs.addressee().isEmpty()
+        && !theirs.hasMet(ours);
+  }
+
+  private MembershipRecord afterAdmission() {
+    MembershipRecord changed =
+        stored.with(stored.memberState().afterAdmission(theirs.greeting().admission()));
+    return stored.directory().isWaiting() && theirs.admitsAt() >= 0
+        ? changed.with(ours.directory().as(LocalDirectory.Status.ADMITTED, theirs.admitsAt()))
+        : changed;
   }
 
   private PeerRecord updatedPeer() {

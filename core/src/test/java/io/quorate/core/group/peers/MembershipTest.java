@@ -90,9 +90,8 @@ final class MembershipTest {
     /** Performs a handshake, and returns true if both sides accept it. */
     boolean handshakeWith(TestNode other) {
       Handshake here = replica.handshake(other.self);
-      Handshake there = other.replica.handshake(self);
-      String refused = replica.admit(other.self, there, true, true);
       String refusedThere = other.replica.admit(self, here, true, true);
+      String refused = replica.admit(other.self, other.replica.handshake(self), true, true);
 
       return refused == null && refusedThere == null;
     }
@@ -402,7 +401,7 @@ final class MembershipTest {
     assertThat(b.replica.exclusionReason()).isNull();
 
     assertThat(a.replica.onCommitted(51, Configuration.ofVoters(ALL))).isTrue();
-    assertThat(a.handshakeWith(b)).isTrue();
+    assertThat(b.handshakeWith(a)).isTrue();
 
     assertThat(a.replica.onCommitted(60, without)).isTrue();
     assertThat(a.handshakeWith(b)).isFalse();

@@ -299,6 +299,13 @@ final class OperatorMutantsTest implements MutantSuite {
             "secondProcessOfTheOnlyRaftVoterDoesNotLead",
             "writes are lost"),
         MutantCase.story(
+            SourceMutant.named("take a rejecting reply as an admission")
+                .replace(
+                    ADMISSION, "wasTurnedAway() ? stored : afterAdmission()", "afterAdmission()"),
+            WrongHolderTest.class,
+            "leftoverThatTheLeaderRejectsDoesNotCountItselfAsAdmitted",
+            "the leftover is a member"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

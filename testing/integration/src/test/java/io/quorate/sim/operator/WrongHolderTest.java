@@ -16,8 +16,10 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
+import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
@@ -579,12 +581,30 @@ final class WrongHolderTest extends OperatorFixture {
     Membership added = started(name, List.of());
 
     for (int i = 0; i < peers.size(); i++) {
-      added.admit(all.get(i), peers.get(i).handshake(name), true, true);
+      added.admit(all.get(i), peers.get(i).handshake(name), false, true);
     }
 
     assertThat(added.exclusionReason()).isNull();
     added.onCommitted(20, Configuration.ofVoters(all));
     assertThat(added.admit(all.get(2), peers.get(2).handshake(name), true, true)).isNull();
+  }
+
+  @Test
+  void leftoverThatTheLeaderRejectsDoesNotCountItselfAsAdmitted() {
+    SimNode leader = create("raft");
+    SimNode leftover = joining("n2", "e");
+    var change = new ChangeRequest(new MemberChange.Add(leftover.id(), "b", true), null, true);
+    SimMachines.runtimeOf(leader)
+        .gateway()
+        .admin(new AdminCommand.ChangeMembers(change), ReplyUtils.onReply(succeeded -> {}), 0);
+    SimMachines.runtimeOf(leader).gateway().flush();
+    run(Fleet.SECOND);
+    assertThat(leader.membership().configuration().has(leftover.id())).isTrue();
+
+    fleet.start(leftover);
+    run(Fleet.SECOND);
+
+    assertThat(leftover.membership().isMember()).as("the leftover is a member").isFalse();
   }
 
   @Test
