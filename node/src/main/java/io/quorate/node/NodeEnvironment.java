@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.peers.Membership;
@@ -424,7 +423,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
             .ofPossiblePeers(
                 config.node(),
                 snapshots.isEmpty() ? new byte[0] : snapshots.getLast().configuration(),
-                current == null ? Configuration.UNKNOWN : current.membership().configuration());
+                current == null ? List.of() : current.membership().lastKnownMembers());
     peerAddresses.putAll(known);
     return List.copyOf(known.keySet());
   }

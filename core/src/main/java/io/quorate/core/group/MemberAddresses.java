@@ -71,12 +71,12 @@ public record MemberAddresses<A>(
    * @param inSnapshot the encoded members of the newest snapshot, or an empty array
    */
   public SortedMap<NodeId, A> ofPossiblePeers(
-      NodeId self, byte[] inSnapshot, Configuration current) {
+      NodeId self, byte[] inSnapshot, List<Member> current) {
     SortedMap<NodeId, A> known = new TreeMap<>(listed);
     if (inSnapshot.length > 0) {
       putLogged(Configuration.decode(inSnapshot).members(), known);
     }
-    putLogged(current.members(), known);
+    putLogged(current, known);
     preferFileIfMoved(self, known);
     known.remove(self);
     return known;

@@ -89,6 +89,15 @@ record AdmissionPolicy(
         : null;
   }
 
+  /** Returns true if the caller is the recorded directory, and announces a new address. */
+  boolean hasMoved() {
+    return !dialed
+        && ours.hasMet(theirs)
+        && !theirs.excluded()
+        && !theirs.address().isEmpty()
+        && !theirs.address().equals(ours.receiver().address());
+  }
+
   /** Returns true if the peer took its name in this history after the recorded directory did. */
   boolean isLaterHolder() {
     return !isMisdirected()

@@ -59,6 +59,10 @@ public final class Membership {
   private final Map<NodeId, PeerState> accepted = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
+
+  /** The new addresses of the peers that have called with another backend. */
+  private final Map<NodeId, String> moved = new ConcurrentHashMap<>();
+
   private final HistoryWitnesses witnesses = new HistoryWitnesses();
 
   /** See {@link PeerState#clearedBy}. */
@@ -247,6 +251,21 @@ public final class Membership {
    */
   public Configuration configuration() {
     return view().configuration();
+  }
+
+  /**
+   * Returns the members to ask about a backend switch. A replica that has missed the switch cannot
+   * learn from the log that one of them has moved.
+   */
+  public List<Member> lastKnownMembers() {
+    return configuration().members().stream()
+        .map(each ->
+            new Member(
+                each.node(),
+                each.part(),
+                moved.getOrDefault(each.node(), each.address()),
+                each.inPlaceOf()))
+        .toList();
   }
 
   /** Returns the {@link #configuration} with its slot. */
@@ -726,6 +745,11 @@ public final class Membership {
         new AdmissionPolicy(
             self, record, latest, ours, from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
+    if (verdict == null && policy.hasMoved() && !connected.containsKey(from)) {
+      moved.put(from, theirs.address());
+    } else if (dialed || verdict instanceof AdmissionPolicy.Accepted) {
+      moved.remove(from);
+    }
     if (verdict == null) {
       // A removed machine may be connected under this name. The log would displace it, but this
       // replica may get no log without the successor.

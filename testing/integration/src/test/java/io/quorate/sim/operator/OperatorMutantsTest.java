@@ -306,6 +306,12 @@ final class OperatorMutantsTest implements MutantSuite {
             "leftoverThatTheLeaderRejectsDoesNotCountItselfAsAdmitted",
             "the leftover is a member"),
         MutantCase.story(
+            SourceMutant.named("ask a moved peer about a switch at its old address")
+                .replace(Membership.class, "policy.hasMoved()", "false"),
+            SkippedVoterTest.class,
+            "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
+            "a leader"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

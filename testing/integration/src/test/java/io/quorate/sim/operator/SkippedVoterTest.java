@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A voter returns after a switch from S3 has skipped it. */
+/** A voter returns after a switch has skipped it. */
 final class SkippedVoterTest extends OperatorFixture {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
@@ -39,5 +40,26 @@ final class SkippedVoterTest extends OperatorFixture {
     fleet.start(current);
     admin.sleep(10 * Fleet.SECOND);
     assertThat(List.of(current, stale)).as("a leader").anyMatch(SimNode::isLeader);
+  }
+
+  @Test
+  void voterThatMissedAMoveAndASwitchFollowsTheMovedPeer() {
+    SimNode moved = create("raft");
+    SimNode other = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    fleet.stop(moved);
+    fleet.relocate(moved, "d");
+    fleet.start(moved);
+    admin.announceAddress(moved);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(moved, other));
+    admin.awaitCaughtUp(List.of(moved, other));
+
+    fleet.stop(other);
+    fleet.start(skipped);
+    admin.sleep(20 * Fleet.SECOND);
+
+    assertThat(List.of(moved, skipped)).as("a leader").anyMatch(SimNode::isLeader);
   }
 }

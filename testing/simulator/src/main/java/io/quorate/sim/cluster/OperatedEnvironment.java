@@ -84,7 +84,7 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
         .ofPossiblePeers(
             node.id(),
             saved.isEmpty() ? new byte[0] : saved.getLast().configuration(),
-            node.lifecycle().members().membership().configuration());
+            node.lifecycle().members().membership().lastKnownMembers());
   }
 
   @Override
