@@ -34,8 +34,16 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
       return new PeerRecord(known.heldAt(appliedSlot).heldAt(directory.slot()), met, address);
     }
     // The log is behind a handshake while it is replayed, and until it records a new directory.
-    return recorded.slot() > directory.slot()
-        ? new PeerRecord(recorded.heldAt(appliedSlot), null, "")
-        : this;
+    if (recorded.slot() <= directory.slot()) {
+      return this;
+    }
+    // A late record may displace a newer directory, whose own record can still follow. That one may
+    // return, but no successor may settle for a lower stamp. A name that was added again starts at
+    // 0.
+    long floor = recorded.creationStamp() == 0 ? 0 : creationStamp() - 1;
+    var logged =
+        new MemberDirectory(
+            recorded.id(), Math.max(recorded.creationStamp(), floor), recorded.slot());
+    return new PeerRecord(logged.heldAt(appliedSlot), null, "");
   }
 }

@@ -110,6 +110,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "applyingARecordDoesNotLowerAStampThatWasRaisedSince",
             "the objection to the late handshake"),
         scenario(
+            SourceMutant.named("forget the stamp of a directory that a late record displaces")
+                .replace("io.quorate.core.group.peers.PeerRecord", "creationStamp() - 1", "0"),
+            "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",
+            "the objection to the successor"),
+        scenario(
             SourceMutant.named("log only the first creation stamp of a directory")
                 .replace(
                     "io.quorate.core.runtime.shared.ControlStateTracker",

@@ -5,6 +5,7 @@ package io.quorate.it.testkit;
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.peers.MemberDirectory;
@@ -67,6 +68,38 @@ final class ReplacedDiskScenariosTest {
     assertThat(leader.membership().admit(node.id(), delayed, false, true))
         .as("the objection to the late handshake")
         .isNotNull();
+  }
+
+  @Test
+  void lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor() {
+    Scenario s = startAtLevelOne("raft");
+    SimNode node = s.follower(1);
+    SimNode witness = s.follower(2);
+    long slot = witness.status().lastSlot();
+    s.isolate(node);
+    MemberDirectory first = meetWithNewDisk(node, witness, 0);
+    MemberDirectory second = meetWithNewDisk(node, witness, 1);
+    witness.membership().onDirectoriesApplied(slot + 1, recordOf(node, first, slot + 1));
+    meetWithNewDisk(node, witness, -1);
+    witness.membership().onDirectoriesApplied(slot + 2, recordOf(node, second, slot + 2));
+
+    reply(witness, node);
+    assertThat(call(node, witness)).as("the objection to the successor").isNull();
+  }
+
+  private static MemberDirectory meetWithNewDisk(SimNode node, SimNode witness, int clockStepDays) {
+    node.clock().step(Duration.ofDays(clockStepDays).toNanos());
+    node.loseDisk();
+    node.start();
+    reply(witness, node); // It may have to raise its stamp first.
+    assertThat(call(node, witness)).isNull();
+    assertThat(reply(witness, node)).isNull();
+    return witness.membership().admittedDirectory(node.id());
+  }
+
+  private static Map<NodeId, MemberDirectory> recordOf(
+      SimNode node, MemberDirectory directory, long slot) {
+    return Map.of(node.id(), new MemberDirectory(directory.id(), directory.creationStamp(), slot));
   }
 
   @Test
