@@ -63,10 +63,11 @@ public final class MembersFileConverter {
 
   /**
    * Keeps this directory from forming a quorum without an intact member, because it lacks the data
-   * of the name's holder.
+   * of the name's holder. An only voter also loses an earlier admission, since no peer checks it.
    */
-  public void markDisplaced() {
-    old = old.with(old.directory().displaced());
+  public void markDisplaced(boolean onlyVoter) {
+    LocalDirectory own = old.directory();
+    old = old.with(onlyVoter ? own.as(LocalDirectory.Status.WAITING, 0) : own.displaced());
   }
 
   /**

@@ -247,8 +247,8 @@ final class BackendDirectoryManager {
         && environment.remoteLog(target) == null
         && members.configuration().isVoter(self)
         && converter.wasReplacedSinceCheck(seal)
-        && (source != null || isAtOtherAddress(seal) || (mayBeDownloaded && !hasOldLog()))) {
-      converter.markDisplaced();
+        && (source != null || isSecondProcess(seal) || (mayBeDownloaded && !hasOldLog()))) {
+      converter.markDisplaced(members.configuration().voters().size() == 1);
     }
     var pending =
         new BackendMetadata.Pending(
@@ -262,9 +262,12 @@ final class BackendDirectoryManager {
   }
 
   /** Returns true if the process that was checked under this name may still run elsewhere. */
-  private boolean isAtOtherAddress(LogSeal seal) {
+  boolean isSecondProcess(LogSeal seal) {
     Member checked = seal.members().member(self);
-    return usesObjectStore() && checked != null && !checked.address().equals(environment.address());
+    return usesObjectStore()
+        && checked != null
+        && !checked.address().equals(environment.address())
+        && membersFile().wasReplacedSinceCheck(seal);
   }
 
   /** Returns true if the bucket still has the log, from which an empty directory gets the state. */

@@ -101,7 +101,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
         "the membership changed while the switch was being checked. Try again");
     // If all voters were wiped, none of them could lead the new backend or force a recovery.
     require(
-        !directory.isWipedVoter(seal, seal.members()),
+        !directory.isWipedVoter(seal, seal.members()) && !directory.isSecondProcess(seal),
         "the leader's data directory was replaced after the switch was checked. Try again");
     checkSettings(replica, seal.successor(), seal.members());
   }

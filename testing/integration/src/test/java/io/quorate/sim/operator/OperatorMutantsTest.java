@@ -293,7 +293,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("let any process of the only voter lead after a switch")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendDirectoryManager",
-                    "|| isAtOtherAddress(seal)",
+                    "|| isSecondProcess(seal)",
                     ""),
             ReusedNameTest.class,
             "secondProcessOfTheOnlyRaftVoterDoesNotLead",

@@ -82,20 +82,26 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"vsr", "paxos"})
-  void secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced(String to) throws Exception {
-    SimNode second = create("s3");
+  @CsvSource({"s3, vsr", "s3, paxos", "raft, vsr"})
+  void secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced(String first, String to)
+      throws Exception {
+    SimNode second = create(first);
+    if (!first.equals("s3")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(second));
+      admin.awaitCaughtUp(List.of(second));
+    }
     fleet.stop(second);
     SimNode checked = joining("n1", "b");
     inventory.members.put(checked.id(), checked);
     fleet.setFile(checked, inventory.currentFile());
     fleet.start(checked);
-    startWhenSealed(second, checked);
+    int next = first.equals("s3") ? 1 : 2;
+    startWhenSealed(second, checked, next);
 
     admin.switchBackend(fleet.backends().newDefaultSpec(to), List.of(checked));
     admin.sleep(5 * Fleet.SECOND);
 
-    assertThat(generation(second)).isEqualTo(1);
+    assertThat(generation(second)).isEqualTo(next);
     assertThat(second.isLeader()).as("leads alone").isFalse();
     assertThat(report(second).health()).contains("empty or outdated");
     fleet.stop(second);
@@ -103,18 +109,18 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   /** Also stops the sealed replica for a moment, before it can delete the old log. */
-  private void startWhenSealed(SimNode late, SimNode sealed) {
-    if (generation(sealed) == 1) {
+  private void startWhenSealed(SimNode late, SimNode sealed, int next) {
+    if (generation(sealed) == next) {
       fleet.stop(sealed);
       fleet.start(late);
     } else {
-      fleet.world().after(Fleet.MILLI / 10, () -> startWhenSealed(late, sealed));
+      fleet.world().after(Fleet.MILLI / 10, () -> startWhenSealed(late, sealed, next));
     }
   }
 
   @Test
   void secondProcessOfTheOnlyRaftVoterDoesNotLead() {
-    assertThatCode(() -> secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced("raft"))
+    assertThatCode(() -> secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced("s3", "raft"))
         .doesNotThrowAnyException();
   }
 
