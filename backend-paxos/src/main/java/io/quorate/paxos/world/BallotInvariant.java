@@ -47,6 +47,9 @@ public final class BallotInvariant implements ProtocolInvariant {
 
   private final boolean singleAcceptorQuorum;
 
+  /** An instance that starts during a run has not seen the votes for the slots up to this one. */
+  private long announcedCommit;
+
   /** Creates the check for a group with majority quorums. */
   public BallotInvariant() {
     this(0);
@@ -74,6 +77,7 @@ public final class BallotInvariant implements ProtocolInvariant {
     switch (message) {
       case Accept accept -> {
         checkSingleProposer(from, accept.ballot());
+        announcedCommit = Math.max(announcedCommit, accept.commit());
         for (Entry entry : accept.entries()) {
           ChainHash before =
               proposed.putIfAbsent(new BallotSlot(accept.ballot(), entry.slot()), entry.hash());
@@ -118,7 +122,8 @@ public final class BallotInvariant implements ProtocolInvariant {
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {
-    boolean first = decided.putIfAbsent(entry.slot(), entry) == null;
+    boolean first =
+        decided.putIfAbsent(entry.slot(), entry) == null && entry.slot() > announcedCommit;
     if (first && !singleAcceptorQuorum && entry.kind() == EntryKind.CONFIGURATION) {
       checkPrefixReplicated(node, entry);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -51,6 +52,25 @@ final class BallotInvariantTest {
     invariant.onCommitted(N2, valueOf(1));
 
     assertThatThrownBy(this::promiseWithoutVotes).hasMessageContaining("omitted the vote");
+  }
+
+  @Test
+  void changeAfterAGapMustNotBeCommitted() {
+    assertThatThrownBy(() -> invariant.onCommitted(N1, change()))
+        .hasMessageContaining("preceding entries");
+  }
+
+  @Test
+  void changeThatWasCommittedBeforeTheCheckBeganMayBeLearned() {
+    invariant.onLeave(N1, N2, new Accept(1, 2, 2, List.of(valueOf(1))));
+
+    assertThatCode(() -> invariant.onCommitted(NodeId.of("n3"), change()))
+        .doesNotThrowAnyException();
+  }
+
+  private static Entry change() {
+    byte[] members = Configuration.ofVoters(List.of(N1, N2)).encode();
+    return Entry.control(EntryKind.CONFIGURATION, 2, 1, 1, 0, ChainHash.ROOT, members);
   }
 
   private void propose(NodeId proposer, long ballot, Entry value) {
