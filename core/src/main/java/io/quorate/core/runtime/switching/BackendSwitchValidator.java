@@ -99,9 +99,15 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     require(
         directory.usesObjectStore() || current.members().equals(seal.members().members()),
         "the membership changed while the switch was being checked. Try again");
+    require(
+        !directory.isSecondProcess(seal),
+        "the leader at "
+            + environment.address()
+            + " is not the process that was checked under its name. Stop one of the two, and try"
+            + " again");
     // If all voters were wiped, none of them could lead the new backend or force a recovery.
     require(
-        !directory.isWipedVoter(seal, seal.members()) && !directory.isSecondProcess(seal),
+        !directory.isWipedVoter(seal, seal.members()),
         "the leader's data directory was replaced after the switch was checked. Try again");
     checkSettings(replica, seal.successor(), seal.members());
   }

@@ -274,12 +274,22 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
           .forEach(member -> checker.onSkippedBySwitch(member, seal.generation()));
     }
     leaders().forEach(each -> fleet.provisioner().onSwitchStep(each, BackendSwitchStep.REQUESTED));
+    long stopNanos = fleet.world().now() + 10 * ESCALATE_NANOS;
     await(
         "the switch to " + target.name(),
         3 * ESCALATE_NANOS,
         () -> {
-          leaders()
-              .forEach(leader -> ask(leader, new BackendSwitchRequest.Commit(seal), bytes -> {}));
+          for (SimNode leader : leaders()) {
+            // A second process of a checked member refuses the seal, and advises stopping it.
+            if (fleet.world().now() >= stopNanos
+                && generation(leader) < seal.generation()
+                && starts.containsKey(leader.id())
+                && !checked.contains(leader)) {
+              fleet.stop(leader);
+            } else {
+              ask(leader, new BackendSwitchRequest.Commit(seal), bytes -> {});
+            }
+          }
           return checked.stream().allMatch(SimNode::isUp)
               && checked.stream()
                   .map(Replicas::status)
