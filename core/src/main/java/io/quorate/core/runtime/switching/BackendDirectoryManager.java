@@ -165,10 +165,29 @@ final class BackendDirectoryManager {
    * @param members the membership at or after the seal
    */
   boolean isWipedVoter(LogSeal seal, Configuration members) {
+    return needsRecoveryIfWiped(seal, members) && membersFile().wasReplacedSinceCheck(seal);
+  }
+
+  /**
+   * Returns true if a switch from an object store skipped this voter, and the directory shows no
+   * trace of that store. Its predecessor may then have voted, and some peers have no record of it.
+   */
+  private boolean isEmptySkippedVoter(LogSeal seal, Configuration members) {
+    boolean skipped =
+        seal.predecessorLog() != null
+            && !seal.checked().isEmpty()
+            && !seal.checked().contains(self);
+    boolean empty =
+        record == null
+            && storedLog() == null
+            && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
+    return skipped && empty && needsRecoveryIfWiped(seal, members);
+  }
+
+  private boolean needsRecoveryIfWiped(LogSeal seal, Configuration members) {
     return members.isVoter(self)
         && members.voters().size() >= 3
-        && environment.remoteLog(seal.successor()) == null
-        && membersFile().wasReplacedSinceCheck(seal);
+        && environment.remoteLog(seal.successor()) == null;
   }
 
   /** Returns true if a peer has recorded a startup for which it would exclude this directory. */
@@ -214,13 +233,15 @@ final class BackendDirectoryManager {
    * @param snapshot the snapshot to start from, or null if the new leader will send one
    * @param source the history of the peer that sent the snapshot, if known
    * @param mayBeDownloaded false if this replica has written the snapshot itself
+   * @param hasApplied whether the running replica has applied entries of the old log
    */
   BackendMetadata plan(
       LogSeal seal,
       BackendSpec target,
       @Nullable SnapshotRef snapshot,
       @Nullable GroupHistory source,
-      boolean mayBeDownloaded)
+      boolean mayBeDownloaded,
+      boolean hasApplied)
       throws IOException {
     boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =
@@ -228,6 +249,8 @@ final class BackendDirectoryManager {
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)
             : new GroupView(snapshot.slot(), Configuration.decode(snapshot.configuration()));
     lostDisk |= isWipedVoter(seal, members.configuration());
+    lostDisk |=
+        mayBeDownloaded && !hasApplied && isEmptySkippedVoter(seal, members.configuration());
     byte[] hardState =
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();

@@ -534,8 +534,11 @@ final class BackendSwitchDriver implements Actor {
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
     // After a restart, the origin of the snapshot is unknown.
-    boolean mayBeDownloaded = source != null || (snapshot != null && owner.replica() == null);
-    BackendMetadata plan = directory.plan(seal, target, snapshot, source, mayBeDownloaded);
+    Replica old = owner.replica();
+    boolean mayBeDownloaded = source != null || (snapshot != null && old == null);
+    boolean hasApplied = old != null && old.appliedSlot() > 0 && directory.usesObjectStore();
+    BackendMetadata plan =
+        directory.plan(seal, target, snapshot, source, mayBeDownloaded, hasApplied);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";

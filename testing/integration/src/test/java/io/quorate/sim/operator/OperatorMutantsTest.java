@@ -312,6 +312,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
             "a leader"),
         MutantCase.story(
+            SourceMutant.named("let an empty directory vote for a skipped voter")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "skipped && empty",
+                    "false"),
+            SkippedVoterTest.class,
+            "emptyDirectoryWithTheS3FileDoesNotReplaceItEither",
+            "writes are lost"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

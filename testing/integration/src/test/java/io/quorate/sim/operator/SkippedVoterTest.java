@@ -3,11 +3,15 @@
 package io.quorate.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.api.NodeId;
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter returns after a switch has skipped it. */
@@ -15,6 +19,44 @@ final class SkippedVoterTest extends OperatorFixture {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void emptyDirectoryWithJoinDoesNotReplaceAVoterThatHasReturned(String backend) {
+    assertEmptyDirectoryWaits(backend, () -> inventory.currentFile().joining(NodeId.of("n3"), "c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void emptyDirectoryWithoutJoinDoesNotReplaceItEither(String backend) {
+    assertEmptyDirectoryWaits(backend, inventory::currentFile);
+  }
+
+  @Test
+  void emptyDirectoryWithTheS3FileDoesNotReplaceItEither() {
+    Supplier<ConfigFile> outdated = () -> fleet.file(inventory.members.get(NodeId.of("n3")));
+    assertThatCode(() -> assertEmptyDirectoryWaits("raft", outdated)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, true", "vsr, true", "paxos, true", "raft, false"})
+  void voterThatHasNotReturnedBeforeVotesWithAnyDirectory(String backend, boolean wiped) {
+    SimNode first = create("s3");
+    SimNode second = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+    SimNode returning = wiped ? fleet.provision(skipped.id(), "c", fleet.file(skipped)) : skipped;
+    if (wiped) { // Only an empty directory needs the other voters.
+      inventory.members.put(returning.id(), returning);
+      admin.awaitCaughtUp(List.of(returning));
+    }
+
+    fleet.stop(first);
+    fleet.start(returning);
+    admin.sleep(20 * Fleet.SECOND);
+
+    assertThat(List.of(second, returning)).as("a leader").anyMatch(SimNode::isLeader);
+  }
+
+  private void assertEmptyDirectoryWaits(String backend, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
     SimNode skipped = add("n3", "c");
@@ -30,7 +72,7 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(skipped.commitSlot()).as("commits that n2 has missed").isGreaterThan(before);
     fleet.stop(current);
     fleet.stop(skipped);
-    SimNode empty = joining("n3", "c");
+    SimNode empty = fleet.provision(skipped.id(), "c", file.get());
 
     fleet.start(stale);
     fleet.start(empty);
