@@ -89,13 +89,9 @@ record AdmissionPolicy(
         : null;
   }
 
-  /** Returns true if the caller is the recorded directory, and announces a new address. */
-  boolean hasMoved() {
-    return !dialed
-        && ours.hasMet(theirs)
-        && !theirs.excluded()
-        && !theirs.address().isEmpty()
-        && !theirs.address().equals(ours.receiver().address());
+  /** Returns true if the peer runs on the recorded directory. */
+  boolean isRecordedPeer() {
+    return ours.hasMet(theirs) && !theirs.excluded();
   }
 
   /** Returns true if the peer took its name in this history after the recorded directory did. */

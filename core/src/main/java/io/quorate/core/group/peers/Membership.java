@@ -59,10 +59,7 @@ public final class Membership {
   private final Map<NodeId, PeerState> accepted = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
-
-  /** The new addresses of the peers that have called with another backend. */
-  private final Map<NodeId, String> moved = new ConcurrentHashMap<>();
-
+  private final MovedPeers moved = new MovedPeers();
   private final HistoryWitnesses witnesses = new HistoryWitnesses();
 
   /** See {@link PeerState#clearedBy}. */
@@ -258,14 +255,7 @@ public final class Membership {
    * learn from the log that one of them has moved.
    */
   public List<Member> lastKnownMembers() {
-    return configuration().members().stream()
-        .map(each ->
-            new Member(
-                each.node(),
-                each.part(),
-                moved.getOrDefault(each.node(), each.address()),
-                each.inPlaceOf()))
-        .toList();
+    return configuration().members().stream().map(moved::relocate).toList();
   }
 
   /** Returns the {@link #configuration} with its slot. */
@@ -745,10 +735,12 @@ public final class Membership {
         new AdmissionPolicy(
             self, record, latest, ours, from, theirs, dialed, catchingUp, witnesses);
     AdmissionPolicy.Verdict verdict = compatible ? policy.decide() : policy.decideIncompatible();
-    if (verdict == null && policy.hasMoved() && !connected.containsKey(from)) {
-      moved.put(from, theirs.address());
-    } else if (dialed || verdict instanceof AdmissionPolicy.Accepted) {
-      moved.remove(from);
+    if (dialed) {
+      moved.onDialed(from, theirs.address());
+    } else if (verdict instanceof AdmissionPolicy.Accepted) {
+      moved.forget(from);
+    } else if (verdict == null && policy.isRecordedPeer() && !connected.containsKey(from)) {
+      moved.onCall(from, theirs.address());
     }
     if (verdict == null) {
       // A removed machine may be connected under this name. The log would displace it, but this

@@ -40,7 +40,7 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
     // A late record may displace a newer directory, whose own record can still follow. That one may
     // return, but no successor may settle for a lower stamp. A name that was added again starts at
     // 0.
-    long floor = recorded.creationStamp() == 0 ? 0 : creationStamp() - 1;
+    long floor = recorded.creationStamp() == 0 ? 0 : creationStamp() - (met == null ? 0 : 1);
     var logged =
         new MemberDirectory(
             recorded.id(), Math.max(recorded.creationStamp(), floor), recorded.slot());

@@ -173,10 +173,11 @@ final class BackendDirectoryManager {
    * trace of that store. Its predecessor may then have voted, and some peers have no record of it.
    */
   private boolean isEmptySkippedVoter(LogSeal seal, Configuration members) {
-    boolean skipped =
+    // The store may also lie further back, if this voter has missed every switch since.
+    boolean fromStore =
         seal.predecessorLog() != null
-            && !seal.checked().isEmpty()
-            && !seal.checked().contains(self);
+            || (seal.generation() > 1 && !seal.knownStarts().containsKey(self));
+    boolean skipped = fromStore && !seal.checked().isEmpty() && !seal.checked().contains(self);
     boolean empty =
         record == null
             && storedLog() == null

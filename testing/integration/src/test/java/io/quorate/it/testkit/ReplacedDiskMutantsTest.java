@@ -111,7 +111,10 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "the objection to the late handshake"),
         scenario(
             SourceMutant.named("forget the stamp of a directory that a late record displaces")
-                .replace("io.quorate.core.group.peers.PeerRecord", "creationStamp() - 1", "0"),
+                .replace(
+                    "io.quorate.core.group.peers.PeerRecord",
+                    "creationStamp() - (met == null ? 0 : 1)",
+                    "0"),
             "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",
             "the objection to the successor"),
         scenario(

@@ -307,7 +307,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the leftover is a member"),
         MutantCase.story(
             SourceMutant.named("ask a moved peer about a switch at its old address")
-                .replace(Membership.class, "policy.hasMoved()", "false"),
+                .replace(Membership.class, "policy.isRecordedPeer()", "false"),
             SkippedVoterTest.class,
             "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
             "a leader"),
@@ -319,7 +319,7 @@ final class OperatorMutantsTest implements MutantSuite {
                     "false"),
             SkippedVoterTest.class,
             "emptyDirectoryWithTheS3FileDoesNotReplaceItEither",
-            "writes are lost"),
+            "without the committed"),
         MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(

@@ -23,7 +23,7 @@ final class SkippedVoterTest extends OperatorFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  @ValueSource(strings = {"raft", "vsr", "paxos", "raft vsr"})
   void emptyDirectoryWithoutJoinDoesNotReplaceItEither(String backend) {
     assertEmptyDirectoryWaits(backend, inventory::currentFile);
   }
@@ -56,13 +56,15 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(List.of(second, returning)).as("a leader").anyMatch(SimNode::isLeader);
   }
 
-  private void assertEmptyDirectoryWaits(String backend, Supplier<ConfigFile> file) {
+  private void assertEmptyDirectoryWaits(String backends, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
     SimNode skipped = add("n3", "c");
     fleet.stop(skipped);
     inventory.inTransit = skipped; // Keeps the operator from starting it.
-    admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(current, stale));
+    for (String backend : backends.split(" ", -1)) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(current, stale));
+    }
     admin.awaitCaughtUp(List.of(current, stale));
     fleet.stop(stale);
     inventory.inTransit = stale;
@@ -89,11 +91,12 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode moved = create("raft");
     SimNode other = add("n2", "b");
     SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    inventory.inTransit = skipped;
     fleet.stop(moved);
     fleet.relocate(moved, "d");
     fleet.start(moved);
+    admin.sleep(Fleet.SECOND); // The voter meets the moved peer, but misses its announcement.
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
     admin.announceAddress(moved);
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(moved, other));
     admin.awaitCaughtUp(List.of(moved, other));
