@@ -49,6 +49,11 @@ public final class MembersFileConverter {
     return seal.checked().contains(self) && lacksStart(seal.knownStarts().getOrDefault(self, 0L));
   }
 
+  /** Returns true if the directory has belonged to the group under a backend that uses disks. */
+  public boolean hasGroupId() {
+    return old.identity().isKnown();
+  }
+
   /** Returns true if a peer that has recorded this startup would exclude the directory. */
   public boolean isExcludedByStart(long start) {
     return old.starts().generation() == 0 && lacksStart(start);

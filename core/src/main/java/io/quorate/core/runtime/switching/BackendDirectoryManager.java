@@ -170,17 +170,22 @@ final class BackendDirectoryManager {
 
   /**
    * Returns true if a switch from an object store skipped this voter, and the directory shows no
-   * trace of that store. Its predecessor may then have voted, and some peers have no record of it.
+   * trace of the group. Its predecessor may then have voted, and some peers have no record of it.
+   * It recovers from the checked voters, which a switch requires to be a quorum.
    */
   private boolean isEmptySkippedVoter(LogSeal seal, Configuration members) {
     // The store may also lie further back, if this voter has missed every switch since.
     boolean fromStore =
         seal.predecessorLog() != null
             || (seal.generation() > 1 && !seal.knownStarts().containsKey(self));
-    boolean skipped = fromStore && !seal.checked().isEmpty() && !seal.checked().contains(self);
+    boolean skipped =
+        fromStore
+            && seal.members().quorumHolds(voter -> seal.checked().contains(voter))
+            && !seal.checked().contains(self);
     boolean empty =
         record == null
             && storedLog() == null
+            && !membersFile().hasGroupId()
             && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
     return skipped && empty && needsRecoveryIfWiped(seal, members);
   }

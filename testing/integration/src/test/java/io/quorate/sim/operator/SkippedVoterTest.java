@@ -56,6 +56,25 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(List.of(second, returning)).as("a leader").anyMatch(SimNode::isLeader);
   }
 
+  @Test
+  void intactVoterThatMissedTheWholeTimeOnS3VotesAtOnce() {
+    SimNode first = create("raft");
+    SimNode second = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    for (String backend : List.of("s3", "paxos")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+    }
+
+    fleet.stop(first);
+    fleet.start(skipped);
+    admin.sleep(20 * Fleet.SECOND);
+
+    assertThat(Replicas.generation(skipped)).isEqualTo(2);
+    assertThat(List.of(second, skipped)).as("a leader").anyMatch(SimNode::isLeader);
+  }
+
   private void assertEmptyDirectoryWaits(String backends, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
