@@ -89,9 +89,12 @@ record AdmissionPolicy(
         : null;
   }
 
-  /** Returns true if the peer runs on the recorded directory. */
+  /** Returns true if the peer runs on the recorded directory. With S3, the group id must do. */
   boolean isRecordedPeer() {
-    return ours.hasMet(theirs) && !theirs.excluded();
+    boolean keepsNoRecords = ours.usesObjectStore() || theirs.usesObjectStore();
+    boolean sameGroup =
+        ours.history().id().isKnown() && ours.history().id().equals(theirs.history().id());
+    return !theirs.excluded() && (keepsNoRecords ? sameGroup : ours.hasMet(theirs));
   }
 
   /** Returns true if the peer took its name in this history after the recorded directory did. */
@@ -316,9 +319,9 @@ record AdmissionPolicy(
         && !stored.identity().isKnown()
         && !dialed
         && !theirs.leads()
-        && !theirs.history().ancestors().isEmpty()) {
+        && !(theirs.address().isEmpty() && theirs.history().ancestors().isEmpty())) {
       // This directory would adopt the history for good, and the caller may be left over from
-      // before or from another recovery.
+      // another one. The earliest releases send no address, and do not report that they lead.
       return new Rejected(self + " must first reach a configured member, or hear from the leader");
     }
     if (loss == null && catchingUp && knowsEarlierHolder()) {

@@ -87,8 +87,10 @@ record HistoryCheck(
     boolean atMemberAddress = dialed && state.committed().has(peer);
 
     // One old machine of a deleted group must not stop the group that now has its addresses.
+    // After a membership change, the missing record may only mean that the name was removed.
     boolean knewThisAddress =
-        !ours.address().isEmpty()
+        state.slot() == 0
+            && !ours.address().isEmpty()
             && ours.address().equals(theirs.receiver().address())
             && (theirs.leads() || state.committed().members().size() == 1);
     if (theirs.usesObjectStore()) {

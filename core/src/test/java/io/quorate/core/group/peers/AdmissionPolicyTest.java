@@ -161,6 +161,7 @@ final class AdmissionPolicyTest {
 
     assertThat(n1.dial(n2)).isFalse();
     assertThat(new TestDirectory(N1, List.of()).dial(n2)).as("a leftover --join").isFalse();
+    n2.role = Role.LEADER;
     assertThat(n2.dial(new TestDirectory(N1, List.of()))).isTrue();
   }
 

@@ -321,6 +321,24 @@ final class OperatorMutantsTest implements MutantSuite {
             "emptyDirectoryWithTheS3FileDoesNotReplaceItEither",
             "without the committed"),
         MutantCase.story(
+            SourceMutant.named("let a leftover stop a group that has removed its name")
+                .replace("io.quorate.core.group.peers.HistoryCheck", "state.slot() == 0", "true"),
+            LeftoverGroupTest.class,
+            "itDoesNotStopAGroupThatHasShrunkToOneMember",
+            "second group"),
+        MutantCase.story(
+            SourceMutant.named("let a leftover admit a joining replica")
+                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!("),
+            LeftoverGroupTest.class,
+            "itDoesNotAdmitAJoiningReplica",
+            "joined the leftover"),
+        MutantCase.story(
+            SourceMutant.named("ignore the new address of a peer on S3")
+                .replace(ADMISSION, "keepsNoRecords ? sameGroup", "keepsNoRecords ? false"),
+            SkippedVoterTest.class,
+            "s3ReplicaWithASnapshotFollowsTheMovedPeerToo",
+            "a leader"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

@@ -107,7 +107,17 @@ final class SkippedVoterTest extends OperatorFixture {
 
   @Test
   void voterThatMissedAMoveAndASwitchFollowsTheMovedPeer() {
+    assertVoterFollowsTheMovedPeer(create("raft"));
+  }
+
+  @Test
+  void s3ReplicaWithASnapshotFollowsTheMovedPeerToo() {
     SimNode moved = create("raft");
+    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(moved));
+    assertVoterFollowsTheMovedPeer(moved);
+  }
+
+  private void assertVoterFollowsTheMovedPeer(SimNode moved) {
     SimNode other = add("n2", "b");
     SimNode skipped = add("n3", "c");
     fleet.stop(moved);

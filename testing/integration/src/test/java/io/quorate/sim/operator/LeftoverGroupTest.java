@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.sim.cluster.SimNode;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** One machine of a group that was created by mistake keeps calling the addresses in its file. */
+final class LeftoverGroupTest extends OperatorFixture {
+  private SimNode leftover(String name, String address) {
+    var members = new TreeMap<>(Map.of(NodeId.of("n1"), "a", NodeId.of("n2"), "b"));
+    return fleet.provision(
+        NodeId.of(name), address, new ConfigFile(members, false, inventory.backend, 0));
+  }
+
+  private void runFor(int seconds) {
+    fleet.world().runUntil(fleet.world().now() + seconds * Fleet.SECOND);
+  }
+
+  @Test
+  void itDoesNotStopAGroupThatHasShrunkToOneMember() {
+    SimNode last = create("raft");
+    SimNode removed = add("n2", "b");
+    admin.remove(removed);
+    admin.checker().stayQuietUntil(Long.MAX_VALUE);
+    List.of(last, removed).forEach(fleet::stop);
+    List<SimNode> second = List.of(leftover("n1", "a"), leftover("n2", "b"));
+    second.forEach(fleet::start);
+    runFor(3);
+    second.forEach(fleet::stop);
+
+    fleet.start(last);
+    fleet.start(second.getLast());
+    runFor(3);
+
+    assertThat(last.haltReason()).isNull();
+  }
+
+  @Test
+  void itDoesNotAdmitAJoiningReplica() {
+    SimNode leftover = leftover("n1", "a");
+    fleet.start(leftover);
+    runFor(1);
+    SimNode joiner = joining("n2", "b");
+    fleet.start(joiner);
+    runFor(3);
+
+    assertThat(joiner.membership().isMember()).as("joined the leftover").isFalse();
+  }
+}
