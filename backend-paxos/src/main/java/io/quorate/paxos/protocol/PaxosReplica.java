@@ -326,7 +326,11 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   private boolean isTooFarBehind(Prepare request) {
-    return request.last() + LAG_MAX < log.commit() || request.commit() < log.base().slot();
+    // A removed acceptor cannot lead instead, and the proposer may lack only its commit marker.
+    boolean mustRelyOnProposer =
+        !log.configurations().current().isVoter(self) && request.last() >= log.commit();
+    return request.last() + LAG_MAX < log.commit()
+        || (request.commit() < log.base().slot() && !mustRelyOnProposer);
   }
 
   /** Returns the reason for rejecting a Prepare request, or null if the request can be granted. */

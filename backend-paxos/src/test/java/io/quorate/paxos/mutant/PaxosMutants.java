@@ -225,6 +225,12 @@ final class PaxosMutants {
         "from.equals(state.leader())");
   }
 
+  /** Returns a mutant in which the only voter and the acceptor that it removed block each other. */
+  static SourceMutant removedAcceptorBlocksElection() {
+    return mutant(
+        "refuse the remaining voter for its commit marker", REPLICA, "!mustRelyOnProposer", "true");
+  }
+
   /**
    * Returns a mutant in which new voters take over without the entries that the old voters decided.
    */

@@ -204,6 +204,11 @@ final class PaxosMutantsTest implements MutantSuite {
             "recoveryQueriesJoiningMember",
             "n4 may hold"),
         story(
+            PaxosMutants.removedAcceptorBlocksElection(),
+            PromiseTest.class,
+            "removedAcceptorPromisesAProposerThatLacksOnlyItsCommitMarker",
+            "no other replica can lead"),
+        story(
             PaxosMutants.abandonedBallotNotReported(),
             ProposerTest.class,
             "reportsAbandonedBallotToRecoveringReplica",

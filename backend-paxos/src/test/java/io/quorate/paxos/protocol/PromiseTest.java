@@ -17,6 +17,8 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Memory;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.Nack;
@@ -24,6 +26,7 @@ import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -180,5 +183,20 @@ public final class PromiseTest {
           member,
           new RecoveryResponse(1, f.lastSentTo(member, RecoveryRequest.class).nonce(), last));
     }
+  }
+
+  @Test
+  public void removedAcceptorPromisesAProposerThatLacksOnlyItsCommitMarker() {
+    SnapshotRef snapshot =
+        PaxosFixture.snapshot(
+            PaxosFixture.entries(1, 1).getLast(), Configuration.ofVoters(List.of(N2)));
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist().advanceClock(5_000);
+
+    f.receive(N2, new Prepare(5, 1, 0, false)).persist();
+    assertThat(f.sentTo(N2, Promise.class)).as("slot 2 cannot be fetched").isEmpty();
+    f.receive(N2, new Prepare(5, 2, 0, false)).persist();
+    assertThat(f.sentTo(N2, Promise.class)).as("no other replica can lead").hasSize(1);
   }
 }
