@@ -495,6 +495,8 @@ final class BackendSwitchDriver implements Actor {
       }
       if (!canVote && !remote && empty && !directory.isWipedVoter(seal, status.members())) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
+        // A download that has failed may have come from another history.
+        source = null;
         switchTo(seal, status.backend(), null);
         return;
       }

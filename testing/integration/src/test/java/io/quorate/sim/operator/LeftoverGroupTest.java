@@ -3,15 +3,17 @@
 package io.quorate.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** One machine of a group that was created by mistake keeps calling the addresses in its file. */
+/** One machine of an abandoned group is still running. */
 final class LeftoverGroupTest extends OperatorFixture {
   private SimNode leftover(String name, String address) {
     var members = new TreeMap<>(Map.of(NodeId.of("n1"), "a", NodeId.of("n2"), "b"));
@@ -52,5 +54,32 @@ final class LeftoverGroupTest extends OperatorFixture {
     runFor(3);
 
     assertThat(joiner.membership().isMember()).as("joined the leftover").isFalse();
+  }
+
+  @Test
+  void failedDownloadFromItDoesNotDecideTheHistory() throws Exception {
+    SimNode survivor = create("raft");
+    add("n4", "d");
+    force(survivor);
+    SimNode old = add("n2", "b");
+    add("n3", "c");
+    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    SimNode joiner = joining("n3", "e");
+    force(survivor);
+    fleet.stop(survivor);
+    fleet.start(old);
+    fleet.start(joiner);
+    assertThat(
+            fleet
+                .world()
+                .runUntil(
+                    () -> Replicas.status(joiner).phase() == Phase.DOWNLOADING,
+                    fleet.world().now() + 20 * Fleet.SECOND))
+        .isTrue();
+
+    fleet.stop(old);
+    fleet.start(survivor);
+
+    assertThatCode(() -> admin.add(joiner, true)).doesNotThrowAnyException();
   }
 }

@@ -339,6 +339,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "s3ReplicaWithASnapshotFollowsTheMovedPeerToo",
             "a leader"),
         MutantCase.story(
+            SourceMutant.named("keep the history of a failed download")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendSwitchDriver",
+                    "source = null; switchTo(",
+                    "switchTo("),
+            LeftoverGroupTest.class,
+            "failedDownloadFromItDoesNotDecideTheHistory",
+            "has stopped"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",
