@@ -89,12 +89,15 @@ record AdmissionPolicy(
         : null;
   }
 
-  /** Returns true if the peer runs on the recorded directory. With S3, the group id must do. */
-  boolean isRecordedPeer() {
-    boolean keepsNoRecords = ours.usesObjectStore() || theirs.usesObjectStore();
+  /**
+   * Returns true if the peer runs on the recorded directory. An S3 replica has only the group id,
+   * which a copy of the group shares, so it relies on that only after its own log has ended.
+   */
+  boolean isRecordedPeer(boolean logRetired) {
     boolean sameGroup =
         ours.history().id().isKnown() && ours.history().id().equals(theirs.history().id());
-    return !theirs.excluded() && (keepsNoRecords ? sameGroup : ours.hasMet(theirs));
+    return !theirs.excluded()
+        && (ours.usesObjectStore() ? logRetired && sameGroup : ours.hasMet(theirs));
   }
 
   /** Returns true if the peer took its name in this history after the recorded directory did. */

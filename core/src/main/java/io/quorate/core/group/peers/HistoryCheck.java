@@ -87,12 +87,11 @@ record HistoryCheck(
     boolean atMemberAddress = dialed && state.committed().has(peer);
 
     // One old machine of a deleted group must not stop the group that now has its addresses.
-    // After a membership change, the missing record may only mean that the name was removed.
+    // A replica that is alone after a removal lacks the record only because of that removal.
     boolean knewThisAddress =
-        state.slot() == 0
-            && !ours.address().isEmpty()
+        !ours.address().isEmpty()
             && ours.address().equals(theirs.receiver().address())
-            && (theirs.leads() || state.committed().members().size() == 1);
+            && (theirs.leads() || (state.slot() == 0 && state.committed().members().size() == 1));
     if (theirs.usesObjectStore()) {
       // It keeps no records of directories, and can lead without any other replica.
       return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);

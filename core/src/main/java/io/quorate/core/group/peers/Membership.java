@@ -69,6 +69,7 @@ public final class Membership {
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
   private volatile @Nullable String waitReason;
   private volatile boolean levelZeroPeer;
+  private volatile boolean logRetired;
   private boolean historyDigests;
   private volatile String address = "";
   private LongSupplier monotonicNanos = () -> 0;
@@ -256,6 +257,11 @@ public final class Membership {
    */
   public List<Member> lastKnownMembers() {
     return configuration().members().stream().map(moved::relocate).toList();
+  }
+
+  /** Records that the object store has shown a backend switch that this replica missed. */
+  public void onLogRetired() {
+    logRetired = true;
   }
 
   /** Returns the {@link #configuration} with its slot. */
@@ -739,7 +745,9 @@ public final class Membership {
       moved.onDialed(from, theirs.address());
     } else if (verdict instanceof AdmissionPolicy.Accepted) {
       moved.forget(from);
-    } else if (verdict == null && policy.isRecordedPeer() && !connected.containsKey(from)) {
+    } else if (verdict == null
+        && policy.isRecordedPeer(logRetired)
+        && !connected.containsKey(from)) {
       moved.onCall(from, theirs.address());
     }
     if (verdict == null) {

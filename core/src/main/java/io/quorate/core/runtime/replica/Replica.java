@@ -183,6 +183,9 @@ public final class Replica implements AutoCloseable {
         components.observer(),
         (role, why) -> {
           components.metrics().roles().ended(role, why, wallMillis(components.clock()));
+          if (halt.stopReason() == StopReason.SWITCH_MISSED) {
+            components.storage().members().onLogRetired();
+          }
           generation.onChange().run();
           wakePeers();
           if (halt.isBucketLoss()) {

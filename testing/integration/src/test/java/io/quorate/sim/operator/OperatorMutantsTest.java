@@ -307,7 +307,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the leftover is a member"),
         MutantCase.story(
             SourceMutant.named("ask a moved peer about a switch at its old address")
-                .replace(Membership.class, "policy.isRecordedPeer()", "false"),
+                .replace(Membership.class, "policy.isRecordedPeer(logRetired)", "false"),
             SkippedVoterTest.class,
             "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
             "a leader"),
@@ -334,7 +334,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "joined the leftover"),
         MutantCase.story(
             SourceMutant.named("ignore the new address of a peer on S3")
-                .replace(ADMISSION, "keepsNoRecords ? sameGroup", "keepsNoRecords ? false"),
+                .replace(ADMISSION, "logRetired && sameGroup", "false"),
             SkippedVoterTest.class,
             "s3ReplicaWithASnapshotFollowsTheMovedPeerToo",
             "a leader"),
