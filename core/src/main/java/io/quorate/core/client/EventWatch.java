@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * duplicates after lost messages or a change of replica.
  */
 final class EventWatch implements Watch {
+  /** Lets a watch try all replicas of a usual group in turn, which spreads the load. */
+  private static final int FAILURES_BEFORE_LEADER = 5;
+
   private final LogClient client;
   private final GatewayDirectory directory;
   private final Clock clock;
@@ -58,6 +61,9 @@ final class EventWatch implements Watch {
   private boolean positionPredatesRecovery;
   private long resumeIndex; // The index after the last fetched event.
   private NodeId replica;
+  private int failures;
+  private boolean onDetour;
+  private @Nullable NodeId triedLeader;
   private @Nullable PollRequest pending;
   private long pauseUntilNanos;
 
@@ -314,6 +320,8 @@ final class EventWatch implements Watch {
     next = page.next();
     buffered.addAll(page.events());
     backoff.reset();
+    failures = 0;
+    triedLeader = null;
     replicasMissingEvents.clear();
     firstIndex = Long.MAX_VALUE;
   }
@@ -344,7 +352,16 @@ final class EventWatch implements Watch {
    * unreachable replicas for twice the attempt timeout.
    */
   private void failOver(long now) {
-    replica = client.calls().router().failOverWatch(replica);
+    ClientRouter router = client.calls().router();
+    replica = onDetour ? router.watchReplica() : router.failOverWatch(replica);
+    // Other calls may have found the leader behind a long list of replicas that do not serve.
+    failures++;
+    onDetour =
+        !onDetour && failures > FAILURES_BEFORE_LEADER && !router.leader().equals(triedLeader);
+    if (onDetour) {
+      replica = router.leader();
+      triedLeader = replica;
+    }
     pauseUntilNanos = now + backoff.next();
     if (replicasMissingEvents.containsAll(directory.nodes())
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {

@@ -119,6 +119,21 @@ class EventWatchTest {
   }
 
   @Test
+  void longSearchTriesThePresumedLeaderOnceAndThenContinues() throws InterruptedException {
+    var many = new FakeReplicas("n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8");
+    try (var other =
+        LogClient.start(many, host, host, ClientOptions.DEFAULT, new SplittableRandom(1))) {
+      Watch searching = other.watch(5);
+      for (String expected : List.of("n1", "n2", "n3", "n4", "n5", "n6", "n1", "n7", "n8")) {
+        assertThat(searching.next(Duration.ZERO)).isNull();
+        many.at(expected).takeOne().reject(RefusalCode.NOT_READY, null);
+        assertThat(searching.next(Duration.ZERO)).isNull();
+        host.advance(1_000);
+      }
+    }
+  }
+
+  @Test
   void brokenConnectionAndTimeoutStartASearchForMembers() throws InterruptedException {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().reject(RefusalCode.INDETERMINATE, null);
