@@ -38,8 +38,7 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
       return this;
     }
     // A late record may displace a newer directory, whose own record can still follow. That one may
-    // return, but no successor may settle for a lower stamp. A name that was added again starts at
-    // 0.
+    // return, but no successor may settle for a lower stamp. A new member starts at stamp 0.
     long floor = recorded.creationStamp() == 0 ? 0 : creationStamp() - (met == null ? 0 : 1);
     var logged =
         new MemberDirectory(

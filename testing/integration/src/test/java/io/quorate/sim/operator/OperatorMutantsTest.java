@@ -167,6 +167,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "locked out"),
         MutantCase.story(
             SourceMutant.named("admit a joining directory while recovering")
+                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!(")
                 .replace(Membership.class, "!state.isConfirmed()", "!isMember()")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
@@ -198,6 +199,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the announced slot"),
         MutantCase.story(
             SourceMutant.named("let any caller claim a recovering directory")
+                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!(")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsAnUnlistedCallerOfAnOldHistory",
