@@ -28,6 +28,9 @@ public record ApplyOptions(
   public static final ApplyOptions DEFAULT =
       new ApplyOptions(true, true, Duration.ofSeconds(30), List.of());
 
+  /** The default time for hashing the state, which fits into the 30 s that Kubernetes allows. */
+  public static final Duration SHUTDOWN_HASH_TIMEOUT = Duration.ofSeconds(15);
+
   /** Makes an immutable copy of the list. */
   public ApplyOptions {
     skipped = List.copyOf(skipped);

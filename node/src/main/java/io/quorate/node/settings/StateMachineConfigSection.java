@@ -4,7 +4,6 @@ package io.quorate.node.settings;
 
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CommandId;
-import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.node.config.ConfigSection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ public final class StateMachineConfigSection {
   public static Duration readShutdownHashTimeout(ConfigSection section) {
     return section.duration(
         "shutdown-hash-timeout",
-        ReplicaLifecycle.SHUTDOWN_HASH_TIMEOUT,
+        ApplyOptions.SHUTDOWN_HASH_TIMEOUT,
         Duration.ofMillis(500),
         Duration.ofDays(1));
   }

@@ -49,9 +49,6 @@ import org.slf4j.Logger;
 public final class ReplicaLifecycle implements AutoCloseable {
   private static final Logger LOG = ReplicaLogger.of(ReplicaLifecycle.class);
 
-  /** The default time for hashing the state, which fits into the 30 s that Kubernetes allows. */
-  public static final Duration SHUTDOWN_HASH_TIMEOUT = Duration.ofSeconds(15);
-
   /** How long closing waits for an object store request. Abandoning such a request is safe. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 

@@ -70,6 +70,7 @@ final class MovedMembersTest {
 
   @Test
   @ResourceLock(MultiProcessCluster.CPU)
+  @Tag("essential") // Also fails if a logger is created before serve has configured logging.
   void warnsIfAMovedReplicaReturnsToItsOldAddress() throws IOException {
     try (var group = MultiProcessCluster.start(directory, List.of("n1"), "backend = raft")) {
       String old = group.address("n1");

@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
@@ -175,7 +176,7 @@ final class NodeProcess {
         () ->
             node.lifecycle()
                 .prepareShutdown(
-                    ReplicaLifecycle.SHUTDOWN_HASH_TIMEOUT, () -> world.after(0, exit::run)));
+                    ApplyOptions.SHUTDOWN_HASH_TIMEOUT, () -> world.after(0, exit::run)));
   }
 
   void dispatchTo(int process, Runnable task) {
