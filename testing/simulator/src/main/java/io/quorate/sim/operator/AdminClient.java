@@ -67,6 +67,9 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         reconnect(inventory.voters());
       } else if (waited == 4 * ESCALATE_NANOS || waited == 8 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
+        if (inventory.leavingVoter != null) {
+          fleet.start(inventory.leavingVoter);
+        }
       } else if (waited > 0 && waited % (12 * ESCALATE_NANOS) == 0) {
         inventory.intact().stream().filter(SimNode::isUp).forEach(this::updateFileIfAdvised);
       } else if (fleet.world().now() >= deadlineNanos) {
@@ -168,10 +171,13 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   }
 
   void remove(SimNode member) {
+    boolean needed = inventory.voters().size() == 2 && inventory.voters().contains(member);
     inventory.members.remove(member.id());
     inventory.learners.remove(member.id());
     if (!fleet.backends().usesObjectStore(inventory.backend)) {
+      inventory.leavingVoter = needed ? member : null;
       changeMembers(new MemberChange.Remove(member.id()));
+      inventory.leavingVoter = null;
     } else {
       shutDown(member);
     }

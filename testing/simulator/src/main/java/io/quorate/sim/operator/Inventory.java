@@ -27,6 +27,9 @@ final class Inventory {
   /** The member that is being moved, and cannot be started, or null. */
   @Nullable SimNode inTransit;
 
+  /** The voter that is being removed, if its removal cannot commit without it, or null. */
+  @Nullable SimNode leavingVoter;
+
   /** The slot of the last membership change that the operator saw complete. */
   long changeSlot;
 
