@@ -58,6 +58,10 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
       }
       RemoteLogManager current = environment.remoteLog(directory.backend());
       currentLog = current == null ? null : current.id();
+      require(
+          current == null || currentLog != null,
+          "the object store reports that the group's log is missing. Check the bucket, and try"
+              + " again");
     } catch (IOException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }

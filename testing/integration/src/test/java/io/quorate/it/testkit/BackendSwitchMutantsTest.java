@@ -231,6 +231,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "lostDiskIsRememberedAcrossAnS3Generation",
             "may vote twice"),
         MutantCase.story(
+            SourceMutant.named("pass the checks without the id of the old log")
+                .replace(VALIDATOR, "current == null || currentLog != null", "true"),
+            BackendSwitchScenariosTest.class,
+            "checksFailWhileTheStoreReportsTheLogAsMissing",
+            "the checks have passed"),
+        MutantCase.story(
             SourceMutant.named("do not record the startup of an S3 replica")
                 .replace(GATEWAY, "owner.recordStart(replica);", ""),
             BackendSwitchScenariosTest.class,

@@ -4,6 +4,7 @@ package io.quorate.it.testkit;
 
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
@@ -435,6 +436,21 @@ public class BackendSwitchScenariosTest {
         s.puts(2, 3, 0);
         s.check();
       }
+    }
+  }
+
+  @Test
+  void checksFailWhileTheStoreReportsTheLogAsMissing() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      s.cluster().bucket().faults().deny("/root");
+
+      assertThatThrownBy(() -> group.checkSwitch("raft", List.of()), "the checks have passed")
+          .hasMessageContaining("the group's log is missing");
+
+      s.cluster().bucket().faults().admit("/root");
+      group.switchTo("raft");
+      s.check();
     }
   }
 
