@@ -62,7 +62,7 @@ final class EventWatch implements Watch {
   private long resumeIndex; // The index after the last fetched event.
   private NodeId replica;
   private int failures;
-  private boolean onDetour;
+  private boolean tryingLeader;
   private @Nullable NodeId triedLeader;
   private @Nullable PollRequest pending;
   private long pauseUntilNanos;
@@ -353,12 +353,12 @@ final class EventWatch implements Watch {
    */
   private void failOver(long now) {
     ClientRouter router = client.calls().router();
-    replica = onDetour ? router.watchReplica() : router.failOverWatch(replica);
+    replica = tryingLeader ? router.watchReplica() : router.failOverWatch(replica);
     // Other calls may have found the leader behind a long list of replicas that do not serve.
     failures++;
-    onDetour =
-        !onDetour && failures > FAILURES_BEFORE_LEADER && !router.leader().equals(triedLeader);
-    if (onDetour) {
+    tryingLeader =
+        !tryingLeader && failures > FAILURES_BEFORE_LEADER && !router.leader().equals(triedLeader);
+    if (tryingLeader) {
       replica = router.leader();
       triedLeader = replica;
     }

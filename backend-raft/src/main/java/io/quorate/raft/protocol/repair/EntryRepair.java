@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles damaged entries for which {@link LogRepair} cannot get an intact copy from any voter.
+ * Handles damaged entries for which {@link LogRepair} cannot get an intact copy from any member.
  *
  * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
  * the entry as absent to prove that it was never committed, it is discarded with all later entries.
@@ -74,7 +74,7 @@ public final class EntryRepair {
   }
 
   /**
-   * Requests the damaged entries from the next voter. Call this only when {@link
+   * Requests the damaged entries from the next member. Call this only when {@link
    * LogRepair#deadlineNanos} has passed.
    */
   public void tick(long loadId, Now now, Effects out) {

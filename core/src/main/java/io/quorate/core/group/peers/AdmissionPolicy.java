@@ -362,7 +362,7 @@ record AdmissionPolicy(
 
   /** Returns this replica's record with what the accepted peer has reported. */
   private MembershipRecord updatedRecord() {
-    MembershipRecord changed = wasTurnedAway() ? stored : afterAdmission();
+    MembershipRecord changed = isRejectingReply() ? stored : afterAdmission();
     if (theirs.admitsAt() >= 0
         && !stored.identity().isKnown()
         && (!theirs.history().ancestors().isEmpty() || stored.memberState().isJoinSlotUnknown())) {
@@ -376,7 +376,7 @@ record AdmissionPolicy(
    * Returns true if the peer has replied to this waiting directory without recording it. The reply
    * then lists the name as a member, but means another holder. Earlier releases send no addressee.
    */
-  private boolean wasTurnedAway() {
+  private boolean isRejectingReply() {
     return dialed
         && stored.directory().isWaiting()
         && !theirs.addressee().isEmpty()

@@ -303,7 +303,9 @@ final class OperatorMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("take a rejecting reply as an admission")
                 .replace(
-                    ADMISSION, "wasTurnedAway() ? stored : afterAdmission()", "afterAdmission()"),
+                    ADMISSION,
+                    "isRejectingReply() ? stored : afterAdmission()",
+                    "afterAdmission()"),
             WrongHolderTest.class,
             "leftoverThatTheLeaderRejectsDoesNotCountItselfAsAdmitted",
             "the leftover is a member"),
