@@ -30,8 +30,9 @@ final class PeerListener implements Transport.Listener {
   private final ReplicaEventQueue queue;
   private final Consumer<PeerSignal> sleep;
   private final Runnable onHandshake;
-  private final Runnable onDisconnect;
+  private final Runnable onPeerChange;
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
+  private volatile boolean metOtherBackend;
 
   PeerListener(
       Seat seat,
@@ -41,7 +42,7 @@ final class PeerListener implements Transport.Listener {
       ReplicaEventQueue queue,
       Consumer<PeerSignal> sleep,
       Runnable onHandshake,
-      Runnable onDisconnect) {
+      Runnable onPeerChange) {
     this.self = seat.self();
     members.setAddress(seat.address());
     this.members = members;
@@ -50,12 +51,16 @@ final class PeerListener implements Transport.Listener {
     this.queue = queue;
     this.sleep = sleep;
     this.onHandshake = onHandshake;
-    this.onDisconnect = onDisconnect;
+    this.onPeerChange = onPeerChange;
   }
 
   /** Returns true if the peer has completed a handshake and has not disconnected since. */
   boolean isConnected(NodeId peer) {
     return connected.containsKey(peer);
+  }
+
+  boolean hasMetOtherBackend() {
+    return metOtherBackend;
   }
 
   boolean isAnyConnected() {
@@ -106,6 +111,10 @@ final class PeerListener implements Transport.Listener {
     Greeting theirs = handshake.greeting();
     String rejectionReason = members.admit(from, handshake, dialed, compatible);
     onHandshake.run();
+    if (!compatible && rejectionReason == null) {
+      metOtherBackend = true;
+      onPeerChange.run();
+    }
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
     // the store still names it as the leader.
     if (compatible && rejectionReason == null && !from.equals(self)) {
@@ -131,7 +140,7 @@ final class PeerListener implements Transport.Listener {
     queue.receive(new Event.Disconnected(from));
     connected.remove(from);
     members.setConnected(from, false);
-    onDisconnect.run();
+    onPeerChange.run();
   }
 
   @Override

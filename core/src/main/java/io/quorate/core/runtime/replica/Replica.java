@@ -102,8 +102,8 @@ public final class Replica implements AutoCloseable {
    * @param number the number of backend switches that preceded the running backend
    * @param state the state at the newest snapshot if it is still in memory, or null to restore it
    * @param wasLeader whether this replica led the previous backend, and has just switched
-   * @param onChange called on any thread when the role changes, a peer disconnects, or the replica
-   *     is sealed or stopped
+   * @param onChange called on any thread when the role changes, a peer disconnects or runs another
+   *     backend, or the replica is sealed or stopped
    */
   public record Generation(
       int number, @Nullable Applier state, boolean wasLeader, Runnable onChange) {}
@@ -538,6 +538,11 @@ public final class Replica implements AutoCloseable {
     RoleChange current = role();
     NodeId leader = current.leader();
     return current.role() == Role.LEADER || (leader != null && peers.isConnected(leader));
+  }
+
+  /** Returns true if a peer has reported another backend or other settings since the start. */
+  public boolean hasMetOtherBackend() {
+    return peers.hasMetOtherBackend();
   }
 
   private boolean mayWinElection() {

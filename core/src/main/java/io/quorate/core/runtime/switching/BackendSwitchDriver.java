@@ -53,6 +53,8 @@ final class BackendSwitchDriver implements Actor {
   /** How long a sealed replica tries to verify its state before it fetches that of a peer. */
   private static final long VERIFY_WAIT_NANOS = 5_000_000_000L;
 
+  private static final long PROGRESS_WAIT_NANOS = 5_000_000_000L;
+
   /** How long each replica with a lower name has to create the new log, plus time at 10 MB/s. */
   private static final long CREATE_WAIT_NANOS = 3_000_000_000L;
 
@@ -79,6 +81,8 @@ final class BackendSwitchDriver implements Actor {
 
   private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
+  private long progressDeadlineNanos = NOT_SET;
+  private long progressSlot;
   private long retryNanos = Long.MIN_VALUE;
 
   /** The number of failed steps. It is used to pick another peer after a failed download. */
@@ -149,10 +153,14 @@ final class BackendSwitchDriver implements Actor {
       return leaveOldBackend(replica, snapshot, nowNanos);
     }
     long due = replica == null ? Long.MAX_VALUE : deleteOldLog(replica, nowNanos);
-    if (download == null && replica != null && replica.canReachLeader()) {
+    long stalledAtNanos = replica == null ? NOT_SET : progressDeadline(replica, nowNanos);
+    if (download == null
+        && replica != null
+        && replica.canReachLeader()
+        && nowNanos < stalledAtNanos) {
       leaderLostAtNanos = NOT_SET;
       problem = "";
-      return due;
+      return Math.min(due, stalledAtNanos);
     }
     // Wait for a normal election to finish before asking the peers whether they have switched.
     leaderLostAtNanos = Math.min(leaderLostAtNanos, nowNanos);
@@ -169,6 +177,21 @@ final class BackendSwitchDriver implements Actor {
     long pausedUntilNanos =
         replica != null && download == null ? peers.pausedUntilNanos() : nowNanos;
     return Math.min(due, Math.max(nowNanos + SLOW_POLL_NANOS, pausedUntilNanos));
+  }
+
+  /**
+   * Returns the time at which a replica with a leader asks its peers, unless it applies an entry
+   * first. It may need a peer that has switched, for example to repair a damaged entry.
+   */
+  private long progressDeadline(Replica replica, long nowNanos) {
+    long applied = replica.appliedSlot();
+    if (!replica.hasMetOtherBackend() || applied >= replica.lastSlot()) {
+      progressDeadlineNanos = NOT_SET;
+    } else if (progressDeadlineNanos == NOT_SET || applied != progressSlot) {
+      progressDeadlineNanos = nowNanos + PROGRESS_WAIT_NANOS;
+    }
+    progressSlot = applied;
+    return progressDeadlineNanos;
   }
 
   /** Starts the new backend as soon as the snapshot and the new log are durable. */

@@ -237,6 +237,12 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "checksFailWhileTheStoreReportsTheLogAsMissing",
             "the checks have passed"),
         MutantCase.story(
+            SourceMutant.named("rely on a leader that makes no progress")
+                .replace(DRIVER, "!replica.hasMetOtherBackend()", "true"),
+            BackendSwitchScenariosTest.class,
+            "groupWithADamagedSealFollowsThePeerThatHasSwitched",
+            "starts generation 1"),
+        MutantCase.story(
             SourceMutant.named("do not record the startup of an S3 replica")
                 .replace(GATEWAY, "owner.recordStart(replica);", ""),
             BackendSwitchScenariosTest.class,

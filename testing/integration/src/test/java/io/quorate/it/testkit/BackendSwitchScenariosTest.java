@@ -455,6 +455,35 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  void groupWithADamagedSealFollowsThePeerThatHasSwitched() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture(backend)) {
+        Scenario s = group.scenario;
+        SimNode switched = s.leader();
+        SimNode damaged = s.follower(1);
+        SimNode behind = s.follower(2);
+        s.crash(behind);
+        long sealSlot = switched.commitSlot() + 1;
+        group.requestSwitch(backend.equals("vsr") ? "raft" : "vsr");
+        s.until(() -> switched.commitSlot() >= sealSlot, TIMEOUT, "the seal is committed");
+        s.crash(damaged);
+        group.awaitGeneration(switched, 1);
+        s.crash(switched);
+        assertThat(damaged.disk().rotEntry(sealSlot, 1)).isTrue();
+        s.restart(damaged);
+        s.restart(behind);
+        s.run(Duration.ofSeconds(10));
+
+        s.restart(switched);
+
+        group.awaitGeneration(damaged, 1);
+        group.awaitGeneration(behind, 1);
+        s.check();
+      }
+    }
+  }
+
+  @Test
   void leaderThatWasWipedAfterTheChecksRejectsTheSeal() {
     try (var group = new BackendSwitchScenarioFixture("s3")) {
       Scenario s = group.scenario;
