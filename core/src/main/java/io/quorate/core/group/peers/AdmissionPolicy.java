@@ -331,6 +331,13 @@ record AdmissionPolicy(
       // The peer would count this replica's vote as that of the earlier holder, whose log it lacks.
       return new Rejected(self + " is still catching up, and " + peer + " has missed its addition");
     }
+    if (loss == null && ours.hasOtherInitialVoters(theirs)) {
+      return new Rejected(
+          ("%s was created with the members %s, but %s with %s. Correct quorate.members on the"
+                  + " replica that is wrong, and empty its data directory. If it replaces a lost"
+                  + " disk, recover it again")
+              .formatted(self, ours.initialVoters(), peer, theirs.initialVoters()));
+    }
     if (loss == null && isFirstCallToReplacement()) {
       return new Rejected(self + " replaces a lost disk, and accepts the next call of " + peer);
     }

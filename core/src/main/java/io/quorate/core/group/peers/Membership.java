@@ -672,7 +672,8 @@ public final class Membership {
                 && state.slot() < known.directory().slot())
             || known.mayHaveMissedHolder(self, to, latest),
         to.value(),
-        clearedBy);
+        clearedBy,
+        known.initialVoters(latest));
   }
 
   /** Returns the part of the handshake that every release understands. */

@@ -69,6 +69,13 @@ record MembershipRecord(
         && (!latest.isVoter(name) || latest.quorumHolds(voter -> !voter.equals(self)));
   }
 
+  /** See {@link PeerState#initialVoters}. */
+  List<NodeId> initialVoters(Configuration latest) {
+    List<NodeId> voters = memberState.committed().voters();
+    boolean unchanged = memberState.slot() == 0 && voters.equals(latest.voters());
+    return unchanged ? voters : List.of();
+  }
+
   MembershipRecord with(GroupHistory changed) {
     return new MembershipRecord(memberState, directory, starts, peers, changed, exclusion, ignored);
   }

@@ -27,6 +27,8 @@ import java.util.List;
  * @param addressee the name of the replica that the sender expects, or empty for earlier releases
  * @param clearedBy if the sender {@linkplain #isWipedVoter was wiped}, the peers that have reported
  *     no other directory under its name
+ * @param initialVoters the voters that the sender took from its configuration file, or an empty
+ *     list if it has joined or knows of a change
  */
 record PeerState(
     Greeting greeting,
@@ -39,7 +41,8 @@ record PeerState(
     boolean excluded,
     boolean behind,
     String addressee,
-    List<NodeId> clearedBy) {
+    List<NodeId> clearedBy,
+    List<NodeId> initialVoters) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -140,7 +143,23 @@ record PeerState(
         excluded,
         behind,
         addressee,
-        clearedBy);
+        clearedBy,
+        initialVoters);
+  }
+
+  /**
+   * Returns true if the two were created with different voters, whose quorums need not overlap.
+   * Replicas that already work together stay connected, so that an upgrade does not split them.
+   */
+  boolean hasOtherInitialVoters(PeerState other) {
+    boolean established =
+        hasMet(other)
+            || other.hasMet(this)
+            || (history.id().isKnown() && other.history.id().isKnown());
+    return !initialVoters.isEmpty()
+        && !other.initialVoters.isEmpty()
+        && !initialVoters.equals(other.initialVoters)
+        && (!established || isUnrecordedReplacement() || other.isUnrecordedReplacement());
   }
 
   boolean usesObjectStore() {
@@ -157,8 +176,8 @@ record PeerState(
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
     out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee);
-    out.putInt(clearedBy.size());
-    clearedBy.forEach(peer -> out.putText(peer.value()));
+    writeNames(out, clearedBy);
+    writeNames(out, initialVoters);
     return new Handshake(greeting, out.toBytes());
   }
 
@@ -181,6 +200,7 @@ record PeerState(
           false,
           false,
           "",
+          List.of(),
           List.of());
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
@@ -213,7 +233,13 @@ record PeerState(
         excluded,
         behind,
         hasMore ? in.getText() : "",
+        hasMore ? readNames(in) : List.of(),
         hasMore ? readNames(in) : List.of());
+  }
+
+  private static void writeNames(ByteWriter out, List<NodeId> names) {
+    out.putInt(names.size());
+    names.forEach(name -> out.putText(name.value()));
   }
 
   private static List<NodeId> readNames(ByteReader<IllegalArgumentException> in) {

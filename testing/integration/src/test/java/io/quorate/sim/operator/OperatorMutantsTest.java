@@ -352,6 +352,21 @@ final class OperatorMutantsTest implements MutantSuite {
             "failedDownloadFromItDoesNotDecideTheHistory",
             "has stopped"),
         MutantCase.story(
+            SourceMutant.named("connect replicas that were created with other voters")
+                .replace(ADMISSION, "ours.hasOtherInitialVoters(theirs)", "false"),
+            InitialMembersTest.class,
+            "raftReplicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected",
+            "commits with other voters"),
+        MutantCase.story(
+            SourceMutant.named("recover a lost disk with other voters")
+                .replace(
+                    "io.quorate.core.group.peers.PeerState",
+                    "|| isUnrecordedReplacement() || other.isUnrecordedReplacement()",
+                    ""),
+            InitialMembersTest.class,
+            "raftReplacementWithFewerVotersDoesNotRecover",
+            "the role with other voters"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

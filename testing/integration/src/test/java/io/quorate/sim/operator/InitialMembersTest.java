@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.port.Backend;
+import io.quorate.sim.cluster.SimNode;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The files of a new group disagree, and the replicas cannot compare them when they start. */
+final class InitialMembersTest extends OperatorFixture {
+  @Test
+  void raftReplicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected() {
+    replicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected("raft");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vsr", "paxos"})
+  void replicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected(String backend) {
+    ConfigFile file = provision(backend, "n1", "n2", "n3");
+    var more = new TreeMap<>(file.members());
+    more.put(NodeId.of("n4"), "host-n4");
+    SimNode wrong =
+        fleet.provision(
+            NodeId.of("n3"),
+            "host-n3",
+            new ConfigFile(more, false, file.backend(), file.history()));
+    fleet.start(wrong);
+    admin.sleep(Fleet.SECOND);
+    fleet.stop(wrong);
+    inventory.inTransit = inventory.members.get(wrong.id());
+    admin.awaitCaughtUp(inventory.intact().subList(0, 2));
+
+    fleet.start(wrong);
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(wrong.isUp()).isTrue();
+    assertThat(wrong.haltReason()).isNull();
+    assertThat(wrong.commitSlot()).as("commits with other voters").isZero();
+    inventory.inTransit = null;
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void raftReplacementWithFewerVotersDoesNotRecover() throws Backend.CannotRecover {
+    replacementWithFewerVotersDoesNotRecover("raft");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vsr", "paxos"})
+  void replacementWithFewerVotersDoesNotRecover(String backend) throws Backend.CannotRecover {
+    ConfigFile file = provision(backend, "n1", "n2", "n3", "n4", "n5");
+    inventory.intact().subList(0, 3).forEach(fleet::start);
+    admin.awaitCaughtUp(inventory.intact());
+    SimNode lost =
+        inventory.intact().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
+    var fewer = new TreeMap<>(file.members().headMap(NodeId.of("n5")));
+    SimNode wrong =
+        fleet.provision(
+            lost.id(),
+            Replicas.address(lost),
+            new ConfigFile(fewer, false, file.backend(), file.history()));
+    fleet.stop(lost);
+    new RecoveryTools(fleet, random).recoverLostDisk(wrong, 0);
+
+    fleet.start(wrong);
+    admin.sleep(30 * Fleet.SECOND);
+
+    assertThat(wrong.status().role()).as("the role with other voters").isEqualTo(Role.RECOVERING);
+    assertThat(loseDisk(wrong).membership().configuration().voters()).hasSize(5);
+  }
+
+  private ConfigFile provision(String backend, String... names) {
+    inventory.backend = fleet.backends().newDefaultSpec(backend);
+    inventory.beginHistory();
+    for (String name : names) {
+      inventory.members.put(NodeId.of(name), joining(name, "host-" + name));
+    }
+    ConfigFile file = inventory.currentFile();
+    inventory.intact().forEach(machine -> fleet.setFile(machine, file));
+    return file;
+  }
+}
