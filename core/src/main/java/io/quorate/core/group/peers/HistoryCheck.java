@@ -96,11 +96,11 @@ record HistoryCheck(
       // It keeps no records of directories, and can lead without any other replica.
       return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);
     }
-    // A peer drops its records when it removes a name, as a forced recovery does.
+    // A peer drops its records in a removal, a forced recovery and a switch from an object store.
     Admission claim = theirs.greeting().admission();
     if (atMemberAddress
         && stored.identity().isKnown()
-        && !claim.admits()
+        && !(claim.admits() && theirs.hasMet(ours))
         && (claim.slot() > 0 || !theirs.history().ancestors().isEmpty())) {
       return true;
     }

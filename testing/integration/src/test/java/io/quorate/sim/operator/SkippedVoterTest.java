@@ -75,6 +75,30 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(List.of(second, skipped)).as("a leader").anyMatch(SimNode::isLeader);
   }
 
+  @Test
+  void voterThatHasMetNoPeerSinceTheSwitchStopsASecondGroup() {
+    SimNode first = create("s3");
+    SimNode second = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.setPartitioned(skipped, true); // It learns of the switch from the bucket.
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(first, second));
+    admin.sleep(5 * Fleet.SECOND);
+    assertThat(Replicas.generation(skipped)).isEqualTo(1);
+    inventory.intact().forEach(fleet::stop);
+    for (SimNode lost : List.of(first, second)) {
+      SimNode empty = fleet.provision(lost.id(), Replicas.address(lost), inventory.currentFile());
+      inventory.substitutes.put(empty.id(), empty);
+      fleet.start(empty);
+    }
+    admin.sleep(3 * Fleet.SECOND);
+    assertThat(inventory.substitutes.values()).anyMatch(SimNode::isLeader);
+
+    admin.reconnect(List.of(skipped));
+    admin.sleep(Fleet.SECOND);
+
+    assertThat(inventory.substitutes.values()).as("the second group").allMatch(SimNode::isAside);
+  }
+
   private void assertEmptyDirectoryWaits(String backends, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
