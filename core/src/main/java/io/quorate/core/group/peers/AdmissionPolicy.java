@@ -331,11 +331,11 @@ record AdmissionPolicy(
       // The peer would count this replica's vote as that of the earlier holder, whose log it lacks.
       return new Rejected(self + " is still catching up, and " + peer + " has missed its addition");
     }
-    if (loss == null && ours.hasOtherInitialVoters(theirs)) {
+    if (loss == null && ours.hasDifferentInitialVoters(theirs)) {
       return new Rejected(
-          ("%s was created with the members %s, but %s with %s. Correct quorate.members on the"
-                  + " replica that is wrong, and empty its data directory. If it replaces a lost"
-                  + " disk, recover it again")
+          ("%s has the initial voters %s, but %s has %s. If this persists, correct"
+                  + " quorate.members on the new or recovering replica, move its data directory"
+                  + " aside, and set it up again")
               .formatted(self, ours.initialVoters(), peer, theirs.initialVoters()));
     }
     if (loss == null && isFirstCallToReplacement()) {

@@ -70,6 +70,7 @@ public final class Membership {
   private volatile @Nullable String waitReason;
   private volatile boolean levelZeroPeer;
   private volatile boolean logRetired;
+  private volatile boolean switched;
   private boolean historyDigests;
   private volatile String address = "";
   private LongSupplier monotonicNanos = () -> 0;
@@ -257,6 +258,11 @@ public final class Membership {
    */
   public List<Member> lastKnownMembers() {
     return configuration().members().stream().map(moved::relocate).toList();
+  }
+
+  /** Records that the group has switched its backend, so that its snapshots list the members. */
+  public void markSwitched() {
+    switched = true;
   }
 
   /** Records that the object store has shown a backend switch that this replica missed. */
@@ -673,7 +679,7 @@ public final class Membership {
             || known.mayHaveMissedHolder(self, to, latest),
         to.value(),
         clearedBy,
-        known.initialVoters(latest));
+        switched ? List.of() : known.initialVoters(latest));
   }
 
   /** Returns the part of the handshake that every release understands. */

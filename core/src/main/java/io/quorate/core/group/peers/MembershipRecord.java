@@ -72,7 +72,8 @@ record MembershipRecord(
   /** See {@link PeerState#initialVoters}. */
   List<NodeId> initialVoters(Configuration latest) {
     List<NodeId> voters = memberState.committed().voters();
-    boolean unchanged = memberState.slot() == 0 && voters.equals(latest.voters());
+    boolean unchanged =
+        memberState.slot() == 0 && memberState.joinSlot() == 0 && voters.equals(latest.voters());
     return unchanged ? voters : List.of();
   }
 

@@ -18,6 +18,14 @@ record PeerRecord(MemberDirectory directory, @Nullable Met met, String address) 
     return new PeerRecord(directory, changed, address);
   }
 
+  /** Returns true if this is what {@link RestoredMembershipWriter} records before any handshake. */
+  boolean isFromRestore() {
+    return !directory.isKnown()
+        && met != null
+        && met.last().generation() > 0
+        && met.last().number() == 1;
+  }
+
   /** Returns the highest creation stamp that the directory is known to have had. */
   long creationStamp() {
     return Math.max(directory.creationStamp(), met == null ? 0 : met.last().generation());

@@ -151,7 +151,7 @@ record PeerState(
    * Returns true if the two were created with different voters, whose quorums need not overlap.
    * Replicas that already work together stay connected, so that an upgrade does not split them.
    */
-  boolean hasOtherInitialVoters(PeerState other) {
+  boolean hasDifferentInitialVoters(PeerState other) {
     boolean established =
         hasMet(other)
             || other.hasMet(this)
@@ -159,7 +159,12 @@ record PeerState(
     return !initialVoters.isEmpty()
         && !other.initialVoters.isEmpty()
         && !initialVoters.equals(other.initialVoters)
-        && (!established || isUnrecordedReplacement() || other.isUnrecordedReplacement());
+        && (!established || isNewTo(other) || other.isNewTo(this));
+  }
+
+  /** Returns true if a recovery has prepared this directory, which then has a group id at once. */
+  private boolean isNewTo(PeerState other) {
+    return isUnrecordedReplacement() || other.receiver.isFromRestore();
   }
 
   boolean usesObjectStore() {

@@ -32,7 +32,7 @@ final class PeerListener implements Transport.Listener {
   private final Runnable onHandshake;
   private final Runnable onPeerChange;
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
-  private volatile boolean metOtherBackend;
+  private volatile boolean sawIncompatiblePeer;
 
   PeerListener(
       Seat seat,
@@ -59,8 +59,8 @@ final class PeerListener implements Transport.Listener {
     return connected.containsKey(peer);
   }
 
-  boolean hasMetOtherBackend() {
-    return metOtherBackend;
+  boolean hasSeenIncompatiblePeer() {
+    return sawIncompatiblePeer;
   }
 
   boolean isAnyConnected() {
@@ -112,7 +112,7 @@ final class PeerListener implements Transport.Listener {
     String rejectionReason = members.admit(from, handshake, dialed, compatible);
     onHandshake.run();
     if (!compatible && rejectionReason == null) {
-      metOtherBackend = true;
+      sawIncompatiblePeer = true;
       onPeerChange.run();
     }
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while

@@ -541,8 +541,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns true if a peer has reported another backend or other settings since the start. */
-  public boolean hasMetOtherBackend() {
-    return peers.hasMetOtherBackend();
+  public boolean hasSeenIncompatiblePeer() {
+    return peers.hasSeenIncompatiblePeer();
   }
 
   private boolean mayWinElection() {

@@ -180,12 +180,13 @@ final class BackendSwitchDriver implements Actor {
   }
 
   /**
-   * Returns the time at which a replica with a leader asks its peers, unless it applies an entry
-   * first. It may need a peer that has switched, for example to repair a damaged entry.
+   * Returns the time at which a replica with a leader asks its peers about a switch, unless it
+   * applies an entry first. It may need a peer that has switched, for example to repair a damaged
+   * entry.
    */
   private long progressDeadline(Replica replica, long nowNanos) {
     long applied = replica.appliedSlot();
-    if (!replica.hasMetOtherBackend() || applied >= replica.lastSlot()) {
+    if (!replica.hasSeenIncompatiblePeer() || applied >= replica.lastSlot()) {
       progressDeadlineNanos = NOT_SET;
     } else if (progressDeadlineNanos == NOT_SET || applied != progressSlot) {
       progressDeadlineNanos = nowNanos + PROGRESS_WAIT_NANOS;

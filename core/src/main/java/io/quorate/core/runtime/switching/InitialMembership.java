@@ -39,6 +39,9 @@ public record InitialMembership(
         file == null || (remote && generation == 0)
             ? Membership.unknown(self, startId)
             : Membership.read(file, self, defaults, startId);
+    if (generation > 0) {
+      stored.markSwitched();
+    }
     Kind kind;
     if (remote) {
       kind = snapshot == null ? Kind.EMPTY_CACHE : Kind.CACHE;

@@ -238,7 +238,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "the checks have passed"),
         MutantCase.story(
             SourceMutant.named("rely on a leader that makes no progress")
-                .replace(DRIVER, "!replica.hasMetOtherBackend()", "true"),
+                .replace(DRIVER, "!replica.hasSeenIncompatiblePeer()", "true"),
             BackendSwitchScenariosTest.class,
             "groupWithADamagedSealFollowsThePeerThatHasSwitched",
             "starts generation 1"),

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.port.Backend;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimNode;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,21 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The files of a new group disagree, and the replicas cannot compare them when they start. */
 final class InitialMembersTest extends OperatorFixture {
   @Test
-  void raftReplicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected() {
-    replicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected("raft");
+  void raftReplicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected() {
+    replicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected("raft");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "paxos"})
-  void replicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected(String backend) {
+  void replicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected(String backend) {
     ConfigFile file = provision(backend, "n1", "n2", "n3");
-    var more = new TreeMap<>(file.members());
-    more.put(NodeId.of("n4"), "host-n4");
-    SimNode wrong =
-        fleet.provision(
-            NodeId.of("n3"),
-            "host-n3",
-            new ConfigFile(more, false, file.backend(), file.history()));
+    SimNode wrong = fleet.provision(NodeId.of("n3"), "host-n3", withFourthVoter(file));
     fleet.start(wrong);
     admin.sleep(Fleet.SECOND);
     fleet.stop(wrong);
@@ -42,7 +38,7 @@ final class InitialMembersTest extends OperatorFixture {
 
     assertThat(wrong.isUp()).isTrue();
     assertThat(wrong.haltReason()).isNull();
-    assertThat(wrong.commitSlot()).as("commits with other voters").isZero();
+    assertThat(wrong.commitSlot()).as("commits with different voters").isZero();
     inventory.inTransit = null;
     admin.awaitCaughtUp(inventory.intact());
   }
@@ -72,8 +68,55 @@ final class InitialMembersTest extends OperatorFixture {
     fleet.start(wrong);
     admin.sleep(30 * Fleet.SECOND);
 
-    assertThat(wrong.status().role()).as("the role with other voters").isEqualTo(Role.RECOVERING);
+    assertThat(wrong.status().role())
+        .as("the role with different voters")
+        .isEqualTo(Role.RECOVERING);
     assertThat(loseDisk(wrong).membership().configuration().voters()).hasSize(5);
+  }
+
+  @Test
+  void replicaThatWasRestoredWithDifferentVotersIsRejected() throws Exception {
+    RecoveryTools.Backup backup = admin.backUp(create("vsr"));
+    inventory.intact().forEach(fleet::stop);
+    ConfigFile file = provision("vsr", "n1", "n2", "n3");
+    List<SimNode> right = inventory.intact().subList(0, 2);
+    SimNode wrong = inventory.intact().getLast();
+    fleet.setFile(wrong, withFourthVoter(file));
+    var tools = new RecoveryTools(fleet, random);
+    tools.restore(backup, right);
+    tools.restore(backup, List.of(wrong));
+
+    inventory.intact().forEach(fleet::start);
+    admin.sleep(10 * Fleet.SECOND);
+
+    assertThat(right).anyMatch(SimNode::isLeader);
+    assertThat(wrong.status().leader()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "paxos"})
+  void recoveredLeaderOfASwitchedGroupAdmitsTheNextReplacement(String backend)
+      throws Backend.CannotRecover {
+    create("vsr");
+    SimNode second = add("n2", "b");
+    SimNode third = add("n3", "c");
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    add("n4", "d");
+    SimNode fifth = add("n5", "e");
+    inventory.intact().forEach(admin::backUp);
+    fleet.stop(fifth); // The first replacement takes its voters from the file, not from the seal.
+    SimNode recovered = loseDisk(third);
+    fleet
+        .machines(SimNode::isLeader)
+        .forEach(leader -> leader.order(new AdminCommand.TransferLeadership(recovered.id())));
+    admin.await("the transfer", recovered::isLeader);
+
+    assertThat(loseDisk(second).status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  private static ConfigFile withFourthVoter(ConfigFile file) {
+    return new ConfigFile(
+        file.joining(NodeId.of("n4"), "host-n4").members(), false, file.backend(), file.history());
   }
 
   private ConfigFile provision(String backend, String... names) {

@@ -352,20 +352,24 @@ final class OperatorMutantsTest implements MutantSuite {
             "failedDownloadFromItDoesNotDecideTheHistory",
             "has stopped"),
         MutantCase.story(
-            SourceMutant.named("connect replicas that were created with other voters")
-                .replace(ADMISSION, "ours.hasOtherInitialVoters(theirs)", "false"),
+            SourceMutant.named("connect replicas that were created with different voters")
+                .replace(ADMISSION, "ours.hasDifferentInitialVoters(theirs)", "false"),
             InitialMembersTest.class,
-            "raftReplicaWithOtherVotersJoinsOnlyAfterItsFileIsCorrected",
-            "commits with other voters"),
+            "raftReplicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected",
+            "commits with different voters"),
         MutantCase.story(
-            SourceMutant.named("recover a lost disk with other voters")
+            SourceMutant.named("recover a lost disk with different voters")
                 .replace(
-                    "io.quorate.core.group.peers.PeerState",
-                    "|| isUnrecordedReplacement() || other.isUnrecordedReplacement()",
-                    ""),
+                    "io.quorate.core.group.peers.PeerState", "isUnrecordedReplacement() ||", ""),
             InitialMembersTest.class,
             "raftReplacementWithFewerVotersDoesNotRecover",
-            "the role with other voters"),
+            "the role with different voters"),
+        MutantCase.story(
+            SourceMutant.named("ignore a peer that has no records after a switch")
+                .replace(HISTORY, "!(claim.admits() && theirs.hasMet(ours))", "!claim.admits()"),
+            SkippedVoterTest.class,
+            "voterThatHasMetNoPeerSinceTheSwitchStopsASecondGroup",
+            "the second group"),
         MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
