@@ -42,6 +42,13 @@ public final class S3SimPlugin implements RemoteLogPlugin {
   }
 
   @Override
+  public RemoteLogManager defaultRemoteLog(
+      String prefix, GroupId group, BlockingContext context, SimRandom random) {
+    int partBytes = S3Config.defaults().snapshots().partBytes();
+    return new S3RemoteLogManager(new SimStoreProvider(context), prefix, group, partBytes, random);
+  }
+
+  @Override
   public BucketInvariant invariant(List<String> prefixes, LongConsumer onRetire) {
     return new MultiLogBucketInvariant(prefixes, onRetire);
   }

@@ -110,7 +110,7 @@ public final class BackendCatalog {
 
   /** Creates a backend. */
   public Backend backend(BackendSpec spec) {
-    if (spec.settings().isEmpty() || spec.settings().endsWith("/")) {
+    if (hasDefaults(spec)) {
       return usesObjectStore(spec)
           ? remote.defaultBackendAt(prefix(spec))
           : template(spec).ordinarily().create().apply(random(spec));
@@ -121,9 +121,16 @@ public final class BackendCatalog {
   /** Returns the backend's log in the object store, or null if it uses disks. */
   public @Nullable RemoteLogManager remoteLog(
       BackendSpec spec, RemoteLogPlugin.BlockingContext context, SimRandom random) {
-    return usesObjectStore(spec)
-        ? remote.remoteLog(prefix(spec), cluster.group(), context, random)
-        : null;
+    if (!usesObjectStore(spec)) {
+      return null;
+    }
+    return hasDefaults(spec)
+        ? remote.defaultRemoteLog(prefix(spec), cluster.group(), context, random)
+        : remote.remoteLog(prefix(spec), cluster.group(), context, random);
+  }
+
+  private static boolean hasDefaults(BackendSpec spec) {
+    return spec.settings().isEmpty() || spec.settings().endsWith("/");
   }
 
   SimBackend template(BackendSpec spec) {

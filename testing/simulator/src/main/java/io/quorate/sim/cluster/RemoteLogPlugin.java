@@ -39,6 +39,12 @@ public interface RemoteLogPlugin extends SimPlugin {
   RemoteLogManager remoteLog(
       String prefix, GroupId group, BlockingContext context, SimRandom random);
 
+  /** Returns the log with the settings of {@link #defaultBackendAt}. */
+  default RemoteLogManager defaultRemoteLog(
+      String prefix, GroupId group, BlockingContext context, SimRandom random) {
+    return remoteLog(prefix, group, context, random);
+  }
+
   /**
    * Returns an invariant that checks all logs at the given prefixes.
    *
