@@ -424,16 +424,15 @@ final class BackendSwitchDriver implements Actor {
       @Nullable Replica replica, Bucket bucket, NodeId name, BackendSwitchStatus peer) {
     LogSeal seal = offeredSeal(peer);
     LogState stored = directory.storedLog();
+    boolean settled = !directory.usesObjectStore() || accepted.contains(seal.id());
     var local =
         new MissedSwitchPolicy.Local(
             directory.generation(),
-            !directory.usesObjectStore()
-                || directory.predates(seal)
-                || accepted.contains(seal.id())
-                || (replica != null && replica.appliedSlot() > 0),
+            settled || directory.predates(seal) || (replica != null && replica.appliedSlot() > 0),
             stored,
             Math.max(stored == null ? 0 : stored.epoch(), replica == null ? 0 : replica.epoch()),
-            replica != null && replica.haltReason() != null);
+            replica != null && replica.haltReason() != null,
+            settled || owner.identity().equals(peer.identity()));
     return MissedSwitchPolicy.decide(local, bucket, seal, evidence(replica, name, peer));
   }
 

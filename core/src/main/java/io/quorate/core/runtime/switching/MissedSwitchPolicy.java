@@ -43,9 +43,15 @@ final class MissedSwitchPolicy {
    * @param log the remote log that it has used, or null if there is none or it is unknown
    * @param epoch the highest epoch that it has seen, or 0
    * @param halted whether its backend has halted, so that it no longer reads the bucket
+   * @param sameGroup whether it has compared the peer's group id with its own, or has no bucket
    */
   record Local(
-      int generation, boolean predatesSeal, @Nullable LogState log, long epoch, boolean halted) {}
+      int generation,
+      boolean predatesSeal,
+      @Nullable LogState log,
+      long epoch,
+      boolean halted,
+      boolean sameGroup) {}
 
   /**
    * What the peers report about the offered backend.
@@ -88,12 +94,13 @@ final class MissedSwitchPolicy {
     if (!seal.canFollowEpoch(local.epoch()) || (own != null && excludes(seal, own, local))) {
       return Decision.IGNORE_PEER;
     }
-    if (local.predatesSeal() || (own != null && names(seal, own))) {
+    if ((local.predatesSeal() && local.sameGroup()) || (own != null && names(seal, own))) {
       return Decision.FOLLOW_PEER;
     }
     // Successive logs have increasing epochs, so a lower one shows that the peer is ahead.
-    boolean sawEarlierEpoch = local.epoch() > 0 && local.epoch() < seal.epochFloor();
-    boolean safe = sawEarlierEpoch || voteSafe;
+    boolean isEarlier =
+        local.predatesSeal() || (local.epoch() > 0 && local.epoch() < seal.epochFloor());
+    boolean safe = isEarlier || voteSafe;
     return switch (bucket) {
       case Bucket.NotRead unused -> Decision.READ_BUCKET;
       // The store may have been shut down or emptied after the switch.
@@ -105,9 +112,7 @@ final class MissedSwitchPolicy {
         }
         // A replica that can read a live log finds any later seal in it.
         boolean peerIsLater =
-            log.retired()
-                ? sawEarlierEpoch || log.epoch() < seal.epochFloor()
-                : safe && local.halted();
+            log.retired() ? isEarlier || log.epoch() < seal.epochFloor() : safe && local.halted();
         yield peerIsLater && !excludes(seal, log, local)
             ? Decision.FOLLOW_PEER
             : Decision.IGNORE_PEER;

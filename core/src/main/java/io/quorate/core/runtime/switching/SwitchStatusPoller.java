@@ -59,6 +59,8 @@ final class SwitchStatusPoller {
   void poll(GroupIdentity identity, long nowNanos, long intervalNanos, LongSupplier pacer) {
     List<NodeId> peers = environment.peers();
     statuses.keySet().retainAll(peers);
+    // The replica may have learned its group id since a response arrived.
+    statuses.values().removeIf(status -> identity.conflictsWith(status.identity()));
     reservedNanos.keySet().retainAll(peers);
     for (NodeId peer : peers) {
       PendingPeerRequest call = calls.get(peer);

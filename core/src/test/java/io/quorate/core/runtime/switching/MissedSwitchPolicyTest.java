@@ -31,15 +31,15 @@ class MissedSwitchPolicyTest {
   private static final long LATER = FLOOR + 1;
   private static final long RESTORED = 1_700_000_000_000_000L;
 
-  private static final Local EMPTY = new Local(0, false, null, 0, false);
-  private static final Local HALTED = new Local(0, false, null, 0, true);
+  private static final Local EMPTY = new Local(0, false, null, 0, false, false);
+  private static final Local HALTED = new Local(0, false, null, 0, true, false);
   private static final Bucket NOT_READ = new Bucket.NotRead();
   private static final Bucket UNREADABLE = new Bucket.Unreadable("timed out");
 
   @Test
   void diskDecidesFirst() {
-    check(new Local(0, true, null, EARLIER, false), NOT_READ, 1, FOLLOW_PEER);
-    check(new Local(0, true, null, RESTORED, false), NOT_READ, 1, IGNORE_PEER);
+    check(new Local(0, true, null, EARLIER, false, true), NOT_READ, 1, FOLLOW_PEER);
+    check(new Local(0, true, null, RESTORED, false, true), NOT_READ, 1, IGNORE_PEER);
     check(withSnapshot(0, ENDED, EARLIER), NOT_READ, 1, FOLLOW_PEER);
     check(withSnapshot(0, OTHER, EARLIER), NOT_READ, 1, IGNORE_PEER);
     check(withSnapshot(1, OTHER, EARLIER), NOT_READ, 2, IGNORE_PEER);
@@ -51,6 +51,15 @@ class MissedSwitchPolicyTest {
     check(hasRead(OTHER, EARLIER), NOT_READ, 2, READ_BUCKET);
     check(EMPTY, NOT_READ, 1, READ_BUCKET);
     check(HALTED, NOT_READ, 1, READ_BUCKET);
+  }
+
+  @Test
+  void snapshotWithoutAGroupIdDoesNotOverruleALiveLog() {
+    var local = new Local(0, true, new LogState(OTHER, EARLIER, false), EARLIER, false, false);
+    check(local, NOT_READ, 2, READ_BUCKET);
+    check(local, live(OTHER), 2, IGNORE_PEER);
+    check(local, retired(OTHER, EARLIER), 2, FOLLOW_PEER);
+    check(local, UNREADABLE, 2, FOLLOW_PEER);
   }
 
   @Test
@@ -107,11 +116,11 @@ class MissedSwitchPolicyTest {
   }
 
   private static Local withSnapshot(int generation, UUID log, long epoch) {
-    return new Local(generation, true, new LogState(log, epoch, false), epoch, false);
+    return new Local(generation, true, new LogState(log, epoch, false), epoch, false, true);
   }
 
   private static Local hasRead(UUID log, long epoch) {
-    return new Local(0, false, new LogState(log, epoch, false), epoch, false);
+    return new Local(0, false, new LogState(log, epoch, false), epoch, false, false);
   }
 
   private static Bucket live(UUID log) {

@@ -57,7 +57,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                 "&& creationStamp > (greeting.recovering() ? 0 : known.creationStamp())");
     SourceMutant anyPeer =
         SourceMutant.named("let an empty S3 replica follow a peer without reading its bucket")
-            .replace(DRIVER, "|| directory.predates(seal)", "|| true")
+            .replace(DRIVER, "|| accepted.contains(seal.id())", "|| true")
             .replace(DRIVER, HAS_MET, "false");
     return List.of(
         scenario(

@@ -82,4 +82,33 @@ final class LeftoverGroupTest extends OperatorFixture {
 
     assertThatCode(() -> admin.add(joiner, true)).doesNotThrowAnyException();
   }
+
+  @Test
+  void restartingS3ReplicaDoesNotFollowItsSwitches() throws Exception {
+    RecoveryTools.Backup backup = admin.backUp(create("s3"));
+    SimNode restarting = restoreTwoToS3(backup);
+    restoreTwoToS3(backup); // A later restore has higher epochs, as does one with a fast clock.
+    for (String backend : List.of("raft", "s3")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    }
+    fleet.cluster().objectStore().faults().slow("/log/", Fleet.SECOND); // The id is in the log.
+
+    fleet.start(restarting);
+    runFor(5);
+
+    assertThat(Replicas.generation(restarting)).as("switches of another history").isZero();
+  }
+
+  private SimNode restoreTwoToS3(RecoveryTools.Backup backup) throws Exception {
+    inventory.intact().forEach(fleet::stop);
+    runFor(1);
+    inventory.backend = fleet.backends().newDefaultSpec("s3");
+    inventory.beginHistory();
+    for (SimNode machine : List.of(leftover("n1", "a"), leftover("n2", "b"))) {
+      inventory.members.put(machine.id(), machine);
+    }
+    new RecoveryTools(fleet, random).restore(backup, inventory.intact());
+    admin.awaitCaughtUp(inventory.intact());
+    return inventory.intact().getFirst();
+  }
 }

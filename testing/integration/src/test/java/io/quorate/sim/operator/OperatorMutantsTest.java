@@ -371,6 +371,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "voterThatHasMetNoPeerSinceTheSwitchStopsASecondGroup",
             "the second group"),
         MutantCase.story(
+            SourceMutant.named("follow a switch before the group id is known")
+                .replace(
+                    "io.quorate.core.runtime.switching.MissedSwitchPolicy",
+                    "local.sameGroup()",
+                    "true"),
+            LeftoverGroupTest.class,
+            "restartingS3ReplicaDoesNotFollowItsSwitches",
+            "switches of another history"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",
