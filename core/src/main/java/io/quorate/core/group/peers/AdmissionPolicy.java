@@ -307,6 +307,21 @@ record AdmissionPolicy(
         && !ours.hasMet(theirs);
   }
 
+  /**
+   * Returns true if the call may be a delayed one of a replacement that was lost in turn. With a
+   * fast clock, it would displace its successor. A running caller records the reply and calls
+   * again.
+   */
+  private boolean isFirstCallOfRivalReplacement() {
+    return !dialed
+        && theirs.isUnrecordedReplacement()
+        && !theirs.addressee().isEmpty()
+        && ours.receiver().met() != null
+        && ours.receiver().directory().creationStamp() > 0
+        && ours.receiver().directory().id() != theirs.directory().id()
+        && !theirs.hasMet(ours);
+  }
+
   private Verdict checkOwnDirectory() {
     DataLossDetector.Loss loss = DataLossDetector.compare(ours, theirs);
     LocalDirectory own = ours.directory();
@@ -340,6 +355,9 @@ record AdmissionPolicy(
     }
     if (loss == null && isFirstCallToReplacement()) {
       return new Rejected(self + " replaces a lost disk, and accepts the next call of " + peer);
+    }
+    if (loss == null && isFirstCallOfRivalReplacement()) {
+      return new Rejected(peer + " replaces a lost disk, and " + self + " accepts its next call");
     }
     if (loss == null) {
       return new Accepted(updatedRecord());

@@ -136,6 +136,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "peersThatReplyButRecordNothingDoNotKeepAReplacementFromRaisingAnEqualStamp",
             "the peers have recorded the new disk"),
         scenario(
+            SourceMutant.named("let a late call displace a replacement")
+                .replace(ADMISSION, "loss == null && isFirstCallOfRivalReplacement()", "false"),
+            "lateCallOfALostReplacementDoesNotDisplaceItsSuccessor",
+            "the rejection of the late call"),
+        scenario(
             SourceMutant.named("record a caller that may never get the reply")
                 .replace(ADMISSION, "loss == null && isFirstCallToReplacement()", "false"),
             "lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp",

@@ -192,6 +192,32 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
+  void lateCallOfALostReplacementDoesNotDisplaceItsSuccessor() {
+    Scenario s = Scenario.of(Backends.simulated("vsr").ordinarily()).level(0).start();
+    s.puts(1, 3, 0);
+    SimNode peer = s.leader();
+    SimNode node = s.follower(1);
+    s.isolate(node);
+    node.loseDisk();
+    node.start();
+    Handshake late = node.membership().handshake(peer.id());
+    node.clock().step(-Duration.ofDays(1).toNanos());
+    node.loseDisk();
+    s.heal();
+    s.untilEqual();
+    s.crash(node);
+
+    assertThat(peer.membership().admit(node.id(), late, false, true))
+        .as("the rejection of the late call")
+        .isNotNull();
+
+    s.restart(node);
+    s.puts(1, 3, 0);
+    s.untilEqual();
+    s.check();
+  }
+
+  @Test
   void framesOfAProcessThatEndedBeforeTheReplacementAreNoReplies() {
     Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).level(0).start();
     s.puts(1, 3, 0);
