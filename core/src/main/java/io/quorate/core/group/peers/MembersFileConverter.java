@@ -75,6 +75,14 @@ public final class MembersFileConverter {
     old = old.with(onlyVoter ? own.as(LocalDirectory.Status.WAITING, 0) : own.displaced());
   }
 
+  /** Makes peers without a record of this directory accept it only at the member's address. */
+  public void requireAdmission() {
+    LocalDirectory own = old.directory();
+    if (!own.isWaiting()) {
+      old = old.with(new LocalDirectory(own.id(), LocalDirectory.Status.WAITING, -1));
+    }
+  }
+
   /**
    * Gives an empty directory the history of a peer, whose snapshot may still have an ancestor's id.
    */

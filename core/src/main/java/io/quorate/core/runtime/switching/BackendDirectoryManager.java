@@ -279,6 +279,14 @@ final class BackendDirectoryManager {
         && (source != null || isSecondProcess(seal) || (mayBeDownloaded && !hasOldLog()))) {
       converter.markDisplaced(members.configuration().voters().size() == 1);
     }
+    if (!lostDisk
+        && !keepPeers
+        && !environment.usesObjectStore(target)
+        && !seal.checked().contains(self)
+        && hasOtherAddress(members.configuration())) {
+      // It may have been replaced, and the time in an object store has erased the evidence.
+      converter.requireAdmission();
+    }
     var pending =
         new BackendMetadata.Pending(
             snapshot == null ? LogBase.EMPTY : snapshot.base(),
@@ -297,6 +305,13 @@ final class BackendDirectoryManager {
         && checked != null
         && !checked.address().equals(environment.address())
         && membersFile().wasReplacedSinceCheck(seal);
+  }
+
+  private boolean hasOtherAddress(Configuration members) {
+    Member listed = members.member(self);
+    return listed != null
+        && !listed.address().isEmpty()
+        && !listed.address().equals(environment.address());
   }
 
   /** Returns true if the bucket still has the log, from which an empty directory gets the state. */

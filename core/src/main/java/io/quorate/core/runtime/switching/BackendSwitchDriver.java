@@ -470,6 +470,12 @@ final class BackendSwitchDriver implements Actor {
           status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
       return new Evidence(true, witnessed, voteSafe);
     }
+    if (members != null
+        && !members.isMember()
+        && !members.identity().isKnown()
+        && peers.mayHaveRivalWithLeader(status)) {
+      return new Evidence(true, false, voteSafe); // The replica could not leave the wrong backend.
+    }
     // A joining replica is never excluded. Later generations count too, so that waiting for one
     // peer does not make the replica follow another that is further behind.
     boolean atRisk =

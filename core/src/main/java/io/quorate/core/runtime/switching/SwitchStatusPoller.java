@@ -140,6 +140,15 @@ final class SwitchStatusPoller {
         && completedNanos.getOrDefault(peer, sinceNanos) - sinceNanos >= STABLE_LEADER_NANOS;
   }
 
+  /** Returns true if a peer has no leader, and a peer of another history may have one. */
+  boolean mayHaveRivalWithLeader(BackendSwitchStatus peer) {
+    return !peer.hasLeader()
+        && (!hasPolledAll()
+            || statuses.values().stream()
+                .filter(other -> other.hasLeader() && !other.isSupersededBy(statuses.values()))
+                .anyMatch(other -> other.identity().conflictsWith(peer.identity())));
+  }
+
   /** Discards all responses, including those that are still in flight. */
   void reset() {
     calls.clear();

@@ -111,4 +111,27 @@ final class LeftoverGroupTest extends OperatorFixture {
     admin.awaitCaughtUp(inventory.intact());
     return inventory.intact().getFirst();
   }
+
+  @Test
+  void joiningReplicaFollowsTheSwitchOfTheGroupThatHasALeader() {
+    create("raft");
+    SimNode old = add("n0", "d");
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    inventory.intact().forEach(fleet::stop);
+    create("raft");
+    add("n2", "b");
+    SimNode stopped = add("n0", "d");
+    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    fleet.stop(stopped);
+    fleet.start(old);
+    runFor(2);
+
+    SimNode joiner = joining("n3", "c");
+    fleet.start(joiner);
+    runFor(3);
+
+    assertThat(Replicas.status(joiner).backend().name())
+        .as("the joiner's backend")
+        .isEqualTo("paxos");
+  }
 }

@@ -380,6 +380,24 @@ final class OperatorMutantsTest implements MutantSuite {
             "restartingS3ReplicaDoesNotFollowItsSwitches",
             "switches of another history"),
         MutantCase.story(
+            SourceMutant.named("follow the switch of a leftover without a leader")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendSwitchDriver",
+                    "peers.mayHaveRivalWithLeader(status)",
+                    "false"),
+            LeftoverGroupTest.class,
+            "joiningReplicaFollowsTheSwitchOfTheGroupThatHasALeader",
+            "the joiner's backend"),
+        MutantCase.story(
+            SourceMutant.named("trust a directory from before S3 at any address")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "converter.requireAdmission();",
+                    ""),
+            SkippedVoterTest.class,
+            "removedMachineAtAnotherAddressDoesNotTakeItsName",
+            "the leader of the removed machine"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

@@ -99,6 +99,29 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(inventory.substitutes.values()).as("the second group").allMatch(SimNode::isAside);
   }
 
+  @Test
+  void removedMachineAtAnotherAddressDoesNotTakeItsName() {
+    SimNode first = create("raft");
+    SimNode second = add("n2", "b");
+    SimNode removed = add("n3", "d");
+    fleet.stop(removed);
+    admin.remove(removed);
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    for (String backend : List.of("s3", "paxos")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
+    }
+
+    fleet.start(removed);
+    admin.sleep(10 * Fleet.SECOND);
+
+    assertThat(Replicas.generation(removed)).isEqualTo(2);
+    assertThat(removed.status().leader()).as("the leader of the removed machine").isNull();
+    inventory.inTransit = null;
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
   private void assertEmptyDirectoryWaits(String backends, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
