@@ -308,7 +308,7 @@ record AdmissionPolicy(
   }
 
   /**
-   * Returns true if the call may be a delayed one of a replacement that was lost in turn. With a
+   * Returns true if the call may be a delayed handshake from an earlier replacement disk. With a
    * fast clock, it would displace its successor. A running caller records the reply and calls
    * again.
    */
@@ -441,7 +441,7 @@ record AdmissionPolicy(
         + evidence
         + ". If this persists, remove the member with 'quorate admin remove' and add it again, or"
         + " treat its disk as lost. If a new replica has contacted another group, empty its"
-        + " directory first"
+        + " directory first. If this machine was replaced, only shut it down"
         + Membership.SEE_DOCS;
   }
 

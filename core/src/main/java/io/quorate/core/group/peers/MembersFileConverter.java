@@ -78,7 +78,8 @@ public final class MembersFileConverter {
   /** Makes peers without a record of this directory accept it only at the member's address. */
   public void requireAdmission() {
     LocalDirectory own = old.directory();
-    if (!own.isWaiting()) {
+    // With a creation stamp, a waiting directory would count as the replacement of a lost disk.
+    if (!own.isWaiting() && old.starts().generation() == 0) {
       old = old.with(new LocalDirectory(own.id(), LocalDirectory.Status.WAITING, -1));
     }
   }

@@ -174,20 +174,23 @@ final class BackendDirectoryManager {
    * It recovers from the checked voters, which a switch requires to be a quorum.
    */
   private boolean isEmptySkippedVoter(LogSeal seal, Configuration members) {
-    // The store may also lie further back, if this voter has missed every switch since.
-    boolean fromStore =
-        seal.predecessorLog() != null
-            || (seal.generation() > 1 && !seal.knownStarts().containsKey(self));
     boolean skipped =
-        fromStore
-            && seal.members().quorumHolds(voter -> seal.checked().contains(voter))
-            && !seal.checked().contains(self);
+        wasSkippedAfterStore(seal)
+            && seal.members().quorumHolds(voter -> seal.checked().contains(voter));
     boolean empty =
         record == null
             && storedLog() == null
             && !membersFile().hasGroupId()
             && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
     return skipped && empty && needsRecoveryIfWiped(seal, members);
+  }
+
+  private boolean wasSkippedAfterStore(LogSeal seal) {
+    // The store may also lie further back, if this member has missed every switch since.
+    boolean fromStore =
+        seal.predecessorLog() != null
+            || (seal.generation() > 1 && !seal.knownStarts().containsKey(self));
+    return fromStore && !seal.checked().contains(self);
   }
 
   private boolean needsRecoveryIfWiped(LogSeal seal, Configuration members) {
@@ -282,9 +285,9 @@ final class BackendDirectoryManager {
     if (!lostDisk
         && !keepPeers
         && !environment.usesObjectStore(target)
-        && !seal.checked().contains(self)
-        && hasOtherAddress(members.configuration())) {
-      // It may have been replaced, and the time in an object store has erased the evidence.
+        && wasSkippedAfterStore(seal)
+        && hasDifferentAddress(members.configuration())) {
+      // It may have been replaced, and a switch from an object store discards the records.
       converter.requireAdmission();
     }
     var pending =
@@ -307,7 +310,7 @@ final class BackendDirectoryManager {
         && membersFile().wasReplacedSinceCheck(seal);
   }
 
-  private boolean hasOtherAddress(Configuration members) {
+  private boolean hasDifferentAddress(Configuration members) {
     Member listed = members.member(self);
     return listed != null
         && !listed.address().isEmpty()

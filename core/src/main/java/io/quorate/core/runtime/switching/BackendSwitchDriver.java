@@ -392,6 +392,13 @@ final class BackendSwitchDriver implements Actor {
     }
     if (bucket instanceof Bucket.Holds holds && !holds.log().retired()) {
       owner.resumeStoredBackend(); // If the log was sealed since, the replica will find the seal.
+    } else if (unproven != null && isJoiningWithoutGroupId(replica)) {
+      if (peers.hasPolledAll()) {
+        throw new IOException(
+            unproven.getKey()
+                + " reports a switch, but another peer has a leader in a different group."
+                + " Correct the addresses in quorate.members");
+      }
     } else if (unproven != null) {
       throw new IOException(
           ("this replica's data directory is empty or outdated, and no quorum has confirmed the"
@@ -470,11 +477,8 @@ final class BackendSwitchDriver implements Actor {
           status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
       return new Evidence(true, witnessed, voteSafe);
     }
-    if (members != null
-        && !members.isMember()
-        && !members.identity().isKnown()
-        && peers.mayHaveRivalWithLeader(status)) {
-      return new Evidence(true, false, voteSafe); // The replica could not leave the wrong backend.
+    if (isJoiningWithoutGroupId(replica) && peers.mayHaveRivalWithLeader(status)) {
+      return new Evidence(true, false, voteSafe); // A wrong switch cannot be undone.
     }
     // A joining replica is never excluded. Later generations count too, so that waiting for one
     // peer does not make the replica follow another that is further behind.
@@ -484,6 +488,11 @@ final class BackendSwitchDriver implements Actor {
                 .filter(peer -> peer.identity().equals(status.identity()) && isAhead(peer))
                 .anyMatch(peer -> peer.generation() >= status.generation() && wouldExclude(peer));
     return new Evidence(atRisk, unsealed || peers.hasStableLeader(name), voteSafe);
+  }
+
+  private static boolean isJoiningWithoutGroupId(@Nullable Replica replica) {
+    Membership members = replica == null ? null : replica.components().storage().members();
+    return members != null && !members.isMember() && !members.identity().isKnown();
   }
 
   /** Returns true if the peer's backend would stop this replica as wiped or as removed. */

@@ -43,7 +43,7 @@ final class MissedSwitchPolicy {
    * @param log the remote log that it has used, or null if there is none or it is unknown
    * @param epoch the highest epoch that it has seen, or 0
    * @param halted whether its backend has halted, so that it no longer reads the bucket
-   * @param sameGroup whether it has compared the peer's group id with its own, or has no bucket
+   * @param sameGroup whether the group ids match, the seal is already accepted, or it has no bucket
    */
   record Local(
       int generation,

@@ -122,6 +122,25 @@ final class SkippedVoterTest extends OperatorFixture {
     admin.awaitCaughtUp(inventory.intact());
   }
 
+  @Test
+  void removedMachineIsStillExcludedIfTheGroupNeverUsedS3() {
+    List<SimNode> others = List.of(create("raft"), add("n2", "b"));
+    SimNode removed = add("n3", "d");
+    fleet.stop(removed);
+    inventory.inTransit = removed;
+    for (String backend : List.of("vsr", "raft")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), others);
+    }
+    admin.remove(removed);
+    add("n3", "c");
+    others.forEach(admin::backUp);
+
+    fleet.start(removed);
+    admin.sleep(10 * Fleet.SECOND);
+
+    assertThat(removed.isAside()).isTrue();
+  }
+
   private void assertEmptyDirectoryWaits(String backends, Supplier<ConfigFile> file) {
     SimNode current = create("s3");
     SimNode stale = add("n2", "b");
