@@ -359,7 +359,7 @@ final class BackendSwitchDriver implements Actor {
   private void chooseSource(@Nullable Replica replica) throws IOException {
     List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
         peers.statuses().entrySet().stream()
-            .filter(peer -> isAhead(peer.getValue()))
+            .filter(peer -> isAhead(peer.getValue()) && !mayRepeatVotesWith(peer.getValue()))
             .sorted(Comparator.comparingInt(peer -> -peer.getValue().generation()))
             .toList();
     Bucket bucket = new Bucket.NotRead();
@@ -420,6 +420,13 @@ final class BackendSwitchDriver implements Actor {
         && !peer.isSupersededBy(peers.statuses().values())
         && snapshot != null
         && LogSeal.generationOf(LogSeal.of(snapshot)) == peer.generation();
+  }
+
+  /** Returns true if this directory is empty, and the group may have left the peer's backend. */
+  private boolean mayRepeatVotesWith(BackendSwitchStatus peer) {
+    return !owner.identity().isKnown()
+        && !environment.usesObjectStore(peer.backend())
+        && peers.mayBeOutdated(peer);
   }
 
   /** Differs from {@link BackendSwitchStatus#seal} if the peer has applied a further seal. */

@@ -149,6 +149,14 @@ final class SwitchStatusPoller {
                 .anyMatch(other -> other.identity().conflictsWith(peer.identity())));
   }
 
+  /** Returns true if another peer reports a later generation, or may be about to. */
+  boolean mayBeOutdated(BackendSwitchStatus peer) {
+    return (!peer.hasLeader() && !hasPolledAll())
+        || statuses.values().stream()
+            .anyMatch(other ->
+                other.identity().equals(peer.identity()) && other.generation() > peer.generation());
+  }
+
   /** Discards all responses, including those that are still in flight. */
   void reset() {
     calls.clear();

@@ -141,6 +141,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "lateCallOfALostReplacementDoesNotDisplaceItsSuccessor",
             "the rejection of the late call"),
         scenario(
+            SourceMutant.named("let an empty replica follow the first peer that answers")
+                .replace(DRIVER, "peers.mayBeOutdated(peer)", "false"),
+            "voterThatWasWipedOnS3WaitsForThePeerWithTheLaterBackend",
+            "without the committed"),
+        scenario(
             SourceMutant.named("record a caller that may never get the reply")
                 .replace(ADMISSION, "loss == null && isFirstCallToReplacement()", "false"),
             "lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp",

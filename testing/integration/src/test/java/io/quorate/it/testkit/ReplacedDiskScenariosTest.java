@@ -446,6 +446,37 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
+  void voterThatWasWipedOnS3WaitsForThePeerWithTheLaterBackend() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimNode current = s.leader();
+      SimNode outdated = s.follower(1);
+      SimNode wiped = s.follower(2);
+      wiped.crash();
+      group.switchTo("raft");
+      outdated.crash(); // It has no record of the voter that will be wiped.
+      wiped.start();
+      group.awaitGeneration(wiped, 1);
+      s.puts(2, 3, 0);
+      group.switchTo("s3");
+      wiped.wipe();
+      wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
+      s.isolate(current);
+
+      outdated.start();
+      wiped.start();
+      s.run(Duration.ofMillis(1_500));
+
+      assertThat(group.status(wiped).generation())
+          .as("the generation of the empty replica")
+          .isZero();
+      s.heal();
+      s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
+      s.check();
+    }
+  }
+
+  @Test
   void voterThatWasWipedOnS3CompletesAQuorumAfterTheSwitch() {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("s3")) {
