@@ -9,6 +9,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.fault.HealthyQuorum;
 import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.LoadProfile;
@@ -27,6 +28,7 @@ final class SleepExtension implements SimulationExtension {
   private static final long FAILOVER_NANOS = 25_000 * MILLI;
 
   private final boolean mustSleep;
+  private final long lastRollbackNanos;
   private final SimCluster cluster;
   private final World world;
   private final SimRandom random;
@@ -41,6 +43,12 @@ final class SleepExtension implements SimulationExtension {
             && !plan.has(SimFeature.SWITCH)
             && plan.quorum() == 0
             && run.workload() instanceof KvWorkload;
+    lastRollbackNanos =
+        plan.faults().stream()
+            .filter(fault -> fault.kind() == FaultKind.ROLL_BACK)
+            .mapToLong(fault -> fault.atNanos() + fault.forNanos())
+            .max()
+            .orElse(0);
     cluster = run.cluster();
     world = cluster.world();
     random = world.random("sleep");
@@ -86,7 +94,10 @@ final class SleepExtension implements SimulationExtension {
   public void finish() {
     if (mustSleep) {
       // A replica that has lost data counts as failed, so the leader must not fail before that
-      // ends.
+      // ends. A rollback can still be pending after the other faults have ended.
+      if (world.now() <= lastRollbackNanos) {
+        world.runUntil(lastRollbackNanos + SAMPLE_NANOS);
+      }
       SimulationExtension.await(world, TIMEOUT_NANOS, this::describeRecoveringReplica);
       SimulationExtension.await(
           world, TIMEOUT_NANOS, () -> isLeaderAsleep() ? null : "the idle group does not sleep");
