@@ -485,6 +485,19 @@ public final class Oracle {
     return entry(slot);
   }
 
+  /**
+   * Returns true if a replica outside the entry's quorum obeys a leader from before the commit. It
+   * cannot know that a later leader has committed the entry, as in figure 8 of the Raft paper.
+   */
+  private boolean isOverwrittenByEarlierLeader(NodeId node, Entry entry, DurableWrite write) {
+    long writerEpoch = write.append().isEmpty() ? 0 : write.append().getLast().epoch();
+    Configuration members = committedMembers != null ? committedMembers : configurations.get(node);
+    return entry.epoch() < writerEpoch
+        && writerEpoch < commitEpochs.get((int) entry.slot() - 1)
+        && members != null
+        && members.quorumHolds(voter -> !voter.equals(nameOf(node)) && holds(voter, entry));
+  }
+
   /** Checks that a durable write discards no committed entry. */
   public void onDurable(NodeId node, DurableWrite write, List<Entry> discarded) {
     world.tell(TraceKind.PERSIST, node.value(), null, describe(write), write.token());
@@ -496,7 +509,9 @@ public final class Oracle {
       }
       conflict = true;
       Entry known = entry(entry.slot());
-      if (known != null && known.hash().equals(entry.hash())) {
+      if (known != null
+          && known.hash().equals(entry.hash())
+          && !isOverwrittenByEarlierLeader(node, entry, write)) {
         world.fail(Violation.Kind.NOT_DURABLE, node + " discards the committed " + entry);
       }
     }
