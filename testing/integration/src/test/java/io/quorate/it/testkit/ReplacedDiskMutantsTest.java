@@ -51,6 +51,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
     SourceMutant anyStamp =
         SourceMutant.named("give the name to a recovering directory with any creation stamp")
             .replace(ADMISSION, "DataLossDetector.needsNewCreationStamp(theirs, ours)", "false")
+            .replace(ADMISSION, "loss == null && isFirstCallOfRivalReplacement()", "false")
             .replace(
                 DETECTOR,
                 "&& creationStamp > known.creationStamp()",

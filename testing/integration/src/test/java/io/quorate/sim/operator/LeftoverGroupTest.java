@@ -119,8 +119,8 @@ final class LeftoverGroupTest extends OperatorFixture {
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
     inventory.intact().forEach(fleet::stop);
     create("raft");
-    add("n2", "b");
-    SimNode stopped = add("n0", "d");
+    SimNode stopped = joining("n0", "d");
+    admin.add(stopped, /* learner= */ true);
     admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
     fleet.stop(stopped);
     fleet.start(old);
