@@ -4,6 +4,7 @@ package io.quorate.s3.backup;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
@@ -108,14 +109,18 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       StoredRoot root = readRootOrFailQuickly(store);
       return root == null
           ? null
-          : new LogState(root.manifest.group(), root.manifest.epoch(), root.manifest.isRetired());
+          : new LogState(
+              root.manifest.group(),
+              root.manifest.epoch(),
+              root.manifest.isRetired(),
+              root.manifest.retiredBy());
     }
   }
 
   @Override
   public @Nullable LogState lastSeen(byte[] hardState) {
     HardState seen = HardState.decode(hardState);
-    return seen.version() == 0 ? null : new LogState(seen.group(), seen.epoch(), false);
+    return seen.version() == 0 ? null : LogState.live(seen.group(), seen.epoch());
   }
 
   @Override
@@ -249,10 +254,15 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void retire(UUID id, String successor) throws IOException {
+    retire(id, successor, GroupIdentity.UNKNOWN);
+  }
+
+  @Override
+  public void retire(UUID id, String successor, GroupIdentity group) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
       BlockingObjectStoreClient blockingStore =
           BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
-      RootManifest tombstone = writeTombstone(id, successor, blockingStore);
+      RootManifest tombstone = writeTombstone(id, successor, group, blockingStore);
       if (tombstone != null) {
         new RetiredLogCleaner(blockingStore, keys, tombstone).run();
       }
@@ -264,7 +274,8 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * does not exist.
    */
   private @Nullable RootManifest writeTombstone(
-      UUID id, String successor, BlockingObjectStoreClient blockingStore) throws IOException {
+      UUID id, String successor, GroupIdentity group, BlockingObjectStoreClient blockingStore)
+      throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
       StoredRoot root = lastRootOf(id, readExpectedRoot(blockingStore), blockingStore);
       if (root == null) {
@@ -273,7 +284,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       if (root.manifest.isRetired()) {
         return root.manifest;
       }
-      RootManifest tombstone = root.manifest.toTombstone(randomId(), successor);
+      RootManifest tombstone = root.manifest.toTombstone(randomId(), successor, group);
       if (compareAndSet(root, tombstone, blockingStore)) {
         return tombstone;
       }

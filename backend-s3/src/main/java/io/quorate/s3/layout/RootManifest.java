@@ -5,6 +5,7 @@ package io.quorate.s3.layout;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import java.util.ArrayList;
 import java.util.List;
@@ -349,10 +350,10 @@ public record RootManifest(
 
   /**
    * Returns the tombstone that replaces this root when the group has switched to another log. The
-   * name of the next backend is stored in the leader field, so that the format is unchanged and
-   * older releases can still decode it.
+   * name of the next backend and the group id are stored in the leader field, so that the format is
+   * unchanged and older releases can still decode it.
    */
-  public RootManifest toTombstone(UUID newNonce, String successor) {
+  public RootManifest toTombstone(UUID newNonce, String successor, GroupIdentity retiredBy) {
     String label = successor.matches("[\\w-]{1,64}") ? successor : "unknown";
     return new RootManifest(
         name,
@@ -360,7 +361,7 @@ public record RootManifest(
         newNonce,
         version + 1,
         epoch,
-        new LeaderId(NodeId.of(label), newNonce),
+        new LeaderId(NodeId.of(label), new UUID(0, retiredBy.value())),
         segments,
         snapshot,
         previousSnapshot,
@@ -377,6 +378,13 @@ public record RootManifest(
    */
   public boolean isRetired() {
     return state == GroupState.TOMBSTONE;
+  }
+
+  /** Returns the group id in a tombstone. Earlier releases stored the nonce in its place. */
+  public GroupIdentity retiredBy() {
+    return isRetired() && !leader.runId().equals(nonce)
+        ? new GroupIdentity(leader.runId().getLeastSignificantBits())
+        : GroupIdentity.UNKNOWN;
   }
 
   /**

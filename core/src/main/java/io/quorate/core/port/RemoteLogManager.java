@@ -3,6 +3,7 @@
 package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +22,14 @@ public interface RemoteLogManager {
    * A log at the time when its root was read.
    *
    * @param epoch the log's last epoch at that time
+   * @param retiredBy the id of the group that retired the log, if that is known
    */
-  record LogState(UUID id, long epoch, boolean retired) {}
+  record LogState(UUID id, long epoch, boolean retired, GroupIdentity retiredBy) {
+    /** Returns the state of a log that is not retired. */
+    public static LogState live(UUID id, long epoch) {
+      return new LogState(id, epoch, false, GroupIdentity.UNKNOWN);
+    }
+  }
 
   /**
    * Returns true if both logs are known to be at the same location in the same object store. Does
@@ -46,7 +53,7 @@ public interface RemoteLogManager {
    */
   default @Nullable LogState state() throws IOException {
     UUID id = id();
-    return id == null ? null : new LogState(id, 0, false);
+    return id == null ? null : LogState.live(id, 0);
   }
 
   /**
@@ -107,4 +114,9 @@ public interface RemoteLogManager {
    * @throws IOException if the store fails; calling this method again completes the work
    */
   void retire(UUID id, String successor) throws IOException;
+
+  /** Retires a log, and records the group's id for {@link LogState#retiredBy}. */
+  default void retire(UUID id, String successor, GroupIdentity group) throws IOException {
+    retire(id, successor);
+  }
 }

@@ -312,7 +312,7 @@ record AdmissionPolicy(
    * fast clock, it would displace its successor. A running caller records the reply and calls
    * again.
    */
-  private boolean isFirstCallOfRivalReplacement() {
+  private boolean isFirstCallOfSecondReplacement() {
     return !dialed
         && theirs.isUnrecordedReplacement()
         && !theirs.addressee().isEmpty()
@@ -356,7 +356,7 @@ record AdmissionPolicy(
     if (loss == null && isFirstCallToReplacement()) {
       return new Rejected(self + " replaces a lost disk, and accepts the next call of " + peer);
     }
-    if (loss == null && isFirstCallOfRivalReplacement()) {
+    if (loss == null && isFirstCallOfSecondReplacement()) {
       return new Rejected(peer + " replaces a lost disk, and " + self + " accepts its next call");
     }
     if (loss == null) {

@@ -147,7 +147,7 @@ final class BackendDirectoryManager {
     RemoteLogManager log = environment.remoteLog(backend());
     BackendMetadata current = record;
     if (log != null && current != null) {
-      return new RemoteLogManager.LogState(current.seal().id(), current.seal().epochFloor(), false);
+      return RemoteLogManager.LogState.live(current.seal().id(), current.seal().epochFloor());
     }
     return log == null || initialHardState == null ? null : log.lastSeen(initialHardState);
   }

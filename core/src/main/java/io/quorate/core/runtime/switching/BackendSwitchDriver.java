@@ -447,7 +447,8 @@ final class BackendSwitchDriver implements Actor {
             Math.max(stored == null ? 0 : stored.epoch(), replica == null ? 0 : replica.epoch()),
             replica != null && replica.haltReason() != null,
             settled || owner.identity().equals(peer.identity()));
-    return MissedSwitchPolicy.decide(local, bucket, seal, evidence(replica, name, peer));
+    return MissedSwitchPolicy.decide(
+        local, bucket, seal, peer.history(), evidence(replica, name, peer));
   }
 
   private Bucket readBucket() {
@@ -484,7 +485,7 @@ final class BackendSwitchDriver implements Actor {
           status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
       return new Evidence(true, witnessed, voteSafe);
     }
-    if (isJoiningWithoutGroupId(replica) && peers.mayHaveRivalWithLeader(status)) {
+    if (isJoiningWithoutGroupId(replica) && peers.mayOtherHistoryHaveLeader(status)) {
       return new Evidence(true, false, voteSafe); // A wrong switch cannot be undone.
     }
     // A joining replica is never excluded. Later generations count too, so that waiting for one
@@ -615,7 +616,7 @@ final class BackendSwitchDriver implements Actor {
     }
     // A committed entry after the seal proves that the new backend has stored the whole state.
     if (replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()) {
-      cleaner.start(seal, nowNanos);
+      cleaner.start(seal, owner.identity(), nowNanos);
     }
     return nowNanos + SLOW_POLL_NANOS;
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The replica could then vote for a second time in the peer's backend.
  *
  * <p>The disk is consulted first, then the bucket, and the other peers only if the bucket cannot be
- * read. Log ids take precedence over epochs, because the epochs of a restored group depend on a
- * clock.
+ * read. Log ids and group ids take precedence over epochs, because the epochs of a restored group
+ * depend on a clock.
  *
  * <p>With any backend, a wrong peer can get a replica without data excluded for good. If such a
  * replica could not help the peer to a quorum, it waits until the backend is shown to be current.
@@ -81,15 +82,18 @@ final class MissedSwitchPolicy {
    * Decides about one peer.
    *
    * @param seal the seal in the snapshot that the peer offers
+   * @param history the peer's history
    */
-  static Decision decide(Local local, Bucket bucket, LogSeal seal, Evidence evidence) {
-    Decision decision = compareLogs(local, bucket, seal, evidence.voteSafe());
+  static Decision decide(
+      Local local, Bucket bucket, LogSeal seal, GroupHistory history, Evidence evidence) {
+    Decision decision = compareLogs(local, bucket, seal, history, evidence.voteSafe());
     return decision == Decision.FOLLOW_PEER && evidence.atRisk() && !evidence.current()
         ? Decision.WAIT_FOR_QUORUM
         : decision;
   }
 
-  private static Decision compareLogs(Local local, Bucket bucket, LogSeal seal, boolean voteSafe) {
+  private static Decision compareLogs(
+      Local local, Bucket bucket, LogSeal seal, GroupHistory history, boolean voteSafe) {
     LogState own = local.log();
     if (!seal.canFollowEpoch(local.epoch()) || (own != null && excludes(seal, own, local))) {
       return Decision.IGNORE_PEER;
@@ -110,6 +114,9 @@ final class MissedSwitchPolicy {
         if (names(seal, log)) {
           yield Decision.FOLLOW_PEER;
         }
+        if (!mayContinue(history, log)) {
+          yield Decision.IGNORE_PEER;
+        }
         // A replica that can read a live log finds any later seal in it.
         boolean peerIsLater =
             log.retired() ? isEarlier || log.epoch() < seal.epochFloor() : safe && local.halted();
@@ -118,6 +125,12 @@ final class MissedSwitchPolicy {
             : Decision.IGNORE_PEER;
       }
     };
+  }
+
+  /** Returns false if the log was retired by neither this history nor one of its ancestors. */
+  private static boolean mayContinue(GroupHistory history, LogState log) {
+    return !history.id().conflictsWith(log.retiredBy())
+        || history.ancestors().contains(log.retiredBy());
   }
 
   /** Returns true if the seal ended or started the log. */

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ReplicaLogger;
@@ -29,11 +30,11 @@ final class OldLogCleaner {
   }
 
   /** Starts deleting the log that a seal ended, unless an attempt is running or failed recently. */
-  void start(LogSeal seal, long nowNanos) {
+  void start(LogSeal seal, GroupIdentity group, long nowNanos) {
     if (!busy && (problem.isEmpty() || nowNanos >= retryNanos)) {
       retryNanos = nowNanos + RETRY_NANOS;
       busy = true;
-      if (!worker.offer(() -> delete(seal))) {
+      if (!worker.offer(() -> delete(seal, group))) {
         busy = false;
       }
     }
@@ -48,12 +49,12 @@ final class OldLogCleaner {
     return problem;
   }
 
-  private void delete(LogSeal seal) {
+  private void delete(LogSeal seal, GroupIdentity group) {
     try {
       RemoteLogManager log = environment.remoteLog(seal.predecessor());
       UUID id = seal.predecessorLog();
       if (log != null && id != null) {
-        log.retire(id, seal.successor().name());
+        log.retire(id, seal.successor().name(), group);
       }
       problem = "";
       cleanedGeneration = seal.generation();

@@ -141,7 +141,7 @@ final class SwitchStatusPoller {
   }
 
   /** Returns true if a peer has no leader, and a peer of another history may have one. */
-  boolean mayHaveRivalWithLeader(BackendSwitchStatus peer) {
+  boolean mayOtherHistoryHaveLeader(BackendSwitchStatus peer) {
     return !peer.hasLeader()
         && (!hasPolledAll()
             || statuses.values().stream()

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
@@ -30,6 +32,9 @@ class MissedSwitchPolicyTest {
   private static final long EARLIER = FLOOR - 1;
   private static final long LATER = FLOOR + 1;
   private static final long RESTORED = 1_700_000_000_000_000L;
+
+  private static final GroupIdentity PARENT = GroupIdentity.of(100);
+  private static final GroupHistory HISTORY = GroupHistory.of(PARENT).child(GroupIdentity.of(200));
 
   private static final Local EMPTY = new Local(0, false, null, 0, false, false);
   private static final Local HALTED = new Local(0, false, null, 0, true, false);
@@ -55,7 +60,7 @@ class MissedSwitchPolicyTest {
 
   @Test
   void snapshotWithoutAGroupIdDoesNotOverruleALiveLog() {
-    var local = new Local(0, true, new LogState(OTHER, EARLIER, false), EARLIER, false, false);
+    var local = new Local(0, true, LogState.live(OTHER, EARLIER), EARLIER, false, false);
     check(local, NOT_READ, 2, READ_BUCKET);
     check(local, live(OTHER), 2, IGNORE_PEER);
     check(local, retired(OTHER, EARLIER), 2, FOLLOW_PEER);
@@ -75,6 +80,13 @@ class MissedSwitchPolicyTest {
     check(HALTED, retired(OTHER, EARLIER), 2, FOLLOW_PEER);
     check(HALTED, retired(OTHER, LATER), 2, IGNORE_PEER);
     check(hasRead(OTHER, EARLIER), retired(OTHER, LATER), 2, FOLLOW_PEER);
+  }
+
+  @Test
+  void groupIdInATombstoneOverrulesEpochs() {
+    check(HALTED, retiredBy(HISTORY.id()), 2, FOLLOW_PEER);
+    check(HALTED, retiredBy(PARENT), 2, FOLLOW_PEER);
+    check(HALTED, retiredBy(GroupIdentity.of(300)), 2, IGNORE_PEER);
   }
 
   @Test
@@ -105,29 +117,40 @@ class MissedSwitchPolicyTest {
             0,
             new TreeMap<>(),
             new TreeSet<>());
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(false, false, false)))
+    assertThat(
+            MissedSwitchPolicy.decide(
+                local, bucket, seal, HISTORY, new Evidence(false, false, false)))
         .isEqualTo(unconfirmed);
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(false, false, true)))
+    assertThat(
+            MissedSwitchPolicy.decide(
+                local, bucket, seal, HISTORY, new Evidence(false, false, true)))
         .isEqualTo(confirmed);
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(true, true, true)))
+    assertThat(
+            MissedSwitchPolicy.decide(local, bucket, seal, HISTORY, new Evidence(true, true, true)))
         .isEqualTo(confirmed);
-    assertThat(MissedSwitchPolicy.decide(local, bucket, seal, new Evidence(true, false, true)))
+    assertThat(
+            MissedSwitchPolicy.decide(
+                local, bucket, seal, HISTORY, new Evidence(true, false, true)))
         .isEqualTo(confirmed == FOLLOW_PEER ? Decision.WAIT_FOR_QUORUM : confirmed);
   }
 
   private static Local withSnapshot(int generation, UUID log, long epoch) {
-    return new Local(generation, true, new LogState(log, epoch, false), epoch, false, true);
+    return new Local(generation, true, LogState.live(log, epoch), epoch, false, true);
   }
 
   private static Local hasRead(UUID log, long epoch) {
-    return new Local(0, false, new LogState(log, epoch, false), epoch, false, false);
+    return new Local(0, false, LogState.live(log, epoch), epoch, false, false);
   }
 
   private static Bucket live(UUID log) {
-    return new Bucket.Holds(new LogState(log, EARLIER, false));
+    return new Bucket.Holds(LogState.live(log, EARLIER));
   }
 
   private static Bucket retired(UUID log, long epoch) {
-    return new Bucket.Holds(new LogState(log, epoch, true));
+    return new Bucket.Holds(new LogState(log, epoch, true, GroupIdentity.UNKNOWN));
+  }
+
+  private static Bucket retiredBy(GroupIdentity group) {
+    return new Bucket.Holds(new LogState(OTHER, EARLIER, true, group));
   }
 }

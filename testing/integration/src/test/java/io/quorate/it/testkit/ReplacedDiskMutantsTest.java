@@ -51,7 +51,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
     SourceMutant anyStamp =
         SourceMutant.named("give the name to a recovering directory with any creation stamp")
             .replace(ADMISSION, "DataLossDetector.needsNewCreationStamp(theirs, ours)", "false")
-            .replace(ADMISSION, "loss == null && isFirstCallOfRivalReplacement()", "false")
+            .replace(ADMISSION, "loss == null && isFirstCallOfSecondReplacement()", "false")
             .replace(
                 DETECTOR,
                 "&& creationStamp > known.creationStamp()",
@@ -138,7 +138,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "the peers have recorded the new disk"),
         scenario(
             SourceMutant.named("let a late call displace a replacement")
-                .replace(ADMISSION, "loss == null && isFirstCallOfRivalReplacement()", "false"),
+                .replace(ADMISSION, "loss == null && isFirstCallOfSecondReplacement()", "false"),
             "lateCallOfALostReplacementDoesNotDisplaceItsSuccessor",
             "the rejection of the late call"),
         scenario(

@@ -99,6 +99,24 @@ final class LeftoverGroupTest extends OperatorFixture {
     assertThat(Replicas.generation(restarting)).as("switches of another history").isZero();
   }
 
+  @Test
+  void emptyReplicaWithARetiredLogDoesNotFollowItsSwitches() throws Exception {
+    RecoveryTools.Backup backup = admin.backUp(create("s3"));
+    restoreTwoToS3(backup);
+    SimNode empty = leftover("n3", "c");
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), inventory.intact());
+    runFor(3);
+    restoreTwoToS3(backup);
+    for (String backend : List.of("raft", "s3")) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    }
+
+    fleet.start(empty);
+    runFor(5);
+
+    assertThat(Replicas.generation(empty)).as("switches of another history").isZero();
+  }
+
   private SimNode restoreTwoToS3(RecoveryTools.Backup backup) throws Exception {
     inventory.intact().forEach(fleet::stop);
     runFor(1);

@@ -383,7 +383,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("follow the switch of a leftover without a leader")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendSwitchDriver",
-                    "peers.mayHaveRivalWithLeader(status)",
+                    "peers.mayOtherHistoryHaveLeader(status)",
                     "false"),
             LeftoverGroupTest.class,
             "joiningReplicaFollowsTheSwitchOfTheGroupThatHasALeader",
@@ -397,6 +397,15 @@ final class OperatorMutantsTest implements MutantSuite {
             SkippedVoterTest.class,
             "removedMachineAtAnotherAddressDoesNotTakeItsName",
             "the leader of the removed machine"),
+        MutantCase.story(
+            SourceMutant.named("ignore the group id in a tombstone")
+                .replace(
+                    "io.quorate.core.runtime.switching.MissedSwitchPolicy",
+                    "!mayContinue(history, log)",
+                    "false"),
+            LeftoverGroupTest.class,
+            "emptyReplicaWithARetiredLogDoesNotFollowItsSwitches",
+            "switches of another history"),
         MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(

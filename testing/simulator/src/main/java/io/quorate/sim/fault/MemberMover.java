@@ -151,7 +151,8 @@ final class MemberMover {
 
   /**
    * If a switch from S3 has skipped a moving voter, its peers know neither its directory nor its
-   * address. They cannot tell it from a second process, so the manual asks for the old address.
+   * address. They cannot distinguish it from a second process, so the manual asks for the old
+   * address.
    */
   private void moveBackIfNeverAdmitted(SimNode node) {
     Membership known = node.membership();
