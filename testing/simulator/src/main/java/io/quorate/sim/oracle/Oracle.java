@@ -64,6 +64,7 @@ public final class Oracle {
   private Consumer<NodeId> newLeaderListener = node -> {};
   private BiConsumer<Entry, Settlement> settlementListener = (entry, settlement) -> {};
   private final Map<Long, SnapshotRef> snapshots = new HashMap<>();
+  private final Map<NodeId, Long> commitSlots = new HashMap<>();
   private final Map<NodeId, Configuration> configurations = new HashMap<>();
   private @Nullable Configuration committedMembers;
   private @Nullable SealListener sealListener;
@@ -263,6 +264,7 @@ public final class Oracle {
    * @param epoch the replica's current epoch, which may be later than the entry's
    */
   void onCommit(NodeId node, long slot, long epoch, LogView log) {
+    commitSlots.put(node, slot);
     SimDisk disk = disk(node);
     Entry entry = log.get(slot);
     if (entry == null) {
@@ -492,8 +494,11 @@ public final class Oracle {
   private boolean isOverwrittenByEarlierLeader(NodeId node, Entry entry, DurableWrite write) {
     long writerEpoch = write.append().isEmpty() ? 0 : write.append().getLast().epoch();
     Configuration members = committedMembers != null ? committedMembers : configurations.get(node);
+    long commitEpoch = commitEpochs.get((int) entry.slot() - 1);
     return entry.epoch() < writerEpoch
-        && writerEpoch < commitEpochs.get((int) entry.slot() - 1)
+        && writerEpoch < commitEpoch
+        && commitEpoch != Long.MAX_VALUE
+        && commitSlots.getOrDefault(node, 0L) < entry.slot()
         && members != null
         && members.quorumHolds(voter -> !voter.equals(nameOf(node)) && holds(voter, entry));
   }
