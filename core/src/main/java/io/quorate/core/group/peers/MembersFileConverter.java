@@ -49,6 +49,11 @@ public final class MembersFileConverter {
     return seal.checked().contains(self) && lacksStart(seal.knownStarts().getOrDefault(self, 0L));
   }
 
+  /** Returns true if a switch skipped this member, and recorded a startup of another directory. */
+  public boolean wasReplacedWhileSkipped(LogSeal seal) {
+    return !seal.checked().contains(self) && lacksStart(seal.knownStarts().getOrDefault(self, 0L));
+  }
+
   /** Returns true if the directory has belonged to the group under a backend that uses disks. */
   public boolean hasGroupId() {
     return old.identity().isKnown();

@@ -285,7 +285,7 @@ final class BackendDirectoryManager {
     if (!lostDisk
         && !keepPeers
         && !environment.usesObjectStore(target)
-        && wasSkippedAfterStore(seal)
+        && (wasSkippedAfterStore(seal) || converter.wasReplacedWhileSkipped(seal))
         && hasDifferentAddress(members.configuration())) {
       // It may have been replaced, and a switch from an object store discards the records.
       converter.requireAdmission();

@@ -407,6 +407,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "emptyReplicaWithARetiredLogDoesNotFollowItsSwitches",
             "switches of another history"),
         MutantCase.story(
+            SourceMutant.named("trust a removed directory two switches after S3")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "converter.wasReplacedWhileSkipped(seal)",
+                    "false"),
+            SkippedVoterTest.class,
+            "removedMachineDoesNotTakeItsNameAfterAFurtherSwitch",
+            "the leader of the removed machine"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

@@ -101,6 +101,15 @@ final class SkippedVoterTest extends OperatorFixture {
 
   @Test
   void removedMachineAtAnotherAddressDoesNotTakeItsName() {
+    assertRemovedMachineStaysOut("s3", "paxos");
+  }
+
+  @Test
+  void removedMachineDoesNotTakeItsNameAfterAFurtherSwitch() {
+    assertRemovedMachineStaysOut("s3", "paxos", "raft");
+  }
+
+  private void assertRemovedMachineStaysOut(String... backends) {
     SimNode first = create("raft");
     SimNode second = add("n2", "b");
     SimNode removed = add("n3", "d");
@@ -109,14 +118,14 @@ final class SkippedVoterTest extends OperatorFixture {
     SimNode skipped = add("n3", "c");
     fleet.stop(skipped);
     inventory.inTransit = skipped;
-    for (String backend : List.of("s3", "paxos")) {
+    for (String backend : backends) {
       admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
     }
 
     fleet.start(removed);
     admin.sleep(10 * Fleet.SECOND);
 
-    assertThat(Replicas.generation(removed)).isEqualTo(2);
+    assertThat(Replicas.generation(removed)).isEqualTo(backends.length);
     assertThat(removed.status().leader()).as("the leader of the removed machine").isNull();
     inventory.inTransit = null;
     admin.awaitCaughtUp(inventory.intact());
