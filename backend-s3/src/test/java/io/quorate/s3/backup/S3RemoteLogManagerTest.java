@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.Entry;
@@ -31,6 +32,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +90,30 @@ public final class S3RemoteLogManagerTest {
 
     log.deleteMarker(FIRST);
     assertThat(objects.list("")).isEmpty();
+  }
+
+  @Test
+  void tombstoneRecordsTheGroupId() throws IOException {
+    create(log, FIRST, 100);
+    assertThat(log.state().retiredBy()).isEqualTo(GroupIdentity.UNKNOWN);
+
+    log.retire(FIRST, "raft", GroupIdentity.of(42));
+
+    assertThat(log.state().retiredBy()).isEqualTo(GroupIdentity.of(42));
+  }
+
+  @Test
+  void tombstoneOfRelease93c39806HasNoGroupId() throws IOException {
+    String stored =
+        """
+        UXMzbwEBAAABAAAAAAAAAAEAAAAAAAAAAQAAAAAAAAACAAAAAAAAAMxLXr8O+tUM0S584bHFSKkAAAAAdgAAANNd
+        cx/ti0GTBgAAAG9yZGVyc8xLXr8O+tUM0S584bHFSKkEAAAAcmFmdAEAAAABAAAAAAAAAAEAAAAAAAAAAAAAAAAA
+        AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAgAAAA==
+        """;
+    objects.put(KEYS.root(), Base64.getMimeDecoder().decode(stored));
+
+    assertThat(log.state())
+        .isEqualTo(new RemoteLogManager.LogState(FIRST, 1, true, GroupIdentity.UNKNOWN));
   }
 
   @Test

@@ -114,7 +114,8 @@ final class MissedSwitchPolicy {
         if (names(seal, log)) {
           yield Decision.FOLLOW_PEER;
         }
-        if (!mayContinue(history, log)) {
+        // Another group may have reused the location since the replica read its own log.
+        if ((own == null || own.id().equals(log.id())) && !mayContinue(history, log)) {
           yield Decision.IGNORE_PEER;
         }
         // A replica that can read a live log finds any later seal in it.

@@ -87,6 +87,12 @@ class MissedSwitchPolicyTest {
     check(HALTED, retiredBy(HISTORY.id()), 2, FOLLOW_PEER);
     check(HALTED, retiredBy(PARENT), 2, FOLLOW_PEER);
     check(HALTED, retiredBy(GroupIdentity.of(300)), 2, IGNORE_PEER);
+    check(hasRead(OTHER, EARLIER), retiredBy(GroupIdentity.of(300)), 2, IGNORE_PEER);
+  }
+
+  @Test
+  void tombstoneOfAGroupThatReusedTheLocationIsNoObstacle() {
+    check(hasRead(new UUID(0, 4), EARLIER), retiredBy(GroupIdentity.of(300)), 2, FOLLOW_PEER);
   }
 
   @Test
