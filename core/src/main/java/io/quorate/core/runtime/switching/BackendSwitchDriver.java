@@ -615,9 +615,16 @@ final class BackendSwitchDriver implements Actor {
       return Long.MAX_VALUE;
     }
     // A committed entry after the seal proves that the new backend has stored the whole state.
-    if (replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()) {
+    boolean hasCommitted =
+        replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot();
+    if (hasCommitted && !cleaner.awaitsQuorum(seal, node -> hasSwitched(node, seal), nowNanos)) {
       cleaner.start(seal, owner.identity(), nowNanos);
     }
     return nowNanos + SLOW_POLL_NANOS;
+  }
+
+  private boolean hasSwitched(NodeId node, LogSeal seal) {
+    BackendSwitchStatus status = peers.statuses().get(node);
+    return node.equals(self) || (status != null && status.generation() >= seal.generation());
   }
 }

@@ -2,12 +2,14 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ReplicaLogger;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /** Deletes the previous backend's log from its object store, in the background and with retries. */
@@ -15,10 +17,15 @@ final class OldLogCleaner {
   private static final Logger LOG = ReplicaLogger.of(OldLogCleaner.class);
   private static final long RETRY_NANOS = 5_000_000_000L;
 
+  /** S3 replicas may leave for good, and the next switch waits for the deletion. */
+  private static final long QUORUM_WAIT_NANOS = 30_000_000_000L;
+
   private final ReplicaEnvironment environment;
   private final BackendSwitchWorker worker;
   private final Runnable wake;
   private long retryNanos = Long.MIN_VALUE;
+  private int awaitedGeneration;
+  private long quorumDeadlineNanos;
   private volatile boolean busy;
   private volatile int cleanedGeneration;
   private volatile String problem = "";
@@ -27,6 +34,20 @@ final class OldLogCleaner {
     this.environment = environment;
     this.worker = worker;
     this.wake = wake;
+  }
+
+  /**
+   * Returns true while too few members know the new backend. One replica can commit to an object
+   * store alone. If it failed, the others would need the old log to find that store.
+   */
+  boolean awaitsQuorum(LogSeal seal, Predicate<NodeId> hasSwitched, long nowNanos) {
+    if (awaitedGeneration != seal.generation()) {
+      awaitedGeneration = seal.generation();
+      quorumDeadlineNanos = nowNanos + QUORUM_WAIT_NANOS;
+    }
+    return environment.usesObjectStore(seal.successor())
+        && !seal.members().quorumHolds(hasSwitched)
+        && nowNanos < quorumDeadlineNanos;
   }
 
   /** Starts deleting the log that a seal ended, unless an attempt is running or failed recently. */

@@ -103,6 +103,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "switchToS3ContinuesSoonAfterALongOutage",
             "the switch continues"),
         MutantCase.story(
+            SourceMutant.named("delete the old log before a quorum knows the new bucket")
+                .replace(
+                    "io.quorate.core.runtime.switching.OldLogCleaner",
+                    "nowNanos < quorumDeadlineNanos",
+                    "false"),
+            BucketSwitchScenariosTest.class,
+            "majorityFindsTheNewBucketWithoutTheReplicaThatCreatedIt",
+            "starts generation 1"),
+        MutantCase.story(
             SourceMutant.named("follow a switch from another log")
                 .replace(
                     "io.quorate.core.runtime.switching.MissedSwitchPolicy",

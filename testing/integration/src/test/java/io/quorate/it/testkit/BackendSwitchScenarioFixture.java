@@ -82,7 +82,8 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
   LogSeal checkSwitch(String backend, List<SimNode> checked) {
     SimNode leader = scenario.leader();
     BackendSwitchStatus status = status(leader);
-    var target = new BackendSpec(backend, "a/1");
+    boolean betweenBuckets = backend.equals("s3") && scenario.cluster().bucket() != null;
+    var target = new BackendSpec(backend, betweenBuckets ? "b/1" : "a/1");
     Configuration members =
         scenario.cluster().bucket() == null
             ? status.members()
