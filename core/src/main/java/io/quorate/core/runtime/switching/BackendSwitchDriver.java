@@ -617,7 +617,9 @@ final class BackendSwitchDriver implements Actor {
     // A committed entry after the seal proves that the new backend has stored the whole state.
     boolean hasCommitted =
         replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot();
-    if (hasCommitted && !cleaner.awaitsQuorum(seal, node -> hasSwitched(node, seal), nowNanos)) {
+    if (!hasCommitted) {
+      cleaner.stopWaiting();
+    } else if (!cleaner.awaitsQuorum(seal, node -> hasSwitched(node, seal), nowNanos)) {
       cleaner.start(seal, owner.identity(), nowNanos);
     }
     return nowNanos + SLOW_POLL_NANOS;

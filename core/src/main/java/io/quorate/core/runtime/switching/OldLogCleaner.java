@@ -26,6 +26,7 @@ final class OldLogCleaner {
   private long retryNanos = Long.MIN_VALUE;
   private int awaitedGeneration;
   private long quorumDeadlineNanos;
+  private volatile boolean awaitingQuorum;
   private volatile boolean busy;
   private volatile int cleanedGeneration;
   private volatile String problem = "";
@@ -45,9 +46,11 @@ final class OldLogCleaner {
       awaitedGeneration = seal.generation();
       quorumDeadlineNanos = nowNanos + QUORUM_WAIT_NANOS;
     }
-    return environment.usesObjectStore(seal.successor())
-        && !seal.members().quorumHolds(hasSwitched)
-        && nowNanos < quorumDeadlineNanos;
+    awaitingQuorum =
+        environment.usesObjectStore(seal.successor())
+            && !seal.members().quorumHolds(hasSwitched)
+            && nowNanos < quorumDeadlineNanos;
+    return awaitingQuorum;
   }
 
   /** Starts deleting the log that a seal ended, unless an attempt is running or failed recently. */
@@ -61,13 +64,18 @@ final class OldLogCleaner {
     }
   }
 
+  /** Ends the reported wait of a replica that no longer leads. */
+  void stopWaiting() {
+    awaitingQuorum = false;
+  }
+
   boolean isDone(LogSeal seal) {
     return cleanedGeneration == seal.generation();
   }
 
-  /** Returns the error from the last attempt, or an empty string. */
+  /** Returns the reason for a delay, or an empty string. */
   String problem() {
-    return problem;
+    return awaitingQuorum ? "waiting up to 30 s for a majority to switch" : problem;
   }
 
   private void delete(LogSeal seal, GroupIdentity group) {

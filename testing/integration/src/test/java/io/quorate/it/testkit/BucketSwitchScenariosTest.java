@@ -34,7 +34,9 @@ final class BucketSwitchScenariosTest {
     try (var group = new BackendSwitchScenarioFixture("s3")) {
       switchAlone(group);
 
-      group.scenario.run(TIMEOUT.plusSeconds(5));
+      group.scenario.run(Duration.ofSeconds(5));
+      assertThat(group.status(group.scenario.leader()).problem()).contains("a majority to switch");
+      group.scenario.run(TIMEOUT);
 
       assertThat(group.status(group.scenario.leader()).phase()).isEqualTo(Phase.ACTIVE);
     }
