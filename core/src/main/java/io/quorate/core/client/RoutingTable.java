@@ -16,15 +16,18 @@ import org.jspecify.annotations.Nullable;
  * changes, which copy the collections so that calls can read them without a lock.
  */
 final class RoutingTable {
-  /** Former members keep their routes, because a stale replica may have omitted them wrongly. */
-  private static final int FORMER_MAX = 8;
-
   private final ReplicaConnector connector;
   private final ExpectedHistory expected;
   private final Runnable wake;
 
   /** The former members that are not configured, oldest first. */
   private final List<MemberRoute> former = new ArrayList<>();
+
+  /**
+   * How many former members keep their routes. A stale or starting replica may wrongly omit the
+   * whole group, so the limit grows with the group.
+   */
+  private int formerMax = 8;
 
   private volatile List<NodeId> members;
   private volatile Map<NodeId, MemberRoute> routes = new TreeMap<>();
@@ -101,6 +104,7 @@ final class RoutingTable {
     List<NodeId> newMembers = new ArrayList<>(members);
     newMembers.add(route.node);
     members = List.copyOf(newMembers);
+    formerMax = Math.max(formerMax, 2 * members.size());
   }
 
   /** Stops sending calls to a member, unless it is the last one. */
@@ -115,7 +119,7 @@ final class RoutingTable {
     if (!route.isConfigured()) {
       former.add(route);
     }
-    if (former.size() > FORMER_MAX) {
+    if (former.size() > formerMax) {
       MemberRoute oldest = former.remove(0);
       Map<NodeId, MemberRoute> newRoutes = new TreeMap<>(routes);
       newRoutes.remove(oldest.node);

@@ -123,7 +123,7 @@ public class LivenessScenariosTest {
   @Test
   public void aClientKeepsItsMembersIfOnlyAnEmptyReplicaResponds() {
     Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).nodes(1).level(1).start();
-    for (int i = 2; i <= 10; i++) { // More than the former members that a client remembers.
+    for (int i = 2; i <= 10; i++) {
       s.happens("add-learner n" + i);
       s.run(Duration.ofSeconds(1));
     }
@@ -140,6 +140,32 @@ public class LivenessScenariosTest {
     s.run(Duration.ofSeconds(10));
     s.restart(s.node(1));
 
+    s.until(opened::isDone, Duration.ofSeconds(15), "the client finds the leader again");
+    assertThat(opened).isCompleted();
+  }
+
+  @Test
+  public void aClientKeepsItsRoutesIfOnlyAnOutdatedReplicaResponds() {
+    Scenario s = Scenario.of(Backends.simulated("s3").ordinarily()).nodes(1).level(1).start();
+    for (int i = 2; i <= 13; i++) {
+      s.cluster().join(NodeId.of("n" + i));
+      s.run(Duration.ofSeconds(1));
+    }
+    SimNode outdated = s.node(2);
+    Map<NodeId, String> configured = Map.of(outdated.id(), NodeLocation.of(outdated).address());
+    LogClient client = SimClients.remote(s.cluster(), "c9", ClientOptions.DEFAULT, configured);
+    s.until(client.openSession()::isDone, Duration.ofSeconds(5), "the client finds the leader");
+
+    s.run(Duration.ofSeconds(5));
+    s.cluster().nodes().forEach(s::crash);
+    s.bucket().faults().slow("/nodes/", Duration.ofSeconds(20).toNanos()); // It lists only itself.
+    s.restart(outdated);
+    var unused = client.openSession();
+    s.run(Duration.ofSeconds(10));
+    s.crash(outdated);
+    s.restart(s.node(1));
+
+    var opened = client.openSession();
     s.until(opened::isDone, Duration.ofSeconds(15), "the client finds the leader again");
     assertThat(opened).isCompleted();
   }

@@ -125,9 +125,16 @@ class ProgressMutantsTest implements MutantSuite {
             "does not follow slot"),
         MutantCase.story(
             SourceMutant.named("drop the members that an empty replica does not list")
-                .replace("io.quorate.core.client.DiscoveryRound", "!lacksHistory(found)", "true"),
+                .replace("io.quorate.core.client.DiscoveryRound", "!lacksHistory(found)", "true")
+                .replace("io.quorate.core.client.RoutingTable", "2 * members.size()", "0"),
             LivenessScenariosTest.class,
             "aClientKeepsItsMembersIfOnlyAnEmptyReplicaResponds",
+            "the client finds the leader again"),
+        MutantCase.story(
+            SourceMutant.named("remember only eight former members of a large group")
+                .replace("io.quorate.core.client.RoutingTable", "2 * members.size()", "0"),
+            LivenessScenariosTest.class,
+            "aClientKeepsItsRoutesIfOnlyAnOutdatedReplicaResponds",
             "the client finds the leader again"),
         MutantCase.story(
             SourceMutant.named("return to outdated addresses after a restart")
