@@ -210,6 +210,11 @@ record BackendSwitchGateway(
       ReplyUtils.done(sink, tag, 0, 0, new byte[0]); // An earlier attempt succeeded.
     } else if (role.role() != Role.LEADER) {
       ReplyUtils.reject(sink, tag, Refusal.notLeader(role.leader()));
+    } else if (!owner.identity().isKnown()) {
+      // A replica that misses the seal follows only a peer with a group id. Clients retry this
+      // code.
+      ReplyUtils.reject(
+          sink, tag, Refusal.of(RefusalCode.NOT_LEADER, "the group has no id yet. Try again"));
     } else {
       validator.checkSeal(replica, seal);
       replica.proposeSeal(validator.directory().addHistory(seal), sink, tag);

@@ -112,6 +112,15 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "majorityFindsTheNewBucketWithoutTheReplicaThatCreatedIt",
             "starts generation 1"),
         MutantCase.story(
+            SourceMutant.named("seal a log that has no group id")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendSwitchGateway",
+                    "!owner.identity().isKnown()",
+                    "false"),
+            BackendSwitchScenariosTest.class,
+            "newGroupIsSealedOnlyAfterItHasAnId",
+            "a seal without a group id"),
+        MutantCase.story(
             SourceMutant.named("follow a switch from another log")
                 .replace(
                     "io.quorate.core.runtime.switching.MissedSwitchPolicy",

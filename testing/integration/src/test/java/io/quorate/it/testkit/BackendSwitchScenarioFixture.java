@@ -44,7 +44,15 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Starts the group and commits a few writes. */
   BackendSwitchScenarioFixture(String backend) {
-    scenario = Scenario.of(withDefaults(Backends.simulated(backend))).startCold();
+    this(Backends.simulated(backend));
+    scenario.untilEqual();
+    scenario.puts(1, 3, 0);
+    scenario.untilEqual();
+  }
+
+  /** Creates a group that has not elected a leader yet. */
+  BackendSwitchScenarioFixture(SimBackend backend) {
+    scenario = Scenario.of(withDefaults(backend)).startCold();
     List<SimPlugin> plugins = new ArrayList<>();
     for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class)) {
       plugins.add(
@@ -52,9 +60,6 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     }
     switching = new SimBackendSwitchManager(scenario.cluster(), plugins, (node, step) -> {});
     original = scenario.cluster().backend();
-    scenario.untilEqual();
-    scenario.puts(1, 3, 0);
-    scenario.untilEqual();
   }
 
   private SimBackend withDefaults(SimBackend backend) {

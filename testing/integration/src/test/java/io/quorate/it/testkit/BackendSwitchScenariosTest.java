@@ -22,6 +22,7 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.s3.protocol.log.HardState;
+import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
 import io.quorate.sim.cluster.SimNode;
@@ -147,6 +148,23 @@ public class BackendSwitchScenariosTest {
         group.awaitGeneration(late, 1);
         s.puts(1, 1, 0);
       }
+    }
+  }
+
+  @Test
+  public void newGroupIsSealedOnlyAfterItHasAnId() {
+    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("raft"))) {
+      Scenario s = group.scenario;
+      s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
+      s.cluster().nodes().forEach(node -> s.stallDisk(node, Duration.ofMillis(50)));
+      var seal = group.checkSwitch("vsr", List.of());
+
+      var early = group.requestSeal(seal);
+      s.until(early::isDone, TIMEOUT, "the leader responds");
+
+      assertThat(early).as("a seal without a group id").isCompletedExceptionally();
+      s.run(Duration.ofSeconds(1));
+      group.switchTo("vsr");
     }
   }
 
