@@ -117,17 +117,24 @@ final class NodeDataLoss {
     }
   }
 
-  /**
-   * Returns true if the group is leaving a bucket that all other machines have missed. Their own
-   * bucket does not name its successor once it is retired.
-   */
+  /** Returns true if the group is leaving a bucket that no other machine can find. */
   private boolean aloneKnowsSealedBucket() {
     int sealed = cluster.switches() - 1;
-    return sealed > 0
-        && cluster.spec(sealed).name().equals("s3")
-        && cluster.spec(sealed - 1).name().equals("s3")
-        && cluster.nodes().stream()
-            .noneMatch(peer -> !peer.equals(node) && peer.generation() >= sealed);
+    return isS3(sealed)
+        && cluster.nodes().stream().noneMatch(peer -> !peer.equals(node) && mayFind(peer, sealed));
+  }
+
+  private boolean mayFind(SimNode peer, int sealed) {
+    SimDisk stored = peer.disk();
+    if (stored.hardState() == null && stored.backend().read() == null) {
+      return stored.configuredGeneration() == sealed;
+    }
+    // A bucket does not name its successor once it is retired.
+    return peer.generation() >= sealed || !isS3(sealed - 1);
+  }
+
+  private boolean isS3(int generation) {
+    return generation >= 0 && cluster.spec(generation).name().equals("s3");
   }
 
   /**
