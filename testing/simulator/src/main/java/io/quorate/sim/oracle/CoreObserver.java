@@ -40,6 +40,7 @@ public final class CoreObserver {
   private final NodeId name;
   private final List<ProtocolInvariant> invariants;
   private final List<RoleChange> roles = new ArrayList<>();
+  private final List<Long> truncationTokens = new ArrayList<>();
   private final TreeMap<Long, Entry> proposed = new TreeMap<>();
   private long committed;
   private long committedBefore;
@@ -179,6 +180,9 @@ public final class CoreObserver {
         onConfigurationProposed(Configuration.decode(entry.body()));
       }
     }
+    if (write.truncateFrom() > 0) {
+      truncationTokens.add(write.token());
+    }
     // Check the truncation against the commit slot from before this step. A single step may
     // truncate the log, append new entries and commit them.
     long kept = committedBefore;
@@ -258,6 +262,10 @@ public final class CoreObserver {
       oracle.onRole(node, change, core.log());
     }
     roles.clear();
+    for (long token : truncationTokens) {
+      oracle.onTruncation(node, token, epoch);
+    }
+    truncationTokens.clear();
     while (committedBefore < committed) {
       committedBefore++;
       oracle.onCommit(node, committedBefore, epoch, core.log());
