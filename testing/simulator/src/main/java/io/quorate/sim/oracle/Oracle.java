@@ -64,7 +64,8 @@ public final class Oracle {
   private Consumer<NodeId> newLeaderListener = node -> {};
   private BiConsumer<Entry, Settlement> settlementListener = (entry, settlement) -> {};
   private final Map<Long, SnapshotRef> snapshots = new HashMap<>();
-  private final Map<Truncation, Long> truncationEpochs = new HashMap<>();
+  private final Map<NodeId, Long> commitSlots = new HashMap<>();
+  private final Map<WriteId, Truncation> truncations = new HashMap<>();
   private final Map<NodeId, Configuration> configurations = new HashMap<>();
   private @Nullable Configuration committedMembers;
   private @Nullable SealListener sealListener;
@@ -264,6 +265,7 @@ public final class Oracle {
    * @param epoch the replica's current epoch, which may be later than the entry's
    */
   void onCommit(NodeId node, long slot, long epoch, LogView log) {
+    commitSlots.put(node, slot);
     SimDisk disk = disk(node);
     Entry entry = log.get(slot);
     if (entry == null) {
@@ -486,11 +488,14 @@ public final class Oracle {
     return entry(slot);
   }
 
-  private record Truncation(NodeId node, long token) {}
+  private record WriteId(NodeId node, long token) {}
 
-  /** Records the epoch in which a replica issued a write that may reach its disk much later. */
+  private record Truncation(long epoch, long commitSlot) {}
+
+  /** Records what a replica knew when it issued a write that may reach its disk much later. */
   void onTruncation(NodeId node, long token, long epoch) {
-    truncationEpochs.put(new Truncation(node, token), epoch);
+    truncations.put(
+        new WriteId(node, token), new Truncation(epoch, commitSlots.getOrDefault(node, 0L)));
   }
 
   /**
@@ -498,11 +503,13 @@ public final class Oracle {
    * cannot know that a later leader has committed the entry, as in figure 8 of the Raft paper.
    */
   private boolean isOverwrittenByEarlierLeader(NodeId node, Entry entry, DurableWrite write) {
-    long writerEpoch = truncationEpochs.getOrDefault(new Truncation(node, write.token()), 0L);
+    Truncation issued = truncations.get(new WriteId(node, write.token()));
     Configuration members = committedMembers != null ? committedMembers : configurations.get(node);
     long commitEpoch = commitEpochs.get((int) entry.slot() - 1);
-    return entry.epoch() < writerEpoch
-        && writerEpoch < commitEpoch
+    return issued != null
+        && issued.commitSlot() < entry.slot()
+        && entry.epoch() < issued.epoch()
+        && issued.epoch() < commitEpoch
         && commitEpoch != Long.MAX_VALUE
         && members != null
         && members.quorumHolds(voter -> !voter.equals(nameOf(node)) && holds(voter, entry));

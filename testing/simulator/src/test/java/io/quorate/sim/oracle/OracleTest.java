@@ -29,8 +29,15 @@ final class OracleTest {
 
   /** An entry of epoch 1 commits in epoch 3, and n1 then truncates its copy. */
   @ParameterizedTest
-  @CsvSource({"3, 2, true", "2, 2, false", "3, 3, false", "3, 4, false"})
-  void onlyAnEarlierLeaderMayOverwriteASpareCopy(int copies, long writerEpoch, boolean allowed) {
+  @CsvSource({
+    "3, 2, n2, true",
+    "3, 2, n1, false",
+    "2, 2, n2, false",
+    "3, 3, n2, false",
+    "3, 4, n2, false"
+  })
+  void onlyAnEarlierLeaderMayOverwriteASpareCopy(
+      int copies, long writerEpoch, String committer, boolean allowed) {
     var world = new World(1, 1_000, new TraceLog(false));
     SortedMap<NodeId, SimDisk> disks = new TreeMap<>();
     NODES.forEach(node -> disks.put(node, new SimDisk()));
@@ -45,7 +52,7 @@ final class OracleTest {
     var oracle = new Oracle(world, Traits.REPLICATED_DISKS, disks);
     Configuration members = Configuration.ofVoters(NODES);
     NODES.forEach(node -> oracle.onConfigured(node, members));
-    oracle.onCommit(NODES.get(1), 1, 3, new OneEntry(1, 1, entry));
+    oracle.onCommit(NodeId.of(committer), 1, 3, new OneEntry(1, 1, entry));
     assertThat(world.failure()).isNull();
 
     oracle.onTruncation(NODES.getFirst(), 2, writerEpoch);
