@@ -199,7 +199,9 @@ public final class SimCommand extends Subcommand {
   @Option(names = "--keep-going", description = "Continue with the next seed after a failure.")
   private boolean keepGoing;
 
-  @Option(names = "--json", description = "Print one JSON object per seed.")
+  @Option(
+      names = "--json",
+      description = "Print one JSON object per run, which also lists its features.")
   private boolean json;
 
   /** Creates the command with all backends on the class path that provide a simulator plugin. */
@@ -272,14 +274,16 @@ public final class SimCommand extends Subcommand {
   private void checkOptions() {
     for (String other : List.of("--switch", "--scenario", "--without", "--audit", "--columns")) {
       if (operator && spec().commandLine().getParseResult().hasMatchedOption(other)) {
-        throw CommandException.usageError(other + " cannot be combined with --operator");
+        throw CommandException.usageError(
+            other + " cannot be combined with --operator. Remove one of them");
       }
     }
     if (operator && trace != null && backend.strip().equalsIgnoreCase(ALL)) {
       throw CommandException.usageError("--operator can write the --trace of only one backend");
     }
     if (switching && features != null && List.of(features.split(",")).contains("-switch")) {
-      throw CommandException.usageError("--switch cannot be combined with --features -switch");
+      throw CommandException.usageError(
+          "--switch cannot be combined with --features -switch. Remove one of them");
     }
     if (jobs < 1 || jobs > JOBS_MAX) {
       throw CommandException.usageError(
@@ -290,7 +294,8 @@ public final class SimCommand extends Subcommand {
     }
     for (String other : List.of("--faults", "--features", "--level")) {
       if (scenario != null && spec().commandLine().getParseResult().hasMatchedOption(other)) {
-        throw CommandException.usageError(other + " cannot be combined with --scenario");
+        throw CommandException.usageError(
+            other + " cannot be combined with --scenario. Set it in the file instead");
       }
     }
     Path file = trace;
@@ -593,6 +598,8 @@ public final class SimCommand extends Subcommand {
     ObjectNode object = Json.object();
     object.put("backend", name);
     object.put("seed", result.plan().seed());
+    object.put("level", result.plan().level());
+    result.plan().features().forEach(object.putArray("features")::add);
     object.put("passed", result.passed());
     object.put("verdict", result.verdict());
     String failure = result.failure();

@@ -39,6 +39,15 @@ class SimCommandTest {
   }
 
   @Test
+  void jsonListsFeaturesAndLevel() throws IOException {
+    CommandResult run =
+        CommandResult.of("sim", "--time", "1s", "--features", "watch", "--level", "0", "--json");
+
+    assertThat(Json.parse(run.out()).get("features").toString()).isEqualTo("[\"watch\"]");
+    assertThat(Json.parse(run.out()).get("level").toString()).isEqualTo("0");
+  }
+
+  @Test
   void seedRangeIsReportedInOrder() {
     CommandResult run =
         CommandResult.of("sim", "--seed", "1..3", "--time", "1s", "--faults", "none");
@@ -294,6 +303,8 @@ class SimCommandTest {
         "--operator --switch       | --switch cannot be combined with --operator",
         "--switch --features random,-switch | --switch cannot be combined with --features -switch",
         "--features none,sleep     | --features: \"none\" cannot be combined with other features",
+        "--features random,sleep,-sleep | --features: \"sleep\" is both selected and excluded",
+        "--operator --faults switch-missed | --faults: the fault family \"switch-missed\" cannot",
         "--operator --level 0      | level 0 cannot be combined with the operator",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
         "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",

@@ -35,7 +35,11 @@ record FeatureSelection(
       }
     }
     for (SimFeature feature : excluded) {
-      if (!random || required.contains(feature)) {
+      if (required.contains(feature)) {
+        throw new IllegalArgumentException(
+            '"' + feature.word() + "\" is both selected and excluded. Remove one of them");
+      }
+      if (!random) {
         throw new IllegalArgumentException(
             "only a random feature can be excluded, as in \"random,-" + feature.word() + '"');
       }

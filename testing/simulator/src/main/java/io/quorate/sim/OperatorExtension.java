@@ -33,7 +33,9 @@ record OperatorExtension(OperatorRun run) implements SimulationExtension {
    * @param nodes the size of the first group, or 0 for a random size
    */
   static SimPlan addSteps(SimPlan plan, String faults, int nodes) {
-    List.of(faults.split(",")).forEach(OperatorExtension::check);
+    List<String> families = List.of(faults.split(","));
+    families.forEach(OperatorExtension::check);
+    reject(families.contains("switch-missed"), "the fault family \"switch-missed\"");
     SimRandom random = new SimRandom(plan.seed()).child("operator steps");
     int size = nodes == 0 ? random.pick(OperatorRun.GROUP_SIZES) : nodes;
     List<Fault> schedule = new ArrayList<>(plan.faults());

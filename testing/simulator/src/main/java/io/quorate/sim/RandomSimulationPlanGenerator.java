@@ -248,10 +248,12 @@ final class RandomSimulationPlanGenerator {
             "fault family \"" + family + "\" requires an object store, as with --backend s3");
       }
       if (!family.equals("swarm") && !families.contains(family)) {
+        boolean known = families(StorageModel.SWITCHING).contains(family);
         throw new IllegalArgumentException(
             "fault family \""
                 + family
-                + "\" is unknown; use 'swarm', 'none', or any of "
+                + (known ? "\" does not apply to every selected backend" : "\" is unknown")
+                + "; use 'swarm', 'none', or any of "
                 + families);
       }
     }

@@ -62,6 +62,6 @@ final class RepairableFaultsTest {
     }
     assertThat(affected).isBetween(10, 40);
     assertThatThrownBy(() -> Simulation.of(PLAIN).faults("log-rot").plan())
-        .hasMessageContaining("\"log-rot\" is unknown");
+        .hasMessageContaining("\"log-rot\" does not apply");
   }
 }
