@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.it.process.Directories;
 import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
@@ -93,6 +94,27 @@ class RecoveryProceduresTest {
 
   @Test
   void copiesOfDataDirectories() throws IOException {
+    var names = group.names();
+    group.killAll();
+    for (String name : names) {
+      Directories.copy(group.data(name), tempDir.resolve("copy-" + name));
+    }
+    group.startAll();
+    writeAndExpect("later", "a later");
+    group.killAll();
+
+    for (String name : names) {
+      Files.move(group.data(name), tempDir.resolve("replaced-" + name));
+      Files.move(tempDir.resolve("copy-" + name), group.data(name));
+    }
+    group.set("bootstrap", "never").startAll();
+
+    writeAndExpect("b", usesS3() ? "a later b" : "a b");
+  }
+
+  /** The manual of earlier releases has this step. */
+  @Test
+  void copiesWithoutMembersFiles() throws IOException {
     for (String name : group.names()) {
       group.kill(name);
       Files.deleteIfExists(group.data(name).resolve("members"));

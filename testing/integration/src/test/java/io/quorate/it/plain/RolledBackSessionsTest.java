@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Status.Code;
 import io.quorate.api.Session;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.it.process.Directories;
 import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.local.LocalCluster;
@@ -36,7 +37,7 @@ final class RolledBackSessionsTest {
       Session kept = old.log().openSession().join();
       cluster.stop("n1");
       Path copy = directory.resolve("copy");
-      copy(cluster.data("n1"), copy);
+      Directories.copy(cluster.data("n1"), copy);
       List<Session> lost = new ArrayList<>();
       try (var plain = PlainClient.to(cluster.start("n1"))) {
         for (int i = 0; i < 16; i++) {
@@ -70,14 +71,6 @@ final class RolledBackSessionsTest {
       }
       long index = kept.submit(PUT).join().index();
       assertThat(fresh).allMatch(session -> session.submit(PUT).join().index() > index);
-    }
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
     }
   }
 }

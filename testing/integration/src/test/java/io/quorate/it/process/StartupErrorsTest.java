@@ -128,7 +128,7 @@ class StartupErrorsTest {
         config,
         Files.readString(Path.of(group().config())).replace("group = orders", "group = invoices"));
     Path wrong = tempDir.resolve("data/invoices/" + StoppedReplicaFixture.NODE);
-    StoppedReplicaFixture.copy(victim.backup(), wrong);
+    Directories.copy(victim.backup(), wrong);
 
     StoppedReplicaFixture.assertRefused(
         StoppedReplicaFixture.serve(config, StoppedReplicaFixture.NODE),

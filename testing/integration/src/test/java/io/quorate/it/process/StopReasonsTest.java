@@ -185,7 +185,7 @@ final class StopReasonsTest {
       group.start(follower);
       increment(group, 1);
       for (String name : majority) {
-        copy(group.data(name), tempDir.resolve("old-" + name));
+        Directories.copy(group.data(name), tempDir.resolve("old-" + name));
       }
       long count = increment(group, 5);
       group.killAll();
@@ -230,14 +230,6 @@ final class StopReasonsTest {
           () -> node.status().appliedIndex() >= last.index(), () -> node.status().toString());
     }
     return PausableCounter.decode(last.result());
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
   }
 
   private LocalCluster counters(int size) {

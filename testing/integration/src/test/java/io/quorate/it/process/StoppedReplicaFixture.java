@@ -54,7 +54,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
     StoppedReplicaFixture victim = new StoppedReplicaFixture(directory, group, client, written);
     group.awaitCaughtUp(client);
     victim.kill();
-    copy(victim.files(), victim.backup());
+    Directories.copy(victim.files(), victim.backup());
     return victim;
   }
 
@@ -76,7 +76,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
   void restore() throws IOException {
     group.process(NODE).close();
     delete(files());
-    copy(backup(), files());
+    Directories.copy(backup(), files());
   }
 
   /** Starts the replica, waits until it has caught up, and kills it. */
@@ -133,27 +133,13 @@ final class StoppedReplicaFixture implements AutoCloseable {
     assertNothingLost();
     kill();
     delete(backup());
-    copy(files(), backup());
+    Directories.copy(files(), backup());
   }
 
   @Override
   public void close() {
     client.close();
     group.close();
-  }
-
-  static void copy(Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    try (Stream<Path> paths = Files.walk(from)) {
-      for (Path path : paths.toList()) {
-        Path target = to.resolve(from.relativize(path).toString());
-        if (Files.isDirectory(path)) {
-          Files.createDirectories(target);
-        } else {
-          Files.copy(path, target);
-        }
-      }
-    }
   }
 
   static void delete(Path path) throws IOException {
