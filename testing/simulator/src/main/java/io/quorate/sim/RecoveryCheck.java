@@ -189,6 +189,9 @@ final class RecoveryCheck {
       if (!node.isLive() || status == null) {
         return node.id() + " is not running";
       }
+      if (cluster.deployments().isSuspended(node)) {
+        return node.id() + " is still suspended";
+      }
       if (!leader.id().equals(status.leader())) {
         return node.id()
             + " does not follow "

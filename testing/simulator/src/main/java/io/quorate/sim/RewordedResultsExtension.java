@@ -4,6 +4,7 @@ package io.quorate.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SmallFile;
@@ -44,17 +45,26 @@ final class RewordedResultsExtension implements SimulationExtension {
     run.workload().rewordResults(id -> applies && reworded && id.equals(node.machine()));
     if (applies) {
       cluster.oracle().allowDifferentSnapshots(); // The session table contains results.
+      cluster.deployments().tolerateSuspensions(this::isDispute);
     }
     // With an operator, the code stays: no majority may be left to confirm a changed replay.
     if (applies && !cluster.isOperated()) {
       // A replica halts if its peers do not confirm a changed replay in time, and is restarted.
-      cluster
-          .settings()
-          .tolerateHalts((id, reason) ->
-              (id.equals(node.id()) || mayHaveLoggedAlone) && reason.contains(REPLAY_DIFFERS));
+      cluster.settings().tolerateHalts(this::isChangedReplay);
       watchMembers();
       scheduleDeployment();
     }
+  }
+
+  private boolean isChangedReplay(NodeId id, String reason) {
+    return (id.equals(node.id()) || mayHaveLoggedAlone) && reason.contains(REPLAY_DIFFERS);
+  }
+
+  /** Until the states have been compared, no replica can tell a rewording from a divergence. */
+  private boolean isDispute(NodeId id, String reason) {
+    return (!cluster.isOperated() && isChangedReplay(id, reason))
+        || (reason.contains("no majority agrees")
+            && (id.equals(node.id()) || reason.contains("computed by " + node.id() + ",")));
   }
 
   private void scheduleDeployment() {

@@ -10,6 +10,7 @@ import io.quorate.sim.world.World;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,7 @@ public final class DeploymentTracker {
   /** The version activations that any replica has applied, by index. */
   private final TreeMap<Long, VersionActivation> activations = new TreeMap<>();
 
+  private BiPredicate<NodeId, String> isExpected = (node, reason) -> false;
   private boolean used;
   private int newest = 1;
   private int active = 1;
@@ -130,6 +132,17 @@ public final class DeploymentTracker {
     installed.put(node, newest);
   }
 
+  /** Tolerates the suspensions that match a replica and a reason. */
+  public void tolerateSuspensions(BiPredicate<NodeId, String> expected) {
+    isExpected = expected;
+  }
+
+  /** Returns true if a replica is suspended in a run with deployments. */
+  public boolean isSuspended(SimNode node) {
+    ReplicaReport report = used ? node.report() : null;
+    return report != null && report.suspension().isPresent();
+  }
+
   private void checkSuspensions() {
     for (SimNode node : nodes.get()) {
       if (node.isLive()) {
@@ -142,7 +155,7 @@ public final class DeploymentTracker {
   private void checkSuspension(ReplicaDoor replica) {
     ReplicaReport report = replica.report();
     String reason = report.protocol().details().get(ReplicaReport.SUSPENDED);
-    if (reason != null) {
+    if (reason != null && !isExpected.test(report.node(), reason)) {
       world.fail(report.node() + " was suspended unexpectedly: " + reason);
     }
   }
