@@ -96,6 +96,9 @@ final class Proposer {
    */
   private int attempts;
 
+  /** Whether the current attempt continues with a higher ballot if its own is rejected. */
+  private boolean mayRetry;
+
   private boolean deferred;
   private @Nullable Campaign campaign;
 
@@ -279,6 +282,8 @@ final class Proposer {
     }
     if (canCampaign(diskStalled, out)) {
       startPhase1(false, now, out);
+      // After an unanswered attempt, a retry could depose a leader that this replica has missed.
+      mayRetry = attempts > 1 && timedOutAttempts == 0;
     } else if (state.leader() != null || current != null) {
       becomeFollower(null, "election timeout expired", now, out);
     }
@@ -334,6 +339,7 @@ final class Proposer {
     long ballot = Math.max(highestSeenBallot, log.promised()) + 1;
     lastAttempt++;
     attempts++;
+    mayRetry = false;
     Campaign next = new Campaign(ballot, lastAttempt, transfer, now.monotonicNanos());
     campaign = next;
     highestRequested = ballot;
@@ -383,10 +389,17 @@ final class Proposer {
   void onNack(NodeId from, Nack response, Now now, Effects out) {
     observeBallot(response.promised());
     Campaign current = campaign;
-    if (current != null
-        && response.ballot() == current.ballot
-        && response.promised() >= current.ballot) {
-      becomeFollower(null, from + " has promised ballot " + response.promised(), now, out);
+    if (current == null
+        || response.ballot() != current.ballot
+        || response.promised() < current.ballot) {
+      return;
+    }
+    boolean retry = mayRetry && !current.valuesWritten;
+    becomeFollower(null, from + " has promised ballot " + response.promised(), now, out);
+    // Rule: Retry an outdated ballot at once.
+    if (retry && canCampaign(/* diskStalled= */ false, out)) {
+      attempts--; // The retry belongs to the same attempt, so it does not extend the backoff.
+      startPhase1(false, now, out);
     }
   }
 

@@ -521,6 +521,24 @@ final class PaxosMutants {
         "} else {");
   }
 
+  /** Returns a mutant in which another proposer can take every ballot during the backoff. */
+  static SourceMutant outdatedBallotNotRetried() {
+    return mutant(
+        "wait after every rejection (rule: Retry an outdated ballot at once)",
+        PROPOSER,
+        "attempts > 1 && timedOutAttempts == 0",
+        "false");
+  }
+
+  /** Returns a mutant in which replicas that return from a partition can depose the leader. */
+  static SourceMutant retriedAfterSilence() {
+    return mutant(
+        "retry after an unanswered attempt",
+        PROPOSER,
+        "attempts > 1 && timedOutAttempts == 0",
+        "attempts > 1");
+  }
+
   /** Returns a mutant in which a preempted proposer resets its backoff. */
   static SourceMutant backOffForgotten() {
     return mutant(

@@ -244,6 +244,16 @@ final class PaxosMutantsTest implements MutantSuite {
             "competingProposersElectALeaderOverSlowLinks",
             "a leader is elected"),
         story(
+            PaxosMutants.outdatedBallotNotRetried(),
+            ProposerTest.class,
+            "laterAttemptRetriesOnceWithoutWaiting",
+            "outdated ballot"),
+        story(
+            PaxosMutants.retriedAfterSilence(),
+            ProposerTest.class,
+            "proposerWaitsForALeaderAfterAPartition",
+            "FOLLOWER"),
+        story(
             PaxosMutants.nonVoterLeads(),
             ProposerTest.class,
             "removedProposerDoesNotBecomeLeader",

@@ -74,6 +74,30 @@ public final class ProposerTest {
     assertThat(f.advanceClock(5_000).startPhase1()).isEqualTo(8);
   }
 
+  @Test // Rule: Retry an outdated ballot at once
+  public void laterAttemptRetriesOnceWithoutWaiting() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.receive(N2, new Nack(f.startPhase1(), 7));
+    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+
+    f.receive(N2, new Nack(f.advanceClock(5_000).startPhase1(), 8));
+    assertThat(f.status().role()).as("the role after an outdated ballot").isEqualTo(Role.CANDIDATE);
+    assertThat(f.lastSentTo(N2, Prepare.class).ballot()).isEqualTo(9);
+
+    f.receive(N2, new Nack(9, 9));
+    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test
+  public void proposerWaitsForALeaderAfterAPartition() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.startPhase1();
+
+    f.receive(N2, new Nack(f.advanceClock(5_000).startPhase1(), 7));
+
+    assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
+  }
+
   @Test // Rule: Persist before responding
   public void leadsOnlyWhenOwnPromiseIsDurable() {
     PaxosFixture f = PaxosFixture.ofThree();
