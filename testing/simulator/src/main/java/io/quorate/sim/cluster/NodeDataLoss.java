@@ -2,10 +2,12 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.api.Role;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.world.World;
 
@@ -17,6 +19,7 @@ final class NodeDataLoss {
   private final SimDisk disk;
   private boolean dead;
   private boolean rolledBack;
+  private boolean wiped;
 
   NodeDataLoss(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
@@ -33,6 +36,15 @@ final class NodeDataLoss {
     return rolledBack;
   }
 
+  boolean isRejoiningAfterWipe() {
+    Membership known = node.membership();
+    ReplicaStatus status = node.status();
+    return wiped
+        && cluster.bucket() == null
+        && ((known != null && !known.isMember())
+            || (status != null && status.role() == Role.RECOVERING));
+  }
+
   /** Gives up on a disk from which no replica can start. Fails the run if no fault explains it. */
   void onUnreadable(StorageFault fault) {
     dead = true;
@@ -45,6 +57,7 @@ final class NodeDataLoss {
   void wipe() {
     node.crash();
     world.coverage().hit("node.wiped");
+    wiped = true;
     if (cluster.bucket() == null) {
       disk.wipe();
     } else {

@@ -310,6 +310,14 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
+   * Returns true if the disk was wiped, and the replica must be admitted or recover before it
+   * votes. After a switch from S3, it cannot know that the wipe preceded the switch.
+   */
+  public boolean isRejoiningAfterWipe() {
+    return data.isRejoiningAfterWipe();
+  }
+
+  /**
    * Returns the replica's view of the membership. Returns null if the replica is down or paused, or
    * if its last backend has failed to start.
    */

@@ -24,7 +24,7 @@ public final class HealthyQuorum {
     List<SimNode> healthy =
         cluster.nodes().stream()
             .filter(node -> !broken.contains(node) && !node.isDead() && !node.isLeaving())
-            .filter(node -> !cluster.expended().contains(node.id()))
+            .filter(node -> !cluster.expended().contains(node.id()) && !node.isRejoiningAfterWipe())
             .toList();
     if (healthy.stream().noneMatch(node -> cluster.isOperated() || canFindLog(cluster, node))) {
       return false;
