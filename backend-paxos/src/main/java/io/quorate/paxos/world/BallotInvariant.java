@@ -37,9 +37,21 @@ public final class BallotInvariant implements ProtocolInvariant {
 
   private record BallotSlot(long ballot, long slot) {}
 
+  private record Commit(NodeId leader, long ballot) {
+    /** Returns true if a ballot between a vote and this commit may have replaced that vote. */
+    boolean excuses(NodeId voter, long voteBallot) {
+      return !voter.equals(leader) && voteBallot + 1 < ballot;
+    }
+  }
+
   private final Map<BallotSlot, ChainHash> proposed = new HashMap<>();
   private final Map<Long, NodeId> proposers = new HashMap<>();
   private final Map<Long, Entry> decided = new HashMap<>();
+  private final Map<Long, Commit> commits = new HashMap<>();
+
+  /** The highest ballot that each proposer was promised or has used. */
+  private final Map<NodeId, Long> proposerBallots = new HashMap<>();
+
   private final Map<NodeId, Long> acceptedThrough = new HashMap<>();
 
   /** For each acceptor and slot, the highest ballot in which the slot was acknowledged. */
@@ -87,7 +99,6 @@ public final class BallotInvariant implements ProtocolInvariant {
                   + " value is %s",
               accept.ballot(),
               entry);
-          forgetReplacedVote(from, accept.ballot(), entry);
         }
       }
       case Heartbeat heartbeat -> checkSingleProposer(from, heartbeat.ballot());
@@ -101,27 +112,17 @@ public final class BallotInvariant implements ProtocolInvariant {
         }
         response.beyond().forEach(slot -> slots.merge(slot, response.ballot(), Math::max));
       }
-      case Promise promise -> checkVotesReported(from, promise);
+      case Promise promise -> {
+        proposerBallots.merge(to, promise.ballot(), Math::max);
+        checkVotesReported(from, promise);
+      }
       default -> {}
-    }
-  }
-
-  /**
-   * A proposer votes for its own value without sending {@code Accepted}. That replaces its earlier
-   * vote for another value, which therefore is no part of a quorum that decides the slot later.
-   */
-  private void forgetReplacedVote(NodeId proposer, long ballot, Entry entry) {
-    TreeMap<Long, Long> slots = accepted.getOrDefault(proposer, new TreeMap<>());
-    long earlier = slots.getOrDefault(entry.slot(), ballot);
-    if (earlier < ballot
-        && !decided.containsKey(entry.slot())
-        && !entry.hash().equals(proposed.get(new BallotSlot(earlier, entry.slot())))) {
-      slots.remove(entry.slot());
     }
   }
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {
+    commits.putIfAbsent(entry.slot(), new Commit(node, proposerBallots.getOrDefault(node, 0L)));
     boolean first =
         decided.putIfAbsent(entry.slot(), entry) == null && entry.slot() > announcedCommit;
     if (first && !singleAcceptorQuorum && entry.kind() == EntryKind.CONFIGURATION) {
@@ -172,8 +173,11 @@ public final class BallotInvariant implements ProtocolInvariant {
         .tailMap(promise.commit(), false)
         .forEach((slot, ballot) -> {
           Entry entry = decided.get(slot);
+          Commit commit = commits.get(slot);
           boolean voted =
               entry != null
+                  && commit != null
+                  && !commit.excuses(from, ballot)
                   && ballot < promise.ballot()
                   && entry.hash().equals(proposed.get(new BallotSlot(ballot, slot)));
           boolean reported =
@@ -198,6 +202,7 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   private void checkSingleProposer(NodeId node, long ballot) {
+    proposerBallots.merge(node, ballot, Math::max);
     NodeId other = proposers.putIfAbsent(ballot, node);
     Check.that(
         other == null || other.equals(node),

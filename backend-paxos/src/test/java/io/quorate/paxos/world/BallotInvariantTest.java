@@ -38,6 +38,15 @@ final class BallotInvariantTest {
     assertThatCode(this::promiseWithoutVotes).doesNotThrowAnyException();
   }
 
+  /** The proposer of ballot 2 may have written its values without sending them. */
+  @Test
+  void voteBeforeAnUnfinishedBallotMayBeOmitted() {
+    propose(N1, 3, valueOf(1));
+    invariant.onCommitted(N1, valueOf(1));
+
+    assertThatCode(this::promiseWithoutVotes).doesNotThrowAnyException();
+  }
+
   @Test
   void voteThatWasReplacedAfterTheDecisionMustBeReported() {
     invariant.onCommitted(N1, valueOf(1));
@@ -48,7 +57,7 @@ final class BallotInvariantTest {
 
   @Test
   void voteThatWasProposedAgainMustBeReported() {
-    propose(N2, 2, valueOf(1));
+    propose(N2, 3, valueOf(1));
     invariant.onCommitted(N2, valueOf(1));
 
     assertThatThrownBy(this::promiseWithoutVotes).hasMessageContaining("omitted the vote");
