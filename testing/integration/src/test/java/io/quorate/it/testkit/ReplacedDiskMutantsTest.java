@@ -119,6 +119,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",
             "the objection to the successor"),
         scenario(
+            SourceMutant.named("raise a stamp to that of a displaced directory")
+                .replace(
+                    "io.quorate.core.group.peers.AdmissionPolicy",
+                    "creationStamp() + 2",
+                    "creationStamp() + 1"),
+            "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",
+            "the objection to the successor"),
+        scenario(
             SourceMutant.named("log only the first creation stamp of a directory")
                 .replace(
                     "io.quorate.core.runtime.shared.ControlStateTracker",

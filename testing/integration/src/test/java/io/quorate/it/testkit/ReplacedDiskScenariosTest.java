@@ -83,7 +83,7 @@ final class ReplacedDiskScenariosTest {
     meetWithNewDisk(node, witness, -1);
     witness.membership().onDirectoriesApplied(slot + 2, recordOf(node, second, slot + 2));
 
-    reply(witness, node);
+    // There is no reply first, because a successor that has recovered cannot raise its stamp.
     assertThat(call(node, witness)).as("the objection to the successor").isNull();
   }
 
