@@ -143,9 +143,7 @@ record AdmissionPolicy(
           "a voter that has lost its data directory must first reach the leader and a majority");
     }
     if (DataLossDetector.needsNewCreationStamp(ours, theirs)) {
-      // A directory that a late record has displaced may have the next stamp, and its own record
-      // can
-      // still follow. See PeerRecord.afterApplied.
+      // A displaced directory may have the next stamp. See PeerRecord.afterApplied.
       long stamp = theirs.receiver().creationStamp() + 2;
       return new Waiting(stored.with(stored.starts().inGeneration(stamp)), newStampMessage(self));
     }
