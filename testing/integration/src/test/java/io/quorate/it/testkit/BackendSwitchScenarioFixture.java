@@ -34,7 +34,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** A simulated group of three replicas whose backend switches are scripted by a test. */
+/** A simulated group whose backend switches are scripted by a test. */
 final class BackendSwitchScenarioFixture implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -52,7 +52,11 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Creates a group that has not elected a leader yet. */
   BackendSwitchScenarioFixture(SimBackend backend) {
-    scenario = Scenario.of(withDefaults(backend)).startCold();
+    this(backend, 3);
+  }
+
+  BackendSwitchScenarioFixture(SimBackend backend, int nodes) {
+    scenario = Scenario.of(withDefaults(backend)).nodes(nodes).startCold();
     List<SimPlugin> plugins = new ArrayList<>();
     for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class)) {
       plugins.add(

@@ -10,7 +10,9 @@ import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.peers.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.Backends;
+import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.Link;
@@ -495,6 +497,42 @@ final class ReplacedDiskScenariosTest {
         s.check();
       }
     }
+  }
+
+  @Test
+  void voterWithoutEntriesSinceTheSwitchAdmitsNoWipedJoiners() {
+    for (String backend : BACKENDS) {
+      try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 4)) {
+        Scenario s = group.scenario;
+        s.untilEqual();
+        SimNode outdated = s.leader();
+        SimNode current = s.follower(1);
+        List<SimNode> wiped = List.of(s.follower(2), s.follower(3));
+        wiped.forEach(SimNode::crash);
+        group.requestSwitch(backend);
+        group.awaitGeneration(outdated, 1);
+        group.awaitGeneration(current, 1);
+        s.run(PAUSE);
+        outdated.crash();
+        wiped.forEach(SimNode::start);
+        s.puts(2, 3, 0);
+        current.crash();
+        wiped.forEach(SimNode::wipe);
+
+        outdated.start();
+        wiped.forEach(node -> startWithJoin(s.cluster(), node));
+        s.run(TIMEOUT);
+
+        assertThat(wiped).allMatch(node -> node.generation() == 1 && node.isRejoiningAfterWipe());
+      }
+    }
+  }
+
+  private static void startWithJoin(SimCluster cluster, SimNode node) {
+    node.writeConfigFile(
+        new StartupConfig(
+            cluster.group(), node.id(), "data", cluster.members(), true, cluster.spec(1)));
+    node.start();
   }
 
   @Test

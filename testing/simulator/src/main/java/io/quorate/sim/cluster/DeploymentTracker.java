@@ -154,7 +154,7 @@ public final class DeploymentTracker {
 
   private void checkSuspension(ReplicaDoor replica) {
     ReplicaReport report = replica.report();
-    String reason = report.protocol().details().get(ReplicaReport.SUSPENDED);
+    String reason = report.suspension().orElse(null);
     if (reason != null && !isExpected.test(report.node(), reason)) {
       world.fail(report.node() + " was suspended unexpectedly: " + reason);
     }

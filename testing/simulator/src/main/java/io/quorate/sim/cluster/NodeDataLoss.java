@@ -2,12 +2,10 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.api.Role;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.world.World;
 
@@ -38,11 +36,7 @@ final class NodeDataLoss {
 
   boolean isRejoiningAfterWipe() {
     Membership known = node.membership();
-    ReplicaStatus status = node.status();
-    return wiped
-        && cluster.bucket() == null
-        && ((known != null && !known.isMember())
-            || (status != null && status.role() == Role.RECOVERING));
+    return wiped && known != null && !known.isMember();
   }
 
   /** Gives up on a disk from which no replica can start. Fails the run if no fault explains it. */

@@ -309,10 +309,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     return known != null && known.isMembershipUnconfirmed();
   }
 
-  /**
-   * Returns true if the disk was wiped, and the replica must be admitted or recover before it
-   * votes. After a switch from S3, it cannot know that the wipe preceded the switch.
-   */
+  /** Returns true if the disk was wiped, and no peer has admitted the replica since. */
   public boolean isRejoiningAfterWipe() {
     return data.isRejoiningAfterWipe();
   }

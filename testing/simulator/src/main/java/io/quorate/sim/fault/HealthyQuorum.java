@@ -24,7 +24,7 @@ public final class HealthyQuorum {
     List<SimNode> healthy =
         cluster.nodes().stream()
             .filter(node -> !broken.contains(node) && !node.isDead() && !node.isLeaving())
-            .filter(node -> !cluster.expended().contains(node.id()) && !node.isRejoiningAfterWipe())
+            .filter(node -> !cluster.expended().contains(node.id()))
             .toList();
     if (healthy.stream().noneMatch(node -> cluster.isOperated() || canFindLog(cluster, node))) {
       return false;
@@ -32,10 +32,25 @@ public final class HealthyQuorum {
     if (cluster.bucket() != null) {
       return true;
     }
-    List<NodeId> ids = healthy.stream().map(SimNode::id).toList();
     int commitQuorum = cluster.oracle().traits().committedOnDisks();
+    List<NodeId> ids = usableVoters(cluster, healthy, commitQuorum);
     return healthy.stream().allMatch(node -> canRepair(node.disk(), healthy))
         && configurations(cluster).stream().allMatch(each -> isQuorum(ids, each, commitQuorum));
+  }
+
+  /**
+   * Leaves out the replicas that were wiped under S3, if they form a quorum with the broken ones.
+   * The others cannot tell that from a wipe after that quorum has committed an entry.
+   */
+  private static List<NodeId> usableVoters(
+      SimCluster cluster, List<SimNode> healthy, int commitQuorum) {
+    List<NodeId> intact =
+        healthy.stream().filter(node -> !node.isRejoiningAfterWipe()).map(SimNode::id).toList();
+    Configuration committed = configurations(cluster).getFirst();
+    List<NodeId> others = committed.voters().stream().filter(id -> !intact.contains(id)).toList();
+    boolean mayHaveMissedCommit =
+        commitQuorum == 0 ? committed.quorumHolds(others::contains) : others.size() >= commitQuorum;
+    return mayHaveMissedCommit ? intact : healthy.stream().map(SimNode::id).toList();
   }
 
   /**
