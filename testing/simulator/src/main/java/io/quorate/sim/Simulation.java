@@ -20,6 +20,7 @@ import io.quorate.sim.workload.KvWorkload;
 import io.quorate.sim.workload.SimWorkload;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -469,9 +470,22 @@ public final class Simulation {
         + ScriptDurations.format(options.time.toNanos())
         + " --faults "
         + options.faults
-        + (options.features == null ? "" : " --features " + options.features.text())
+        + featuresOption()
         + (options.level < 0 ? "" : " --level " + options.level)
         + (options.audit ? " --audit" : "")
         + Rule.option();
+  }
+
+  /** The command has every backend, so it may select the operator where this simulation cannot. */
+  private String featuresOption() {
+    FeatureSelection selection =
+        Objects.requireNonNullElse(options.features, FeatureSelection.RANDOM);
+    Simulation command = with(copy -> copy.operable = BUILT_IN.contains(backend.name()));
+    if (!selection
+        .select(options.seed, this::isEligible)
+        .containsAll(selection.select(options.seed, command::isEligible))) {
+      return " --features " + selection.text() + ",-" + SimFeature.OPERATOR.word();
+    }
+    return options.features == null ? "" : " --features " + selection.text();
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ControlState;
+import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
@@ -44,6 +45,21 @@ class SimulationFeaturesTest {
         .filteredOn(plan -> plan.features().contains("defaults"))
         .hasSizeBetween(20, 45);
     assertThat(plans).flatMap(SimPlan::features).contains(COMBINED.split(","));
+  }
+
+  @Test
+  void commandOfABackendInstanceExcludesTheOperator() {
+    long seed =
+        LongStream.rangeClosed(1, 100)
+            .filter(each -> RAFT.seed(each).plan().features().contains("operator"))
+            .findFirst()
+            .orElseThrow();
+    Simulation instance =
+        Simulation.of(Backends.simulated("raft")).time(Duration.ofSeconds(2)).seed(seed);
+
+    assertThat(instance.reproduce()).endsWith(" --features random,-operator");
+    assertThat(instance.plan()).isEqualTo(RAFT.seed(seed).features("random,-operator").plan());
+    assertThat(RAFT.seed(seed).reproduce()).doesNotContain("--features");
   }
 
   @Test
