@@ -83,6 +83,7 @@ final class Proposer {
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
   private long resendNanos = Long.MAX_VALUE;
+  private long yieldUntilNanos = Long.MIN_VALUE;
   private long followingSinceNanos;
   private long lastHeartbeatNanos;
   private long lastHeartbeatBallot;
@@ -156,7 +157,8 @@ final class Proposer {
         state.diskFull() || !log.faulty().isEmpty();
     long extraDelayNanos = unhealthy ? 2 * timeout.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(timedOutAttempts, attempts) - 1, 0, BACKOFF_DOUBLINGS_MAX);
-    deadlineNanos = now.monotonicNanos() + extraDelayNanos + (wait << doublings);
+    deadlineNanos =
+        Math.max(now.monotonicNanos(), yieldUntilNanos) + extraDelayNanos + (wait << doublings);
   }
 
   /**
@@ -189,6 +191,11 @@ final class Proposer {
 
   /** Switches to the follower role and abandons any phase 1 attempt that is in progress. */
   void becomeFollower(@Nullable NodeId leader, String reason, Now now, Effects out) {
+    if (state.isLeader() && log.faulty().firstFrom(0) <= log.commit()) {
+      // The voter with an intact copy may have backed off while it could not hear this leader.
+      // It needs two attempts if its ballot is outdated.
+      yieldUntilNanos = now.monotonicNanos() + 2 * (timeout.maxNanos(now) << BACKOFF_DOUBLINGS_MAX);
+    }
     boolean wasProposing = state.isLeader() || campaign != null;
     campaign = null;
     resendNanos = Long.MAX_VALUE;
@@ -214,6 +221,7 @@ final class Proposer {
     timedOutAttempts = 0;
     attempts = 0;
     deferred = false;
+    yieldUntilNanos = Long.MIN_VALUE;
     state.recordLeaderContact(now.monotonicNanos());
     restartTimer(now);
   }

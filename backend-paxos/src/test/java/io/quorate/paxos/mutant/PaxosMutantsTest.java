@@ -19,6 +19,7 @@ import io.quorate.paxos.scenario.TwoLostDisksTest;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 
 /** Checks that a test detects each Paxos mutant. */
@@ -26,6 +27,15 @@ final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        MutantCase.story(
+            SourceMutant.named("let a damaged leader campaign before the others")
+                .replace(
+                    "io.quorate.paxos.protocol.Proposer",
+                    "state.isLeader() && log.faulty().firstFrom(0) <= log.commit()",
+                    "false"),
+            PaxosScenariosTest.class,
+            "leaderThatCannotHearTheIntactCopyIsReplaced",
+            "a new leader"),
         story(
             PaxosMutants.followerRepairIgnored(),
             DamagedLogScenariosTest.class,

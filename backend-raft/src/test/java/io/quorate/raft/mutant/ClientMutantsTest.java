@@ -78,7 +78,9 @@ final class ClientMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("transfer leadership to a successor without a quorum")
                 .replace(
-                    "io.quorate.core.quorum.LeaderCoordinator", " && probe.poll(now, out)", ""),
+                    "io.quorate.core.quorum.LeaderCoordinator",
+                    "probe.poll(now, out)",
+                    "followers.bestSuccessor(now)"),
             RaftScenariosTest.class,
             "bareQuorumWithABrokenDiskServesReads",
             "the leader of a bare quorum"),
@@ -86,11 +88,40 @@ final class ClientMutantsTest implements MutantSuite {
             SourceMutant.named("blame the leader for full disks that no successor can avoid")
                 .replace(
                     "io.quorate.core.quorum.FollowerTracker",
-                    "&& !canCommitWith(voter -> false, now)",
-                    "&& (noSpace || !canCommitWith(voter -> false, now))"),
+                    "&& !canCommit(now)",
+                    "&& (noSpace || !canCommit(now))")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker",
+                    "reached.stream().anyMatch(configurations().current()::isVoter)",
+                    "true"),
             RaftScenariosTest.class,
             "fullAndRecoveringVotersCauseNoTransfers",
             "all leaders"),
+        MutantCase.story(
+            SourceMutant.named("blame a follower for the leader's damaged entry")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker",
+                    "!needsDamagedEntry(follower)",
+                    "true"),
+            RaftScenariosTest.class,
+            "leaderThatCannotHearTheIntactCopyIsReplaced",
+            "a new leader"),
+        MutantCase.story(
+            SourceMutant.named("let a damaged leader campaign before the others")
+                .replace(
+                    "io.quorate.raft.protocol.election.LeaderElection",
+                    "wasLeader && !log.faulty().isEmpty()",
+                    "false"),
+            RaftScenariosTest.class,
+            "leaderThatCannotHearTheIntactCopyIsReplaced",
+            "a new leader"),
+        MutantCase.story(
+            SourceMutant.named("probe only the best successor of a leader")
+                .replace(
+                    "io.quorate.core.quorum.SuccessorProbe", "(last + 1) % successors.size()", "0"),
+            RaftScenariosTest.class,
+            "leaderThatCannotHearTheIntactCopyIsReplaced",
+            "a new leader"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

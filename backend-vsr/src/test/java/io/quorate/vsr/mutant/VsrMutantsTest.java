@@ -153,6 +153,13 @@ final class VsrMutantsTest implements MutantSuite {
             VsrScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
+        story(
+            SourceMutant.named("wait for logs without announcing the view")
+                .replace(
+                    "io.quorate.vsr.protocol.viewchange.ViewChange", "!isProposingView()", "false"),
+            VsrScenariosTest.class,
+            "leaderThatCannotHearTheIntactCopyIsReplaced",
+            "a new leader"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 3),

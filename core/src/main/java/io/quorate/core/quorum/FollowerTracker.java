@@ -11,6 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -160,9 +161,9 @@ public final class FollowerTracker<F extends FollowerProgress>
   }
 
   /**
-   * Returns for how long full disks, or followers' hung disks, have kept this leader from
-   * committing, although another leader could commit if it heard the silent followers. Call this
-   * once per tick.
+   * Returns for how long full disks, followers' hung disks or its own damaged entries have kept
+   * this leader from committing, although another leader could commit if it heard the silent
+   * followers. Call this once per tick.
    */
   long blockedNanos(Now now) {
     boolean anySilent = false;
@@ -176,8 +177,8 @@ public final class FollowerTracker<F extends FollowerProgress>
     boolean noSpace = !fullDisks.quorumHasSpace();
     boolean blocked =
         anySilent
-            && !canCommitWith(voter -> false, now)
-            && (noSpace || isQuorum(voter -> !voter.equals(self) && !isBlocking(find(voter), now)));
+            && !canCommit(now)
+            && (noSpace || isQuorum(voter -> !voter.equals(self) && !hasBadDisk(find(voter), now)));
     if (!blocked || (!noSpace && slots != blockedAt)) {
       blockedSinceNanos = now.monotonicNanos();
     }
@@ -185,12 +186,33 @@ public final class FollowerTracker<F extends FollowerProgress>
     return now.monotonicNanos() - blockedSinceNanos;
   }
 
-  /** Returns true if the live voters with working disks and the given others form a quorum. */
-  boolean canCommitWith(Predicate<NodeId> others, Now now) {
-    return isQuorum(voter ->
-        isAlive(voter, now)
-            ? !isBlocking(find(voter), now) && !(voter.equals(self) && fullDisks.isFull(self))
-            : others.test(voter));
+  private boolean canCommit(Now now) {
+    return isQuorum(
+        voter -> isAlive(voter, now) && !isBlocking(find(voter), now) && !isOwnDiskFull(voter));
+  }
+
+  /** Returns true if a successor that also reaches the given silent voters could commit. */
+  boolean successorCanCommitWith(Set<NodeId> reached, Now now) {
+    return reached.stream().anyMatch(configurations().current()::isVoter)
+        && isQuorum(voter ->
+            isAlive(voter, now)
+                ? !hasBadDisk(find(voter), now) && !isOwnDiskFull(voter)
+                : reached.contains(voter));
+  }
+
+  private boolean isOwnDiskFull(NodeId voter) {
+    return voter.equals(self) && fullDisks.isFull(self);
+  }
+
+  /** Returns true if a follower would also block a leader that has an intact log. */
+  private boolean hasBadDisk(@Nullable F follower, Now now) {
+    return follower != null
+        && isBlocking(follower, now)
+        && (fullDisks.isFull(follower.node()) || !needsDamagedEntry(follower));
+  }
+
+  private boolean needsDamagedEntry(F follower) {
+    return log.faulty().firstFrom(follower.match() + 1) != Long.MAX_VALUE;
   }
 
   /** A snapshot or a recovery may take any time, and a new leader would restart it. */
@@ -200,6 +222,7 @@ public final class FollowerTracker<F extends FollowerProgress>
         && follower.snapshot() == null
         && follower.countsTowardsQuorum()
         && (fullDisks.isFull(follower.node())
+            || needsDamagedEntry(follower)
             || (follower.match() <= log.commit() && log.commit() < log.last()));
   }
 
@@ -263,6 +286,20 @@ public final class FollowerTracker<F extends FollowerProgress>
       }
     }
     return best;
+  }
+
+  /** Returns the best successor, and then the other live ones with a working disk. */
+  List<NodeId> possibleSuccessors(Now now) {
+    NodeId best = bestSuccessor(now);
+    List<NodeId> possible = new ArrayList<>();
+    for (NodeId node : protocol.successors()) {
+      if (node.equals(best)) {
+        possible.addFirst(node);
+      } else if (isReplicatingVoter(node, now) && !hasBadDisk(find(node), now)) {
+        possible.add(node);
+      }
+    }
+    return possible;
   }
 
   private boolean isBetterSuccessor(NodeId node, NodeId other) {

@@ -239,8 +239,8 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
 
   /**
    * Aborts a leadership transfer that has timed out, and starts a new one if the leader's disk is
-   * stalled or full, or if it depends on a follower with such a disk and a successor would not.
-   * Call this at the start of each tick.
+   * stalled or full, or if it cannot commit and a successor could. Call this at the start of each
+   * tick.
    *
    * @return true if this call aborted a transfer that had been started because the leader's disk is
    *     full, stalled or damaged
@@ -253,9 +253,12 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     if (!blocked) {
       probe.reset();
     }
-    boolean replaceable = blocked && probe.poll(now, out);
-    if ((diskStalled || othersHaveSpace || replaceable) && !transfer.isRunning()) {
-      transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
+    NodeId successor = blocked ? probe.poll(now, out) : null;
+    if (successor == null && (diskStalled || othersHaveSpace)) {
+      successor = followers.bestSuccessor(now);
+    }
+    if (successor != null && !transfer.isRunning()) {
+      startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);
     }
     return failed;
   }

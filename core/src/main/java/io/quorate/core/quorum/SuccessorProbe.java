@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +26,15 @@ final class SuccessorProbe {
     this.followers = followers;
   }
 
-  /** Sends the pings that are due, and returns true if recent replies complete a quorum. */
-  boolean poll(Now now, Effects out) {
-    NodeId successor = followers.bestSuccessor(now);
-    if (successor == null) {
-      return false;
-    }
-    boolean confirmed = successor.equals(relay) && followers.canCommitWith(reached::contains, now);
-    if (now.monotonicNanos() >= nextRoundNanos) {
+  /** Sends the pings that are due. Returns a successor whose replies complete a quorum, or null. */
+  @Nullable NodeId poll(Now now, Effects out) {
+    List<NodeId> successors = followers.possibleSuccessors(now);
+    int last = successors.indexOf(relay);
+    NodeId confirmed = last >= 0 && followers.successorCanCommitWith(reached, now) ? relay : null;
+    if (!successors.isEmpty() && now.monotonicNanos() >= nextRoundNanos) {
       nextRoundNanos = now.monotonicNanos() + INTERVAL_NANOS;
+      // The best successor may have lost the same links as the leader, so each gets a turn.
+      NodeId successor = successors.get((last + 1) % successors.size());
       relay = successor;
       reached.clear();
       for (FollowerProgress each : followers.all()) {

@@ -128,6 +128,10 @@ public final class LeaderElection {
     if (wasLeader || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
     }
+    if (wasLeader && !log.faulty().isEmpty()) {
+      // The voter with an intact copy may have backed off while it could not hear this leader.
+      deadlineNanos += timeout.maxNanos(now) << BACKOFF_DOUBLINGS_MAX;
+    }
     reportRole(out);
   }
 

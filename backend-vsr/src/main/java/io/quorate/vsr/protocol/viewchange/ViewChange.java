@@ -313,6 +313,12 @@ public final class ViewChange {
     NodeId primary = group.primaryOf(log.view());
     if (log.isFullyDurable() && !primary.equals(group.self())) {
       out.send(new Outgoing(primary, messageForNewPrimary()));
+    } else if (primary.equals(group.self()) && !isProposingView()) {
+      // A voter that missed the votes would otherwise learn of this view only when the
+      // others leave it. Every release enters the view of this message, and then ignores it.
+      for (NodeId other : group.otherVoters()) {
+        log.send(new Outgoing(other, new RequestStartView(log.view(), 0)), out);
+      }
     }
   }
 

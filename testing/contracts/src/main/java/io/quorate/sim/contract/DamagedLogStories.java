@@ -14,11 +14,12 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Log corruption scenarios for a group of three replicas. */
+/** Log corruption scenarios for the quorum protocols. */
 public final class DamagedLogStories {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long CORRUPT_SLOT = 5;
@@ -53,6 +54,45 @@ public final class DamagedLogStories {
     s.until(() -> learner.commitSlot() >= committed, TIMEOUT, "the new member has caught up");
     assertThat(s.leader()).isNotSameAs(old);
     s.check();
+  }
+
+  /**
+   * The leader reaches only the followers that need its damaged entry, and only one of them reaches
+   * those with a copy.
+   */
+  static void leaderCannotHearTheIntactCopy(Scenario s) {
+    s.untilEqual();
+    SimNode damaged = s.leader();
+    List<SimNode> behind = new ArrayList<>();
+    List<SimNode> intact = new ArrayList<>();
+    for (int i = 1; i < s.cluster().nodes().size(); i += 2) {
+      behind.add(s.follower(i));
+      intact.add(s.follower(i + 1));
+    }
+    SimNode bridge = behind.getLast();
+    behind.forEach(s::crash);
+    s.puts(1, 5, 100);
+    s.run(TIMEOUT);
+    intact.forEach(s::crash);
+    s.crash(damaged);
+    long slot = bridge.disk().lastSlot() + 3;
+    corrupt(damaged, slot);
+    s.restart(damaged);
+    behind.forEach(s::restart);
+    s.run(TIMEOUT);
+
+    for (SimNode node : s.cluster().nodes()) {
+      if (!intact.contains(node) && !node.equals(bridge)) {
+        intact.forEach(other -> s.cutOneWay(node, other));
+        intact.forEach(other -> s.cutOneWay(other, node));
+      }
+    }
+    intact.forEach(s::restart);
+
+    s.until(() -> bridge.commitSlot() > slot, Duration.ofSeconds(15), "a new leader");
+    s.puts(2, 3, 0);
+    s.heal();
+    checkRepaired(s);
   }
 
   /**

@@ -151,4 +151,13 @@ public interface QuorumContract
   default void bareQuorumKeepsItsLeaderAndOutlastsAHungDisk() {
     FullDiskStories.bareQuorumKeepsItsLeader(Scenario.of(withDefaults()).nodes(5).seed(7).start());
   }
+
+  @Test
+  @Tag("full")
+  default void leaderThatCannotHearTheIntactCopyIsReplaced() {
+    for (int seed = 1; seed <= 8; seed++) {
+      DamagedLogStories.leaderCannotHearTheIntactCopy(
+          Scenario.of(withDefaults()).nodes(seed <= 4 ? 3 : 5).seed(seed).start());
+    }
+  }
 }
