@@ -194,7 +194,9 @@ final class Proposer {
     if (state.isLeader() && log.faulty().firstFrom(0) <= log.commit()) {
       // The voter with an intact copy may have backed off while it could not hear this leader.
       // It needs two attempts if its ballot is outdated.
-      yieldUntilNanos = now.monotonicNanos() + 2 * (timeout.maxNanos(now) << BACKOFF_DOUBLINGS_MAX);
+      yieldUntilNanos =
+          now.monotonicNanos()
+              + 2 * (config.timing().electionTimeoutMax().toNanos() << BACKOFF_DOUBLINGS_MAX);
     }
     boolean wasProposing = state.isLeader() || campaign != null;
     campaign = null;

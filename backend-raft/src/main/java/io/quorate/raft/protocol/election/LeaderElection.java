@@ -130,7 +130,8 @@ public final class LeaderElection {
     }
     if (wasLeader && !log.faulty().isEmpty()) {
       // The voter with an intact copy may have backed off while it could not hear this leader.
-      deadlineNanos += timeout.maxNanos(now) << BACKOFF_DOUBLINGS_MAX;
+      // The wait does not adapt, because this replica may be the only one that can win.
+      deadlineNanos += timeoutMaxNanos << BACKOFF_DOUBLINGS_MAX;
     }
     reportRole(out);
   }
