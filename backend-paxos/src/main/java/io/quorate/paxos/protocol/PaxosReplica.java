@@ -70,6 +70,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final SoftState state;
   private final Quorums quorums;
   private final AdaptiveTimeout timeout;
+  private final ElectionTimer timer;
   private final Proposer proposer;
   private final Acceptor acceptor;
   private final Learner learner;
@@ -103,7 +104,8 @@ public final class PaxosReplica implements ReplicaCore {
             timing.patienceMax().toNanos(),
             heartbeatNanos);
     long nonce = seat.random().nextLong();
-    this.proposer = new Proposer(config, log, state, quorums, timeout, seat.random(), nonce);
+    this.timer = new ElectionTimer(config, log, state, timeout, seat.random());
+    this.proposer = new Proposer(config, log, state, quorums, timeout, timer, nonce);
     this.acceptor = new Acceptor(log, state);
     this.compaction = new PaxosLogCompactor(log);
     this.learner = new Learner(log, state, heartbeatNanos);
@@ -172,7 +174,7 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.SnapshotReceived received -> learner.onWritten(received, applied, now, out);
       case Event.Room diskSpace -> state.diskFull(!diskSpace.enough());
       case Event.Admin admin -> router.onAdmin(admin, now, out);
-      case Event.Disconnected disconnected -> proposer.onDisconnected(disconnected.peer(), now);
+      case Event.Disconnected disconnected -> timer.onDisconnected(disconnected.peer(), now);
       case Event.Damaged damaged -> repair.start(damaged.slots(), now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("unexpected object store response in Paxos: " + done);
@@ -321,7 +323,7 @@ public final class PaxosReplica implements ReplicaCore {
     endLeadership(out);
     acceptor.promise(from, request);
     proposer.becomeFollower(null, from + " requested ballot " + request.ballot(), now, out);
-    proposer.deferToOtherProposer(now);
+    timer.deferToOtherProposer(now);
     out.expectLeader(from);
   }
 
@@ -555,6 +557,6 @@ public final class PaxosReplica implements ReplicaCore {
   @Override
   public void onPeerAlive(NodeId peer, long atNanos) {
     router.onPeerAlive(peer, atNanos);
-    proposer.onPeerAlive(peer, atNanos);
+    timer.onPeerAlive(peer, atNanos);
   }
 }

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +45,6 @@ final class Proposer {
    * collide with the read IDs that {@link EntrySender} uses.
    */
   static final long PREDECESSOR_LOAD_ID = -1;
-
-  /** Maximum number of times the election timeout doubles after failed attempts. */
-  private static final int BACKOFF_DOUBLINGS_MAX = 3;
 
   /** The state of one phase 1 attempt. */
   private static final class Campaign {
@@ -79,28 +75,17 @@ final class Proposer {
   private final SoftState state;
   private final Quorums quorums;
   private final AdaptiveTimeout timeout;
-  private final RandomGenerator random;
+  private final ElectionTimer timer;
   private final long heartbeatNanos;
-  private long deadlineNanos = Long.MAX_VALUE;
+
   private long resendNanos = Long.MAX_VALUE;
-  private long yieldUntilNanos = Long.MIN_VALUE;
-  private long followingSinceNanos;
-  private long lastHeartbeatNanos;
-  private long lastHeartbeatBallot;
   private long highestSeenBallot;
   private long highestRequested;
   private long lastAttempt;
-  private int timedOutAttempts;
-
-  /**
-   * The number of phase 1 attempts that this replica has started since it last knew of a leader.
-   */
-  private int attempts;
 
   /** Whether the current attempt continues with a higher ballot if its own is rejected. */
   private boolean mayRetry;
 
-  private boolean deferred;
   private @Nullable Campaign campaign;
 
   /**
@@ -114,14 +99,14 @@ final class Proposer {
       SoftState state,
       Quorums quorums,
       AdaptiveTimeout timeout,
-      RandomGenerator random,
+      ElectionTimer timer,
       long nonce) {
     this.config = config;
     this.log = log;
     this.state = state;
     this.quorums = quorums;
     this.timeout = timeout;
-    this.random = random;
+    this.timer = timer;
     // Start from a non-negative value, so that incrementing it never yields NO_ATTEMPT.
     this.lastAttempt = nonce >>> 2;
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
@@ -136,29 +121,14 @@ final class Proposer {
     if (config.leases().reads()) {
       state.recordLeaderContact(now.monotonicNanos());
     }
-    restartTimer(now);
+    timer.restart(now);
     if (quorums.hasPhase1Quorum(log.configurations().current(), state.self()::equals)) {
-      deadlineNanos = now.monotonicNanos();
+      timer.expire(now);
     }
   }
 
   long deadlineNanos() {
-    return state.isLeader() ? Long.MAX_VALUE : Math.min(deadlineNanos, resendNanos);
-  }
-
-  /**
-   * Resets the election timer to a random timeout, to avoid dueling proposers. Rule: Back off until
-   * a leader is known.
-   */
-  void restartTimer(Now now) {
-    long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
-    boolean unhealthy =
-        // An unhealthy replica waits longer, so that a healthy one is elected first.
-        state.diskFull() || !log.faulty().isEmpty();
-    long extraDelayNanos = unhealthy ? 2 * timeout.maxNanos(now) : 0;
-    int doublings = Math.clamp(Math.max(timedOutAttempts, attempts) - 1, 0, BACKOFF_DOUBLINGS_MAX);
-    deadlineNanos =
-        Math.max(now.monotonicNanos(), yieldUntilNanos) + extraDelayNanos + (wait << doublings);
+    return state.isLeader() ? Long.MAX_VALUE : Math.min(timer.deadlineNanos(), resendNanos);
   }
 
   /**
@@ -172,18 +142,6 @@ final class Proposer {
     return Math.max(log.promised(), highestRequested);
   }
 
-  /**
-   * Resets the election timer after promising a ballot, to give that ballot's proposer time to
-   * finish phase 1. The timer is reset only once per timeout, so that a proposer that cannot reach
-   * a quorum does not block this replica indefinitely.
-   */
-  void deferToOtherProposer(Now now) {
-    if (!deferred) {
-      deferred = true;
-      restartTimer(now);
-    }
-  }
-
   /** Records a ballot seen in a message, so that the next phase 1 attempt uses a higher ballot. */
   void observeBallot(long ballot) {
     highestSeenBallot = Math.max(highestSeenBallot, ballot);
@@ -191,19 +149,15 @@ final class Proposer {
 
   /** Switches to the follower role and abandons any phase 1 attempt that is in progress. */
   void becomeFollower(@Nullable NodeId leader, String reason, Now now, Effects out) {
-    if (state.isLeader() && log.faulty().firstFrom(0) <= log.commit()) {
-      // The voter with an intact copy may have backed off while it could not hear this leader.
-      // It needs two attempts if its ballot is outdated.
-      yieldUntilNanos =
-          now.monotonicNanos()
-              + 2 * (config.timing().electionTimeoutMax().toNanos() << BACKOFF_DOUBLINGS_MAX);
+    if (state.isLeader()) {
+      timer.onStepDown(now);
     }
     boolean wasProposing = state.isLeader() || campaign != null;
     campaign = null;
     resendNanos = Long.MAX_VALUE;
     state.transitionTo(Role.FOLLOWER, leader, log.promised(), reason, out);
-    if (wasProposing || deadlineNanos <= now.monotonicNanos()) {
-      restartTimer(now);
+    if (wasProposing || timer.isExpired(now)) {
+      timer.restart(now);
     }
   }
 
@@ -211,38 +165,11 @@ final class Proposer {
   void onLeaderContact(NodeId from, Now now, Effects out) {
     if (!from.equals(state.leader())
         || state.role() == Role.CANDIDATE
-        || lastHeartbeatBallot != log.promised()) {
+        || !timer.hasHeardPromisedBallot()) {
       becomeFollower(from, "discovered the leader of ballot " + log.promised(), now, out);
-      followingSinceNanos = now.monotonicNanos();
+      timer.onNewLeader(now);
     }
-    if (lastHeartbeatBallot == log.promised()) {
-      timeout.recordHeartbeat(now.monotonicNanos() - lastHeartbeatNanos, now);
-    }
-    lastHeartbeatBallot = log.promised();
-    lastHeartbeatNanos = now.monotonicNanos();
-    timedOutAttempts = 0;
-    attempts = 0;
-    deferred = false;
-    yieldUntilNanos = Long.MIN_VALUE;
-    state.recordLeaderContact(now.monotonicNanos());
-    restartTimer(now);
-  }
-
-  /**
-   * Expires the election timer when the connection to the leader closes, because the leader may
-   * have crashed. The disconnect is ignored unless this replica has followed the leader for a full
-   * election timeout, so that flapping connections do not keep the group leaderless. It is also
-   * ignored if lease reads are enabled, because the leader may still hold a lease.
-   */
-  void onDisconnected(NodeId peer, Now now) {
-    long nowNanos = now.monotonicNanos();
-    if (state.role() == Role.FOLLOWER
-        && peer.equals(state.leader())
-        && !config.leases().reads()
-        && nowNanos - followingSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
-      state.clearLeaderContact();
-      deadlineNanos = nowNanos;
-    }
+    timer.onLeaderContact(now);
   }
 
   /**
@@ -253,14 +180,14 @@ final class Proposer {
     if (campaign != null) {
       resendNanos = now.monotonicNanos();
     } else if (!config.leases().reads()) {
-      deadlineNanos = now.monotonicNanos();
+      timer.expire(now);
     }
   }
 
   /** Handles an election timeout, or resends unanswered phase 1 requests. */
   void tick(boolean diskStalled, Now now, Effects out) {
     Campaign current = campaign;
-    if (now.monotonicNanos() >= deadlineNanos) {
+    if (timer.isExpired(now)) {
       onTimeout(diskStalled, now, out);
     } else if (current != null && now.monotonicNanos() >= resendNanos) {
       resendNanos = now.monotonicNanos() + heartbeatNanos;
@@ -272,19 +199,11 @@ final class Proposer {
   }
 
   private void onTimeout(boolean diskStalled, Now now, Effects out) {
-    if (campaign == null
-        && state.leader() != null
-        && timeout.isTimerLate(deadlineNanos, now)
-        && state.heardLeaderWithin(timeout.limitNanos(), now.monotonicNanos())) {
-      // This process may have been paused, so allow time to handle any queued heartbeat before
-      // starting an election.
-      deadlineNanos = now.monotonicNanos() + heartbeatNanos;
+    if (campaign == null && timer.extendAfterProcessPause(now)) {
       return;
     }
     Campaign current = campaign;
-    timedOutAttempts = current == null ? 0 : timedOutAttempts + 1;
-    deferred = false;
-    restartTimer(now);
+    timer.onTimeout(current != null, now);
     if (current != null && current.valuesWritten) {
       // Do not start another phase 1 attempt. The current attempt is only waiting for a local disk
       // write, and a new one would have to wait for the same disk.
@@ -293,7 +212,7 @@ final class Proposer {
     if (canCampaign(diskStalled, out)) {
       startPhase1(false, now, out);
       // After an unanswered attempt, a retry could depose a leader that this replica has missed.
-      mayRetry = attempts > 1 && timedOutAttempts == 0;
+      mayRetry = timer.attempts() > 1 && !timer.hasAttemptTimedOut();
     } else if (state.leader() != null || current != null) {
       becomeFollower(null, "election timeout expired", now, out);
     }
@@ -331,7 +250,7 @@ final class Proposer {
     } else if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
-      restartTimer(now);
+      timer.restart(now);
       startPhase1(true, now, out);
     }
   }
@@ -341,6 +260,11 @@ final class Proposer {
    * promised or seen.
    */
   void startPhase1(boolean transfer, Now now, Effects out) {
+    timer.onAttempt();
+    requestNextBallot(transfer, now, out);
+  }
+
+  private void requestNextBallot(boolean transfer, Now now, Effects out) {
     long decided = log.activeConfigurations().finalizedJointSlot();
     if (decided > log.commit()) { // Rule: Require only the new voters for the final configuration.
       log.commitTo(decided);
@@ -348,7 +272,6 @@ final class Proposer {
     }
     long ballot = Math.max(highestSeenBallot, log.promised()) + 1;
     lastAttempt++;
-    attempts++;
     mayRetry = false;
     Campaign next = new Campaign(ballot, lastAttempt, transfer, now.monotonicNanos());
     campaign = next;
@@ -387,7 +310,7 @@ final class Proposer {
    */
   boolean hasPriorityOver(NodeId from, Prepare request, Now now) {
     Campaign own = campaign;
-    long priorityNanos = timedOutAttempts == 0 ? timeout.minNanos(now) : heartbeatNanos;
+    long priorityNanos = timer.hasAttemptTimedOut() ? heartbeatNanos : timeout.minNanos(now);
     if (own == null || now.monotonicNanos() - own.startNanos >= priorityNanos) {
       return false;
     }
@@ -408,8 +331,8 @@ final class Proposer {
     becomeFollower(null, from + " has promised ballot " + response.promised(), now, out);
     // Rule: Retry an outdated ballot at once.
     if (retry && canCampaign(/* diskStalled= */ false, out)) {
-      attempts--; // The retry belongs to the same attempt, so it does not extend the backoff.
-      startPhase1(false, now, out);
+      // The retry belongs to the same attempt, so it does not extend the backoff.
+      requestNextBallot(false, now, out);
     }
   }
 
@@ -757,19 +680,10 @@ final class Proposer {
 
   /** Ends phase 1 and becomes the leader. */
   void becomeLeader(Effects out) {
-    attempts = 0;
+    timer.onElected();
     campaign = null;
     resendNanos = Long.MAX_VALUE;
     state.transitionTo(
         Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
-  }
-
-  /** Moves the election timer as if a sleeping leader had sent a heartbeat at the given time. */
-  void onPeerAlive(NodeId peer, long atNanos) {
-    if (!state.isLeader() && peer.equals(state.leader()) && atNanos > lastHeartbeatNanos) {
-      deadlineNanos += atNanos - lastHeartbeatNanos;
-      lastHeartbeatNanos = atNanos;
-      state.recordLeaderContact(atNanos);
-    }
   }
 }

@@ -211,8 +211,8 @@ final class PaxosMutants {
     return mutant(
         "forget a granted lease on restart (rule: Wait for lease expiry before promising)",
         PROPOSER,
-        "state.recordLeaderContact(now.monotonicNanos());\n    }\n    restartTimer",
-        "}\n    restartTimer");
+        "state.recordLeaderContact(now.monotonicNanos());\n    }\n    timer.restart",
+        "}\n    timer.restart");
   }
 
   /** Returns a mutant in which an acceptor takes any Prepare of the leader as its resignation. */
@@ -526,7 +526,7 @@ final class PaxosMutants {
     return mutant(
         "wait after every rejection (rule: Retry an outdated ballot at once)",
         PROPOSER,
-        "attempts > 1 && timedOutAttempts == 0",
+        "timer.attempts() > 1 && !timer.hasAttemptTimedOut()",
         "false");
   }
 
@@ -535,15 +535,15 @@ final class PaxosMutants {
     return mutant(
         "retry after an unanswered attempt",
         PROPOSER,
-        "attempts > 1 && timedOutAttempts == 0",
-        "attempts > 1");
+        "timer.attempts() > 1 && !timer.hasAttemptTimedOut()",
+        "timer.attempts() > 1");
   }
 
   /** Returns a mutant in which a preempted proposer resets its backoff. */
   static SourceMutant backOffForgotten() {
     return mutant(
         "reset the backoff after a rejection (rule: Back off until a leader is known)",
-        PROPOSER,
+        PROTOCOL + "ElectionTimer",
         "Math.max(timedOutAttempts, attempts)",
         "timedOutAttempts");
   }

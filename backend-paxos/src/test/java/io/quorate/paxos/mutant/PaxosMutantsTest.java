@@ -27,12 +27,9 @@ final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        MutantCase.story(
+        story(
             SourceMutant.named("let a damaged leader campaign before the others")
-                .replace(
-                    "io.quorate.paxos.protocol.Proposer",
-                    "state.isLeader() && log.faulty().firstFrom(0) <= log.commit()",
-                    "false"),
+                .replace("io.quorate.paxos.protocol.Proposer", "timer.onStepDown(now);", ""),
             PaxosScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
