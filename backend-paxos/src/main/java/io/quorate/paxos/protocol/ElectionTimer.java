@@ -117,19 +117,14 @@ final class ElectionTimer {
   }
 
   void onElected() {
+    timedOutAttempts = 0;
     attempts = 0;
   }
 
-  /**
-   * Lets a voter with a copy of a damaged entry campaign first. It may have backed off, and needs
-   * two attempts if its ballot is outdated. The wait does not adapt, because no such voter may be
-   * up.
-   */
-  void onStepDown(Now now) {
-    if (log.faulty().firstFrom(0) <= log.commit()) {
-      long backoffNanos = config.timing().electionTimeoutMax().toNanos() << BACKOFF_DOUBLINGS_MAX;
-      yieldUntilNanos = now.monotonicNanos() + 2 * backoffNanos;
-    }
+  /** Lets the others campaign first. They may have backed off, and may need a second ballot. */
+  void yieldElection(Now now) {
+    long backoffNanos = config.timing().electionTimeoutMax().toNanos() << BACKOFF_DOUBLINGS_MAX;
+    yieldUntilNanos = now.monotonicNanos() + 2 * backoffNanos;
   }
 
   void onNewLeader(Now now) {

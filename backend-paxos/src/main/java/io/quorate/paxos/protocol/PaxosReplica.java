@@ -500,7 +500,10 @@ public final class PaxosReplica implements ReplicaCore {
   private void stepDownIfNeeded(Now now, Effects out) {
     Leader activeLeader = leader;
     String reason = activeLeader == null ? null : activeLeader.coordinator().stepDownReason();
-    if (reason != null) {
+    if (activeLeader != null && reason != null) {
+      if (activeLeader.coordinator().shouldYieldElection()) {
+        timer.yieldElection(now);
+      }
       endLeadership(out);
       proposer.becomeFollower(null, reason, now, out);
     }

@@ -28,8 +28,17 @@ final class PaxosMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         story(
+            SourceMutant.named("keep the backoff after an election")
+                .replace(
+                    "io.quorate.paxos.protocol.ElectionTimer",
+                    "onElected() {\n    timedOutAttempts = 0;",
+                    "onElected() {"),
+            DamagedLogScenariosTest.class,
+            "damagedLeaderWithoutASuccessorCampaignsPromptly",
+            "it leads again"),
+        story(
             SourceMutant.named("let a damaged leader campaign before the others")
-                .replace("io.quorate.paxos.protocol.Proposer", "timer.onStepDown(now);", ""),
+                .replace("io.quorate.paxos.protocol.PaxosReplica", "timer.yieldElection(now);", ""),
             PaxosScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),

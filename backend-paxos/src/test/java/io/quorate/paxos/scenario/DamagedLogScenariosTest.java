@@ -87,4 +87,10 @@ public final class DamagedLogScenariosTest {
   public void leaderWithUnrepairableEntryTransfersLeadership() {
     DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(startGroup());
   }
+
+  @Test
+  public void damagedLeaderWithoutASuccessorCampaignsPromptly() {
+    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(
+        Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).start());
+  }
 }

@@ -511,10 +511,13 @@ public final class RaftReplica implements ReplicaCore {
   private void stepDownIfNeeded(Now now, Effects out) {
     LeaderState leaderState = leadership;
     String reason = leaderState == null ? null : leaderState.coordinator().stepDownReason();
-    if (reason != null) {
+    if (leaderState != null && reason != null) {
       out.trace(new Trace.Noted("raft §6.2 check quorum", "the leader steps down: " + reason));
       endLeadership(out);
       elections.becomeFollower(null, reason, now, out);
+      if (leaderState.coordinator().shouldYieldElection()) {
+        elections.yieldElection(now);
+      }
     }
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.raft.mutant;
 
+import io.quorate.raft.scenario.DamagedLogScenariosTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.ClientMutants;
@@ -109,9 +110,7 @@ final class ClientMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("let a damaged leader campaign before the others")
                 .replace(
-                    "io.quorate.raft.protocol.election.LeaderElection",
-                    "wasLeader && !log.faulty().isEmpty()",
-                    "false"),
+                    "io.quorate.raft.protocol.RaftReplica", "elections.yieldElection(now);", ""),
             RaftScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
@@ -122,6 +121,22 @@ final class ClientMutantsTest implements MutantSuite {
             RaftScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
+        MutantCase.story(
+            SourceMutant.named("let a damaged leader yield without a successor")
+                .replace(
+                    "io.quorate.core.quorum.LeaderCoordinator", "probe.hasSucceeded()", "true"),
+            DamagedLogScenariosTest.class,
+            "damagedLeaderWithoutASuccessorCampaignsPromptly",
+            "it leads again"),
+        MutantCase.story(
+            SourceMutant.named("keep the backoff after an election")
+                .replace(
+                    "io.quorate.raft.protocol.election.LeaderElection",
+                    "timedOutCampaigns = 0;\n    state.transitionTo",
+                    "state.transitionTo"),
+            DamagedLogScenariosTest.class,
+            "damagedLeaderWithoutASuccessorCampaignsPromptly",
+            "it leads again"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
         swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));

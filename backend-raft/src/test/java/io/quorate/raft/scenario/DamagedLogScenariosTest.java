@@ -220,4 +220,10 @@ public final class DamagedLogScenariosTest {
     }
     assertThat(s.count("note.raft repair discard")).isZero();
   }
+
+  @Test
+  public void damagedLeaderWithoutASuccessorCampaignsPromptly() {
+    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(
+        Scenario.of(RaftWorlds.with(RaftConfig.defaults())).start());
+  }
 }

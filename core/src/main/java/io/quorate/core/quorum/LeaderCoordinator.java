@@ -282,6 +282,11 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     stepDownReason = reason;
   }
 
+  /** Returns true if this leader has damaged entries, and the others can commit without it. */
+  public boolean shouldYieldElection() {
+    return probe.hasSucceeded() && !log.faulty().isEmpty();
+  }
+
   /** Returns why the replica should step down, or null if it should not. */
   public @Nullable String stepDownReason() {
     return stepDownReason;

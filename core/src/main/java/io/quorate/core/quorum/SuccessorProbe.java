@@ -20,6 +20,7 @@ final class SuccessorProbe {
   private final FollowerTracker<?> followers;
   private final TreeSet<NodeId> reached = new TreeSet<>();
   private @Nullable NodeId relay;
+  private boolean succeeded;
   private long nextRoundNanos = Long.MIN_VALUE;
 
   SuccessorProbe(FollowerTracker<?> followers) {
@@ -44,12 +45,18 @@ final class SuccessorProbe {
         }
       }
     }
+    succeeded |= confirmed != null;
     return confirmed;
+  }
+
+  boolean hasSucceeded() {
+    return succeeded;
   }
 
   /** Discards the replies once the leader is no longer blocked. */
   void reset() {
     relay = null;
+    succeeded = false;
   }
 
   void onReached(NodeId from, NodeId target) {

@@ -114,6 +114,15 @@ public final class LeaderElection {
     deadlineNanos = now.monotonicNanos() + waitNanos;
   }
 
+  /** Lets the others campaign first, although they may have backed off. */
+  public void yieldElection(Now now) {
+    deadlineNanos =
+        Math.max(
+            deadlineNanos,
+            now.monotonicNanos()
+                + timeoutMaxNanos * ((1 << BACKOFF_DOUBLINGS_MAX) + UNHEALTHY_EXTRA_TIMEOUTS));
+  }
+
   /** Advances to a later term and becomes a follower with no known leader (§5.1). */
   public void enterTerm(long term, String reason, Now now, Effects out) {
     log.enterTerm(term);
@@ -127,11 +136,6 @@ public final class LeaderElection {
     state.transitionTo(RaftRole.FOLLOWER, leader, reason);
     if (wasLeader || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
-    }
-    if (wasLeader && !log.faulty().isEmpty()) {
-      // The voter with an intact copy may have backed off while it could not hear this leader.
-      // The wait does not adapt, because this replica may be the only one that can win.
-      deadlineNanos += timeoutMaxNanos << BACKOFF_DOUBLINGS_MAX;
     }
     reportRole(out);
   }
@@ -515,6 +519,7 @@ public final class LeaderElection {
     Check.that(isWon(), "cannot lead term %s without winning its election", log.term());
     VoteTally won = Objects.requireNonNull(tally);
     tally = null;
+    timedOutCampaigns = 0;
     state.transitionTo(
         RaftRole.LEADER,
         state.self(),

@@ -95,6 +95,27 @@ public final class DamagedLogStories {
     checkRepaired(s);
   }
 
+  /** A damaged leader that was elected after a long backoff loses its quorum for a moment. */
+  public static void onlyElectableReplicaCampaignsPromptly(Scenario s) {
+    SimNode damaged = s.leader();
+    SimNode behind = s.follower(1);
+    s.crash(behind);
+    s.puts(1, 8, 100);
+    s.run(Duration.ofSeconds(1));
+    s.cluster().nodes().forEach(s::crash);
+    corrupt(damaged, 6);
+    s.restart(damaged);
+    s.run(TIMEOUT.multipliedBy(3));
+    s.restart(behind);
+    s.until(damaged::isLeader, TIMEOUT, "the damaged replica leads");
+    s.pause(behind);
+    s.until(() -> !damaged.isLeader(), TIMEOUT, "it steps down");
+
+    s.resume(behind);
+
+    s.until(damaged::isLeader, Duration.ofMillis(1_700), "it leads again");
+  }
+
   /**
    * Checks recovery from a lost truncation. A former leader overwrites its uncommitted entries. Its
    * disk then loses that truncation and all later log writes, so the truncated entries reappear.
