@@ -149,7 +149,6 @@ final class Proposer {
 
   /** Switches to the follower role and abandons any phase 1 attempt that is in progress. */
   void becomeFollower(@Nullable NodeId leader, String reason, Now now, Effects out) {
-
     boolean wasProposing = state.isLeader() || campaign != null;
     campaign = null;
     resendNanos = Long.MAX_VALUE;

@@ -133,6 +133,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
 
   /**
    * Requests {@link StartView} from the primary. The sender has entered the view but lacks its log.
+   * A new primary also sends it to announce its view.
    *
    * @param nonce nonzero if the sender may have lost the tail of its log, in which case the primary
    *     discards its earlier acknowledgements

@@ -160,6 +160,15 @@ final class VsrMutantsTest implements MutantSuite {
             VsrScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
+        story(
+            SourceMutant.named("drop the late replies of a relay")
+                .replace(
+                    "io.quorate.core.quorum.SuccessorProbe",
+                    "lastRelay = relay;",
+                    "lastRelay = relay; reached.clear();"),
+            VsrScenariosTest.class,
+            "probeForASuccessorAcceptsSlowReplies",
+            "the primary hands over"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 3),

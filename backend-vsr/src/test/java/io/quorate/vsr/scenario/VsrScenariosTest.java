@@ -178,4 +178,19 @@ public final class VsrScenariosTest implements QuorumContract {
     assertThat(s.count("timer.fired")).isEqualTo(1);
     s.check();
   }
+
+  @Test
+  public void probeForASuccessorAcceptsSlowReplies() {
+    Scenario s = Scenario.of(withDefaults()).nodes(7).seed(7).start();
+    s.puts(1, 5, 0);
+    SimNode old = s.leader();
+    for (int i = 4; i < 7; i++) {
+      s.cutOneWay(s.follower(i), old);
+      s.happens("slow " + s.follower(i).id() + " by 600ms");
+    }
+    s.stallDisk(s.follower(1), Duration.ofSeconds(60));
+    s.client(2).put(1, 2);
+
+    s.until(() -> !old.isLeader(), Duration.ofSeconds(20), "the primary hands over");
+  }
 }

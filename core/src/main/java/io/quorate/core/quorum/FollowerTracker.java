@@ -293,9 +293,13 @@ public final class FollowerTracker<F extends FollowerProgress>
     NodeId best = bestSuccessor(now);
     List<NodeId> possible = new ArrayList<>();
     for (NodeId node : protocol.successors()) {
+      F follower = find(node);
       if (node.equals(best)) {
         possible.addFirst(node);
-      } else if (isReplicatingVoter(node, now) && !hasBadDisk(find(node), now)) {
+      } else if (follower != null
+          && follower.countsTowardsQuorum()
+          && isReplicatingVoter(node, now)
+          && !hasBadDisk(follower, now)) {
         possible.add(node);
       }
     }

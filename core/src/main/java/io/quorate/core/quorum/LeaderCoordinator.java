@@ -282,7 +282,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     stepDownReason = reason;
   }
 
-  /** Returns true if this leader has damaged entries, and the others can commit without it. */
+  /** Returns true if this leader has damaged entries, and a successor could commit. */
   public boolean shouldYieldElection() {
     return probe.hasSucceeded() && !log.faulty().isEmpty();
   }

@@ -7,6 +7,7 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,11 @@ final class SuccessorProbe {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
 
   private final FollowerTracker<?> followers;
-  private final TreeSet<NodeId> reached = new TreeSet<>();
-  private @Nullable NodeId relay;
+
+  /** The voters that each relay has reached since its last turn began. */
+  private final TreeMap<NodeId, TreeSet<NodeId>> reached = new TreeMap<>();
+
+  private @Nullable NodeId lastRelay;
   private boolean succeeded;
   private long nextRoundNanos = Long.MIN_VALUE;
 
@@ -27,26 +31,35 @@ final class SuccessorProbe {
     this.followers = followers;
   }
 
-  /** Sends the pings that are due. Returns a successor whose replies complete a quorum, or null. */
+  /** Sends the pings that are due. Returns a successor that reaches a quorum, or null. */
   @Nullable NodeId poll(Now now, Effects out) {
     List<NodeId> successors = followers.possibleSuccessors(now);
-    int last = successors.indexOf(relay);
-    NodeId confirmed = last >= 0 && followers.successorCanCommitWith(reached, now) ? relay : null;
+    NodeId confirmed =
+        successors.stream().filter(each -> reachesQuorum(each, now)).findFirst().orElse(null);
     if (!successors.isEmpty() && now.monotonicNanos() >= nextRoundNanos) {
-      nextRoundNanos = now.monotonicNanos() + INTERVAL_NANOS;
       // The best successor may have lost the same links as the leader, so each gets a turn.
-      NodeId successor = successors.get((last + 1) % successors.size());
-      relay = successor;
-      reached.clear();
-      for (FollowerProgress each : followers.all()) {
-        if (!followers.isAlive(each.node(), now)) {
-          IndirectPing ping = new IndirectPing(IndirectPing.Hop.LEADER_TO_RELAY, each.node());
-          out.send(new Outgoing(successor, ping));
-        }
-      }
+      int last = successors.indexOf(lastRelay);
+      startRound(successors.get((last + 1) % successors.size()), now, out);
     }
     succeeded |= confirmed != null;
     return confirmed;
+  }
+
+  private boolean reachesQuorum(NodeId relay, Now now) {
+    TreeSet<NodeId> voters = reached.get(relay);
+    return voters != null && followers.successorCanCommitWith(voters, now);
+  }
+
+  private void startRound(NodeId relay, Now now, Effects out) {
+    nextRoundNanos = now.monotonicNanos() + INTERVAL_NANOS;
+    lastRelay = relay;
+    reached.put(relay, new TreeSet<>());
+    for (FollowerProgress each : followers.all()) {
+      if (!followers.isAlive(each.node(), now)) {
+        IndirectPing ping = new IndirectPing(IndirectPing.Hop.LEADER_TO_RELAY, each.node());
+        out.send(new Outgoing(relay, ping));
+      }
+    }
   }
 
   boolean hasSucceeded() {
@@ -55,13 +68,15 @@ final class SuccessorProbe {
 
   /** Discards the replies once the leader is no longer blocked. */
   void reset() {
-    relay = null;
+    reached.clear();
+    lastRelay = null;
     succeeded = false;
   }
 
-  void onReached(NodeId from, NodeId target) {
-    if (from.equals(relay)) {
-      reached.add(target);
+  void onReached(NodeId relay, NodeId target) {
+    TreeSet<NodeId> voters = reached.get(relay);
+    if (voters != null) {
+      voters.add(target);
     }
   }
 }
