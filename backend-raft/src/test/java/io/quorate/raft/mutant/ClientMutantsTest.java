@@ -61,7 +61,8 @@ final class ClientMutantsTest implements MutantSuite {
             "reads on the distant follower"),
         MutantCase.story(
             SourceMutant.named("keep leading with a quorum that cannot write")
-                .replace("io.quorate.core.quorum.LeaderCoordinator", " || replaceable", ""),
+                .replace(
+                    "io.quorate.core.quorum.LeaderCoordinator", "probe.poll(now, out)", "null"),
             RaftScenariosTest.class,
             "leaderThatDependsOnABrokenDiskIsReplaced",
             "a new leader"),
