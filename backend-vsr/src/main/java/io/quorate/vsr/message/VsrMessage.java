@@ -325,13 +325,13 @@ public sealed interface VsrMessage extends ProtocolMessage {
   record StateAck(long view, String snapshotId, long nextOffset) implements ToPrimary {}
 
   /**
-   * Announces a committed configuration (VRR §7.1). A replica sends it when it learns of new
-   * voters, and to any peer whose configuration appears to be stale.
+   * Announces a decided configuration (VRR §7.1). A replica sends it when it learns of new voters,
+   * and to any peer whose configuration appears to be stale.
    */
   record Members(long view, GroupView members) implements VsrMessage {}
 
   /**
-   * Requests the receiver's latest committed configuration. The receiver replies with {@code
+   * Requests the receiver's latest decided configuration. The receiver replies with {@code
    * Members}.
    */
   record GetMembers(long view) implements VsrMessage {}

@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
@@ -261,17 +262,27 @@ final class Primary implements LeaderOperations {
   }
 
   /**
-   * Returns the last op that is durable on a quorum. An entry that changes the voters is included
-   * only once a quorum of the new voters also has the log up to that entry. Rule: Prepare no ops in
-   * the old configuration after a reconfiguration op.
+   * Returns the last op that is durable on a quorum, and precedes any change of the voters. The new
+   * voters commit that change, so that a quorum of them has stored the decision before a replica
+   * applies it.
    */
   private long lastReplicatedOp() {
     long reached = group.quorumValue(peers::match);
+    return log.nextVoters() == null ? reached : Math.min(reached, log.configurations().slot() - 1);
+  }
+
+  /**
+   * Returns the next voters once quorums of both the old and the new ones have the log up to their
+   * op, or null. Rule: Prepare no ops in the old configuration after a reconfiguration op.
+   */
+  @Nullable GroupView decidedVoters() {
     Configuration next = log.nextVoters();
     long at = log.configurations().slot();
-    return next == null || reached < at || group.isReplicated(next, at, peers::match)
-        ? reached
-        : at - 1;
+    return next != null
+            && group.quorumValue(peers::match) >= at
+            && group.isReplicated(next, at, peers::match)
+        ? new GroupView(at, next)
+        : null;
   }
 
   @Override
@@ -375,10 +386,10 @@ final class Primary implements LeaderOperations {
 
   /**
    * Returns true if a replica that has lost its disk may recover in this view. Recovery is delayed
-   * if the log ends with a change of voters that is not known to be committed. An earlier primary
-   * may have committed that change, and the replica may then have taken part in views of the new
-   * voters. Such views are ruled out once at least half of the new voters have acknowledged a
-   * heartbeat round that began after the replica's first request. Rule: Delay recovery while the
+   * if the log ends with a change of voters that is not known to be decided. An earlier primary may
+   * have decided that change, and the replica may then have taken part in views of the new voters.
+   * Such views are ruled out once at least half of the new voters have acknowledged a heartbeat
+   * round that began after the replica's first request. Rule: Delay recovery while the
    * configuration may be obsolete.
    *
    * @param nonce the random value that the recovering replica generated at startup

@@ -19,17 +19,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adopts committed configurations and sends them to replicas whose configuration is stale (VRR
- * §7.1).
+ * Adopts decided configurations and sends them to replicas whose configuration is stale (VRR §7.1).
  */
 record ReconfigurationHandler(VsrLog log, GroupConfiguration group) {
   /**
-   * Adopts a new configuration once it is known to be committed. If the voters have changed,
-   * notifies all old and new members.
+   * Adopts a new configuration once it is known to be decided. If the voters have changed, notifies
+   * all old and new members.
    *
    * @return the first view of the new voters, or 0 if the voters are unchanged
    */
-  long adoptCommitted(@Nullable Primary activePrimary, Now now, Effects out) {
+  long adoptDecided(@Nullable Primary activePrimary, Now now, Effects out) {
+    GroupView decided = activePrimary == null ? null : activePrimary.decidedVoters();
+    if (decided != null) {
+      log.learnMembers(decided);
+    }
     GroupView latest = log.members();
     Configuration before = group.configuration();
     if (latest.configuration().equals(before)) {

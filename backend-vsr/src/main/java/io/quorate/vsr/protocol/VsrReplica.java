@@ -260,7 +260,7 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void checkMembersChanged(Now now, Effects out) {
-    long first = reconfiguration.adoptCommitted(primary, now, out);
+    long first = reconfiguration.adoptDecided(primary, now, out);
     if (first > log.view() && group.isMember(self)) {
       enterView(first, "the new configuration starts in view " + first, now, out);
     } else if (primary != null && !group.isMember(self)) {

@@ -371,12 +371,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "do not ask the old voters (rule: Prepare no ops in the old configuration after a"
                 + " reconfiguration op)")
-        .replace(
-            PRIMARY,
-            "return next == null || reached < at || group",
-            "return next != null && group.isReplicated(next, at, peers::match)\n"
-                + "        ? at\n"
-                + "        : next == null || reached < at || group");
+        .replace(PRIMARY, "group.quorumValue(peers::match) >= at", "true");
   }
 
   /**
@@ -387,7 +382,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "do not ask the new voters (rule: Prepare no ops in the old configuration after a"
                 + " reconfiguration op)")
-        .replace(PRIMARY, "return next == null || reached < at", "return next != null || true");
+        .replace(PRIMARY, "group.isReplicated(next, at, peers::match)", "true");
   }
 
   /**
@@ -406,7 +401,7 @@ final class VsrMutants {
    * violating §7 of Viewstamped Replication Revisited.
    */
   static SourceMutant preparedBehindOtherVoters() {
-    return SourceMutant.named(
+    return committedByOldVoters(
             "prepare ops after a reconfiguration op (rule: Prepare no ops in the old configuration"
                 + " after a reconfiguration op)")
         .replace(
@@ -465,7 +460,7 @@ final class VsrMutants {
 
   /** Returns a mutant in which a primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
-    return SourceMutant.named("stay primary after being removed (rule: Step down when removed)")
+    return committedByOldVoters("stay primary after being removed (rule: Step down when removed)")
         .replace(REPLICA, "primary != null && !group.isMember(self)", "false");
   }
 
@@ -480,9 +475,21 @@ final class VsrMutants {
         .replace(PRIMARY, "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true");
   }
 
+  /**
+   * Returns a mutant that commits a change of the voters in the old view, as earlier releases do.
+   * Some other bugs show only together with this one.
+   */
+  static SourceMutant committedByOldVoters(String name) {
+    return SourceMutant.named(name)
+        .replace(
+            PRIMARY,
+            "log.nextVoters() == null ? reached",
+            "log.nextVoters() == null || decidedVoters() != null ? reached");
+  }
+
   /** Returns a mutant that knows only the commits that its own disk has recorded. */
   static SourceMutant appliedConfigurationForgotten() {
-    return SourceMutant.named(
+    return committedByOldVoters(
             "ignore the members file (rule: Remember an applied configuration across restarts)")
         .replace(REPLICA, "log.learnMembers(committed);", "");
   }

@@ -134,7 +134,7 @@ final class VsrMutantsTest implements MutantSuite {
         member(
             VsrMutants.oldVotersNotAsked(),
             "nothingIsDecidedWithoutTheOldVoters",
-            "is not durable on a quorum of n1, n2, n3"),
+            "without a quorum of the old voters"),
         member(
             VsrMutants.newVotersNotAsked(),
             "nothingIsDecidedWithoutTheNewVoters",
@@ -169,6 +169,11 @@ final class VsrMutantsTest implements MutantSuite {
             VsrScenariosTest.class,
             "probeForASuccessorAcceptsSlowReplies",
             "the primary hands over"),
+        story(
+            VsrMutants.committedByOldVoters("commit a removal before it is stored"),
+            CrashAfterRemovalTest.class,
+            "committedRemovalSurvivesACrash",
+            "the remaining voter leads"),
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 3),

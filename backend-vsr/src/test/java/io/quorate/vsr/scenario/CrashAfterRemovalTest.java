@@ -34,4 +34,21 @@ public final class CrashAfterRemovalTest {
     s.until(remaining::isLeader, TIMEOUT, "the remaining voter leads");
     s.await(s.client(1).put(1, 2));
   }
+
+  @Test
+  public void committedRemovalSurvivesACrash() {
+    Scenario s = VsrTestCluster.start(VsrConfig.defaults(), 2, 7).scenario();
+    SimNode remaining = s.leader();
+    SimNode removed = s.follower(1);
+    s.await(s.client(1).put(1, 1));
+    s.happens("remove " + removed.id());
+    s.until(() -> s.cluster().oracle().isRemoved(removed.id()), TIMEOUT, "the removal commits");
+    s.crash(removed);
+    s.crash(remaining);
+
+    s.restart(remaining);
+
+    s.until(remaining::isLeader, TIMEOUT, "the remaining voter leads");
+    s.await(s.client(1).put(1, 2));
+  }
 }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests a voter that becomes primary and commits its own removal. */
+/** Tests a voter that becomes primary and decides its own removal. */
 public final class RemovedPrimaryTest {
   private static final List<String> ACKNOWLEDGEMENTS = List.of("PrepareOk", "CommitOk");
   private static final VsrConfig LEASES =
@@ -48,12 +48,13 @@ public final class RemovedPrimaryTest {
     s.run(Duration.ofMillis(10));
     s.client(3).get(2); // This read redirects the client to the new primary.
     s.run(Duration.ofMillis(100));
-    long commit = leaving.commitSlot();
+    long changes = s.count("note.vsr §7 members");
+
     for (String kind : ACKNOWLEDGEMENTS) {
       List.of(leaving, remaining, joins).forEach(node -> cluster.link(node, first).passKind(kind));
       cluster.link(first, leaving).passKind(kind);
     }
-    s.until(() -> leaving.commitSlot() > commit, TIMEOUT, "it commits its removal");
+    s.until(() -> s.count("note.vsr §7 members") > changes, TIMEOUT, "it decides its removal");
     s.run(Duration.ofNanos(20_000));
     newVoters.forEach(node -> cluster.cut(leaving, node));
     s.until(first::isLeader, TIMEOUT, "the new voters take over");

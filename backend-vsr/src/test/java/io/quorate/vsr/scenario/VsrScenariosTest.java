@@ -104,7 +104,8 @@ public final class VsrScenariosTest implements QuorumContract {
     SimNode joining = proposeReplacement(replaced, s);
     List.of(replaced, stays, joining).forEach(node -> s.cutOneWay(old, node));
     long view = VsrTestCluster.viewOf(old);
-    s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "only the primary knows of the commit");
+    s.until(
+        () -> VsrTestCluster.viewOf(old) > view, SOON, "only the primary knows of the decision");
     s.crash(old);
     s.crash(replaced);
     s.run(SOON);

@@ -154,7 +154,7 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Returns the latest configuration known to be committed, from the local log or another replica.
+   * Returns the latest configuration known to be decided, from the local log or another replica.
    */
   public GroupView members() {
     GroupView local = configurations().at(Math.min(highestKnownCommit(), last()));
@@ -163,14 +163,14 @@ public final class VsrLog implements ReplicaLog {
         view, reported != null && reported.slot() > local.slot() ? reported : local);
   }
 
-  /** Records a later committed configuration that another replica reported. */
+  /** Records a configuration that is decided, although its op is not committed locally. */
   public void learnMembers(GroupView members) {
     reportedMembers = members;
     superblockChanged = true;
   }
 
   /**
-   * Returns the uncommitted configuration at the end of the log if it changes the voters, or null
+   * Returns the undecided configuration at the end of the log if it changes the voters, or null
    * otherwise. The current voters must not prepare any op after such a configuration.
    */
   public @Nullable Configuration nextVoters() {

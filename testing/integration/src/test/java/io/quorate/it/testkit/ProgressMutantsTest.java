@@ -143,7 +143,12 @@ class ProgressMutantsTest implements MutantSuite {
                     "upToDate.isEmpty()",
                     "true")
                 // VSR has a second protection, which would hide the bug.
-                .replace("io.quorate.vsr.protocol.VsrReplica", "log.learnMembers(committed);", ""),
+                .replace("io.quorate.vsr.protocol.VsrReplica", "log.learnMembers(committed);", "")
+                // The file matters only if the old voters commit, as in earlier releases.
+                .replace(
+                    "io.quorate.vsr.protocol.Primary",
+                    "log.nextVoters() == null ? reached",
+                    "log.nextVoters() == null || decidedVoters() != null ? reached"),
             LivenessScenariosTest.class,
             "aRestartedReplicaKeepsTheNewAddressOfAPeer",
             "the addresses on"),
