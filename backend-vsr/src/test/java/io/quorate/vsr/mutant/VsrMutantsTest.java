@@ -137,8 +137,8 @@ final class VsrMutantsTest implements MutantSuite {
             "without a quorum of the old voters"),
         member(
             VsrMutants.newVotersNotAsked(),
-            "nothingIsDecidedWithoutTheNewVoters",
-            "without a quorum of the new voters"),
+            "primaryStaysInItsViewUntilTheNewVotersHaveTheOp",
+            "the primary's view"),
         member(
             VsrMutants.preparedBehindOtherVoters(),
             "oldVotersPrepareNoOpsAfterReconfiguration",

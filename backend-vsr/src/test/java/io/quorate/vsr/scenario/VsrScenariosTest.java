@@ -94,6 +94,21 @@ public final class VsrScenariosTest implements QuorumContract {
     s.check();
   }
 
+  @Test
+  public void primaryStaysInItsViewUntilTheNewVotersHaveTheOp() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode old = s.leader();
+    SimNode replaced = s.follower(1);
+    s.crash(s.follower(2));
+    long view = VsrTestCluster.viewOf(old);
+    s.crash(proposeReplacement(replaced, s));
+
+    s.run(Duration.ofSeconds(1));
+
+    assertThat(VsrTestCluster.viewOf(old)).as("the primary's view").isEqualTo(view);
+  }
+
   @Test // VRR §7.1: the old voters are needed until the new voters start their first view.
   void unannouncedReconfigurationNeedsOldQuorum() {
     Scenario s = group();
