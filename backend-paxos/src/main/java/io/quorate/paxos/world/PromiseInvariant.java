@@ -40,6 +40,7 @@ final class PromiseInvariant implements ProtocolInvariant {
 
   private final Set<SentPromise> forgotten = new HashSet<>();
   private final Map<ProposerBallot, List<SentPromise>> received = new HashMap<>();
+  private final Set<ProposerBallot> elected = new HashSet<>();
   private final int acceptQuorum;
 
   /** The smallest phase 1 quorum of any committed configuration, or 0 if none is committed yet. */
@@ -70,6 +71,8 @@ final class PromiseInvariant implements ProtocolInvariant {
         forgotten.remove(sent);
         outstanding.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(sent);
       }
+      case PaxosMessage.Prepare request ->
+          elected.remove(new ProposerBallot(from, request.ballot()));
       case PaxosMessage.FromLeader leaderMessage ->
           checkQuorum(new ProposerBallot(from, leaderMessage.ballot()));
       default -> {}
@@ -98,7 +101,8 @@ final class PromiseInvariant implements ProtocolInvariant {
 
   private void checkQuorum(ProposerBallot proposal) {
     List<SentPromise> promises = received.remove(proposal);
-    if (promises == null) {
+    // A promise that arrives after the election is not part of the quorum.
+    if (!elected.add(proposal) || promises == null) {
       return;
     }
     Set<NodeId> valid = new TreeSet<>(List.of(proposal.proposer()));
