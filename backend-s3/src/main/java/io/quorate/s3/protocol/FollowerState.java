@@ -135,7 +135,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     takeover = null;
     RootManifest root = rootCache.requireRoot();
     NodeId node = root.leader().node();
-    detector.reset(now);
+    detector.reset(node, now);
     state.transitionTo(
         ReplicaPhase.FOLLOWER,
         root.epoch(),

@@ -14,6 +14,7 @@ import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A follower's failure detector. It tracks the last contact with the leader and decides when the
@@ -31,6 +32,7 @@ final class LeaderFailureDetector {
   private final MembershipView memberView;
   private final MemberRegistry registry;
   private final S3Log log;
+  private @Nullable NodeId followed;
   private long followingSinceNanos;
   private long lastContactNanos;
   private long directContactNanos = NEVER;
@@ -62,7 +64,14 @@ final class LeaderFailureDetector {
   }
 
   /** Resets the timers when this replica starts following a leader. */
-  void reset(Now now) {
+  void reset(NodeId leader, Now now) {
+    // A leader in a restart loop claims a new epoch each time, but its clients are still waiting.
+    boolean stillWaiting =
+        leader.equals(followed) && directContactNanos == NEVER && hasRecentRedirect(now);
+    if (!stillWaiting) {
+      clientWaitingSinceNanos = Long.MAX_VALUE;
+    }
+    followed = leader;
     followingSinceNanos = now.monotonicNanos();
     lastContactNanos = now.monotonicNanos();
     directContactNanos = NEVER;
@@ -70,7 +79,6 @@ final class LeaderFailureDetector {
     disconnected = false;
     bucketHeartbeatNanos = NEVER;
     leaderClientRequests = 0;
-    clientWaitingSinceNanos = Long.MAX_VALUE;
     clientsLackLeader = false;
     peersWithoutLeader.clear();
   }

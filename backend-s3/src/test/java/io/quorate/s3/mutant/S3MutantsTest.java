@@ -92,6 +92,12 @@ final class S3MutantsTest implements MutantSuite {
             "majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows",
             "the majority serves its client"),
         story(
+            SourceMutant.named("forget the waiting clients when the leader restarts")
+                .replace("io.quorate.s3.protocol.LeaderFailureDetector", "!stillWaiting", "true"),
+            UnreachablePeersTest.class,
+            "followerTakesOverFromALeaderInARestartLoop",
+            "the client is served"),
+        story(
             SourceMutant.named("keep a leader that no client reaches")
                 .replace(
                     "io.quorate.s3.protocol.LeaderFailureDetector",

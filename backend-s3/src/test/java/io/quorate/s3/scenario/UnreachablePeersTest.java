@@ -167,6 +167,19 @@ public final class UnreachablePeersTest {
   }
 
   @Test
+  void followerTakesOverFromALeaderInARestartLoop() {
+    SimNode leader = cutAllLinks();
+    s.happens("cut-client c1 " + leader.id());
+    Pending write = s.client(1).put(1, 11);
+    for (int i = 0; i < 4; i++) {
+      s.run(Duration.ofSeconds(7));
+      s.crash(leader);
+      s.restart(leader);
+    }
+    assertThat(write.succeeded()).as("the client is served").isTrue();
+  }
+
+  @Test
   void leaderWithAWriterIsKeptAlthoughOthersWait() {
     callTheLeaderWhileAnotherClientWaits(true);
   }
