@@ -228,7 +228,8 @@ record AdmissionPolicy(
         && theirs.asMember().isKnown()
         && (theirs.directory().isWaiting()
             || (!latest.isVoter(peer) && !theirs.leads())
-            || theirs.greeting().admission().slot() < stored.memberState().slot())
+            // After a snapshot, the stored slot may be later than the last change.
+            || theirs.membersKnownThrough() < stored.memberState().slot())
         && !member.address().isEmpty()
         && !member.address().equals(theirs.address());
   }

@@ -679,7 +679,8 @@ public final class Membership {
             || known.mayHaveMissedHolder(self, to, latest),
         to.value(),
         clearedBy,
-        switched ? List.of() : known.initialVoters(latest));
+        switched ? List.of() : known.initialVoters(latest),
+        status == null ? 0 : replicaStatus().commitSlot());
   }
 
   /** Returns the part of the handshake that every release understands. */

@@ -29,6 +29,7 @@ import java.util.List;
  *     no other directory under its name
  * @param initialVoters the voters that the sender took from its configuration file, or an empty
  *     list if it has joined or knows of a change
+ * @param commitSlot the sender's commit slot, or 0 for earlier releases
  */
 record PeerState(
     Greeting greeting,
@@ -42,7 +43,8 @@ record PeerState(
     boolean behind,
     String addressee,
     List<NodeId> clearedBy,
-    List<NodeId> initialVoters) {
+    List<NodeId> initialVoters,
+    long commitSlot) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -75,6 +77,11 @@ record PeerState(
     return greeting.recovering()
         && asMember().creationStamp() > 0
         && directory.status() != LocalDirectory.Status.RECORDED;
+  }
+
+  /** Returns the slot up to which the sender has missed no membership change. */
+  long membersKnownThrough() {
+    return Math.max(greeting.admission().slot(), commitSlot);
   }
 
   /** Returns a slot at which the sender counts the receiver as a member, or -1. */
@@ -144,7 +151,8 @@ record PeerState(
         behind,
         addressee,
         clearedBy,
-        initialVoters);
+        initialVoters,
+        commitSlot);
   }
 
   /**
@@ -183,6 +191,7 @@ record PeerState(
     out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee);
     writeNames(out, clearedBy);
     writeNames(out, initialVoters);
+    out.putLong(commitSlot);
     return new Handshake(greeting, out.toBytes());
   }
 
@@ -206,7 +215,8 @@ record PeerState(
           false,
           "",
           List.of(),
-          List.of());
+          List.of(),
+          0);
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
     List<GroupIdentity> ancestors = new ArrayList<>();
@@ -239,7 +249,8 @@ record PeerState(
         behind,
         hasMore ? in.getText() : "",
         hasMore ? readNames(in) : List.of(),
-        hasMore ? readNames(in) : List.of());
+        hasMore ? readNames(in) : List.of(),
+        hasMore ? in.getLong() : 0);
   }
 
   private static void writeNames(ByteWriter out, List<NodeId> names) {

@@ -360,9 +360,12 @@ final class AdmissionPolicyTest {
   void extensionMayBeLongerButNotShorter() {
     Handshake sent = n2.replica.handshake(N1);
     int length = sent.extension().length;
-    // Release 93c39806 sends neither the addressee nor the lists of names after it.
+    // Release 93c39806 sends neither the addressee nor the fields after it.
     int released =
-        length - 2 * Integer.BYTES - (1 + ALL.size()) * (Integer.BYTES + N1.value().length());
+        length
+            - Long.BYTES
+            - 2 * Integer.BYTES
+            - (1 + ALL.size()) * (Integer.BYTES + N1.value().length());
     for (int cut = 1; cut < length + 8; cut++) {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));
       assertThat(n1.replica.admit(N2, received, true, true) == null)

@@ -416,6 +416,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "removedMachineDoesNotTakeItsNameAfterAFurtherSwitch",
             "the leader of the removed machine"),
         MutantCase.story(
+            SourceMutant.named("mistake the slot of a snapshot for a membership change")
+                .replace(
+                    ADMISSION,
+                    "theirs.membersKnownThrough()",
+                    "theirs.greeting().admission().slot()"),
+            WrongHolderTest.class,
+            "replicaThatStartsFromASnapshotAcceptsAMovedVoter",
+            "the rejection of the moved voter"),
+        MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
                     "io.quorate.core.group.peers.MembershipState",

@@ -651,10 +651,34 @@ final class WrongHolderTest extends OperatorFixture {
     assertThat(fleet.cluster().leader()).isNotNull();
   }
 
+  @Test
+  void replicaThatStartsFromASnapshotAcceptsAMovedVoter() {
+    NodeId n1 = NodeId.of("n1");
+    NodeId n2 = NodeId.of("n2");
+    var members =
+        new Configuration(
+            List.of(new Member(n1, Part.VOTER, "old:1"), new Member(n2, Part.VOTER, "")), 0);
+    Membership moved = started(n1, members.voters());
+    Membership late = started(n2, members.voters());
+    moved.setAddress("new:1");
+    moved.onCommitted(10, members);
+    late.onCommitted(20, members); // The slot of the snapshot.
+
+    moved.recordStartup(() -> status(n1, 19));
+    assertThat(late.admit(n1, moved.handshake(n2), false, true)).contains("another address");
+    moved.recordStartup(() -> status(n1, 20));
+    assertThat(late.admit(n1, moved.handshake(n2), false, true))
+        .as("the rejection of the moved voter")
+        .isNull();
+  }
+
+  private static ReplicaStatus status(NodeId name, long commitSlot) {
+    return new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 20, 0, commitSlot, List.of());
+  }
+
   private Membership started(NodeId name, List<NodeId> members) {
     Membership replica = Membership.read(new SimDisk().members(), name, members, random.nextLong());
-    replica.recordStartup(
-        () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 20, 0, 0, List.of()));
+    replica.recordStartup(() -> status(name, 0));
     return replica;
   }
 
