@@ -27,6 +27,7 @@ import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -215,10 +216,17 @@ final class Leader implements LeaderOperations {
     return quorums.phase2QuorumValue(log.activeConfigurations().after(log.commit()), valueOf);
   }
 
+  @Override
+  public boolean isProposedQuorum(Predicate<NodeId> voters) {
+    return log.activeConfigurations().all().stream()
+        .allMatch(each -> quorums.phase2QuorumValue(each, node -> voters.test(node) ? 1 : 0) == 1);
+  }
+
   /** Sends heartbeats, or steps down if this replica can no longer lead. */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (coordinator.checkTransfer(diskStalled, diskFull, now, out)) {
-      coordinator.requestStepDown("the disk is stalled, full or corrupt");
+      coordinator.requestStepDown(
+          "the disk is stalled, full or corrupt, or a needed voter is unreachable");
     }
     if (heartbeats.hasLostQuorum(now)) {
       coordinator.requestStepDown("no quorum responded within the election timeout");

@@ -37,6 +37,18 @@ final class PaxosMutantsTest implements MutantSuite {
             "damagedLeaderWithoutASuccessorCampaignsPromptly",
             "it leads again"),
         story(
+            SourceMutant.named("keep leading without a quorum of the proposed voters")
+                .replace("io.quorate.paxos.protocol.Leader", "voters.test(node)", "true"),
+            PaxosScenariosTest.class,
+            "leaderThatCannotReachTheNewVotersIsReplaced",
+            "the other voters commit a write"),
+        story(
+            SourceMutant.named("rely on a leaving voter to connect the proposed voters")
+                .replace("io.quorate.core.quorum.BlockedLeaderDetector", "&& quorumRemains", ""),
+            PaxosScenariosTest.class,
+            "leavingVoterDoesNotTakeOverIfNoQuorumWouldRemain",
+            "the ballot"),
+        story(
             SourceMutant.named("let a damaged leader campaign before the others")
                 .replace("io.quorate.paxos.protocol.PaxosReplica", "timer.yieldElection(now);", ""),
             PaxosScenariosTest.class,

@@ -69,11 +69,13 @@ final class ClientMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("count the leader's own full disk as working")
                 .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
+                    "io.quorate.core.quorum.BlockedLeaderDetector",
                     "!fullDisks.quorumHasSpace()",
                     "false")
                 .replace(
-                    "io.quorate.core.quorum.FollowerTracker", "fullDisks.isFull(self)", "false"),
+                    "io.quorate.core.quorum.BlockedLeaderDetector",
+                    "fullDisks.isFull(self)",
+                    "false"),
             RaftScenariosTest.class,
             "fullLeaderThatIsCutOffFromAFollowerIsReplaced",
             "a new leader"),
@@ -89,12 +91,12 @@ final class ClientMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("blame the leader for full disks that no successor can avoid")
                 .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
+                    "io.quorate.core.quorum.BlockedLeaderDetector",
                     "&& !canCommit(now)",
                     "&& (noSpace || !canCommit(now))")
                 .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
-                    "reached.stream().anyMatch(configurations().current()::isVoter)",
+                    "io.quorate.core.quorum.BlockedLeaderDetector",
+                    "reached.stream().anyMatch(log.configurations().current()::isVoter)",
                     "true"),
             RaftScenariosTest.class,
             "fullAndRecoveringVotersCauseNoTransfers",
@@ -102,7 +104,7 @@ final class ClientMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("blame a follower for the leader's damaged entry")
                 .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
+                    "io.quorate.core.quorum.BlockedLeaderDetector",
                     "!needsDamagedEntry(follower)",
                     "true"),
             RaftScenariosTest.class,

@@ -44,6 +44,7 @@ import io.quorate.vsr.protocol.statetransfer.OpSender;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -288,6 +289,12 @@ final class Primary implements LeaderOperations {
   @Override
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
     return group.quorumValue(valueOf);
+  }
+
+  @Override
+  public boolean isProposedQuorum(Predicate<NodeId> voters) {
+    Configuration next = log.nextVoters();
+    return next == null || group.isReplicated(next, 1, node -> voters.test(node) ? 1 : 0);
   }
 
   /**

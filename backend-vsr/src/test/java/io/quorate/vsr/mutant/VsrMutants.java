@@ -460,7 +460,7 @@ final class VsrMutants {
 
   /** Returns a mutant in which a primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
-    return committedByOldVoters("stay primary after being removed (rule: Step down when removed)")
+    return SourceMutant.named("stay primary after being removed (rule: Step down when removed)")
         .replace(REPLICA, "primary != null && !group.isMember(self)", "false");
   }
 

@@ -278,10 +278,25 @@ final class VsrMutantsTest implements MutantSuite {
             "ignoresDoViewChangeFromBeforeDiskLoss",
             "only one valid log"),
         story(
+            SourceMutant.named("stay primary without a quorum of the proposed voters")
+                .replace("io.quorate.vsr.protocol.Primary", "voters.test(node)", "true"),
+            VsrScenariosTest.class,
+            "leaderThatCannotReachTheNewVotersIsReplaced",
+            "the other voters commit a write"),
+        story(
+            SourceMutant.named("answer only the pings of the proposed voters")
+                .replace(
+                    "io.quorate.core.quorum.RequestRouter",
+                    "healthy ? from",
+                    "healthy && log.configurations().current().has(from) ? from"),
+            VsrScenariosTest.class,
+            "leaderThatCannotReachTheNewVotersIsReplaced",
+            "the other voters commit a write"),
+        story(
             VsrMutants.removedPrimaryStays(),
             RemovedPrimaryTest.class,
             "removedPrimaryServesNoLeaseRead",
-            "stale read"),
+            "the removed primary leads"),
         story(
             VsrMutants.appliedConfigurationForgotten(),
             CrashAfterRemovalTest.class,

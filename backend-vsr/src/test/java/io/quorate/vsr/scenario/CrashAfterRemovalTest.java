@@ -7,6 +7,7 @@ import io.quorate.sim.scenario.Scenario;
 import io.quorate.vsr.VsrConfig;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,37 +16,28 @@ import org.junit.jupiter.api.Test;
 public final class CrashAfterRemovalTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private final Scenario s = VsrTestCluster.start(VsrConfig.defaults(), 2, 7).scenario();
+  private final SimNode remaining = s.leader();
+  private final SimNode removed = s.follower(1);
+
   @Test // Rule: Remember an applied configuration across restarts
   public void remainingVoterDoesNotWaitForTheRemovedOne() {
-    Scenario s = VsrTestCluster.start(VsrConfig.defaults(), 2, 7).scenario();
-    SimNode remaining = s.leader();
-    SimNode removed = s.follower(1);
-    s.await(s.client(1).put(1, 1));
-    s.happens("remove " + removed.id());
-    s.until(
-        () -> !Objects.requireNonNull(remaining.membership()).configuration().has(removed.id()),
-        TIMEOUT,
-        "the removal is applied");
-    s.crash(removed);
-    s.crash(remaining);
-
-    s.restart(remaining);
-
-    s.until(remaining::isLeader, TIMEOUT, "the remaining voter leads");
-    s.await(s.client(1).put(1, 2));
+    crashWhen(
+        "the removal is applied",
+        () -> !Objects.requireNonNull(remaining.membership()).configuration().has(removed.id()));
   }
 
   @Test
   public void committedRemovalSurvivesACrash() {
-    Scenario s = VsrTestCluster.start(VsrConfig.defaults(), 2, 7).scenario();
-    SimNode remaining = s.leader();
-    SimNode removed = s.follower(1);
+    crashWhen("the removal commits", () -> s.cluster().oracle().isRemoved(removed.id()));
+  }
+
+  private void crashWhen(String what, BooleanSupplier condition) {
     s.await(s.client(1).put(1, 1));
     s.happens("remove " + removed.id());
-    s.until(() -> s.cluster().oracle().isRemoved(removed.id()), TIMEOUT, "the removal commits");
+    s.until(condition, TIMEOUT, what);
     s.crash(removed);
     s.crash(remaining);
-
     s.restart(remaining);
 
     s.until(remaining::isLeader, TIMEOUT, "the remaining voter leads");

@@ -56,6 +56,7 @@ public final class RemovedPrimaryTest {
     }
     s.until(() -> s.count("note.vsr §7 members") > changes, TIMEOUT, "it decides its removal");
     s.run(Duration.ofNanos(20_000));
+    assertThat(leaving.isLeader()).as("the removed primary leads").isFalse();
     newVoters.forEach(node -> cluster.cut(leaving, node));
     s.until(first::isLeader, TIMEOUT, "the new voters take over");
 

@@ -11,7 +11,6 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +36,6 @@ public final class FollowerTracker<F extends FollowerProgress>
   private final QuiescenceTracker quiescence;
   private final FullDiskTracker fullDisks;
   private final List<F> followers = new ArrayList<>();
-  private long blockedSinceNanos;
-
-  /** The sum of the slots of the followers that block commits, or -1 if none does. */
-  private long blockedAt = -1;
 
   FollowerTracker(
       LeaderOperations protocol,
@@ -113,7 +108,7 @@ public final class FollowerTracker<F extends FollowerProgress>
     return follower == null ? node.equals(self) : isAlive(follower, now);
   }
 
-  private boolean isAlive(F follower, Now now) {
+  boolean isAlive(FollowerProgress follower, Now now) {
     return now.monotonicNanos() - quiescence.silentSinceNanos(follower.contactNanos())
         < timeoutNanos;
   }
@@ -160,73 +155,11 @@ public final class FollowerTracker<F extends FollowerProgress>
     return fullDisks.shouldTransferLeadership();
   }
 
-  /**
-   * Returns for how long full disks, followers' hung disks or its own damaged entries have kept
-   * this leader from committing, although another leader could commit if it heard the silent
-   * followers. Call this once per tick.
-   */
-  long blockedNanos(Now now) {
-    boolean anySilent = false;
-    long slots = 0;
-    for (F follower : followers) {
-      anySilent |= !isAlive(follower, now);
-      slots +=
-          isBlocking(follower, now) && !fullDisks.isFull(follower.node()) ? follower.match() : 0;
-    }
-    // Keep-alives still commit on full disks, so progress does not show that clients can write.
-    boolean noSpace = !fullDisks.quorumHasSpace();
-    boolean blocked =
-        anySilent
-            && !canCommit(now)
-            && (noSpace || isQuorum(voter -> !voter.equals(self) && !hasBadDisk(find(voter), now)));
-    if (!blocked || (!noSpace && slots != blockedAt)) {
-      blockedSinceNanos = now.monotonicNanos();
-    }
-    blockedAt = blocked ? slots : -1;
-    return now.monotonicNanos() - blockedSinceNanos;
+  FullDiskTracker fullDisks() {
+    return fullDisks;
   }
 
-  private boolean canCommit(Now now) {
-    return isQuorum(
-        voter -> isAlive(voter, now) && !isBlocking(find(voter), now) && !isOwnDiskFull(voter));
-  }
-
-  /** Returns true if a successor that also reaches the given silent voters could commit. */
-  boolean successorCanCommitWith(Set<NodeId> reached, Now now) {
-    return reached.stream().anyMatch(configurations().current()::isVoter)
-        && isQuorum(voter ->
-            isAlive(voter, now)
-                ? !hasBadDisk(find(voter), now) && !isOwnDiskFull(voter)
-                : reached.contains(voter));
-  }
-
-  private boolean isOwnDiskFull(NodeId voter) {
-    return voter.equals(self) && fullDisks.isFull(self);
-  }
-
-  /** Returns true if a follower would also block a leader that has an intact log. */
-  private boolean hasBadDisk(@Nullable F follower, Now now) {
-    return follower != null
-        && isBlocking(follower, now)
-        && (fullDisks.isFull(follower.node()) || !needsDamagedEntry(follower));
-  }
-
-  private boolean needsDamagedEntry(F follower) {
-    return log.faulty().firstFrom(follower.match() + 1) != Long.MAX_VALUE;
-  }
-
-  /** A snapshot or a recovery may take any time, and a new leader would restart it. */
-  private boolean isBlocking(@Nullable F follower, Now now) {
-    return follower != null
-        && isAlive(follower, now)
-        && follower.snapshot() == null
-        && follower.countsTowardsQuorum()
-        && (fullDisks.isFull(follower.node())
-            || needsDamagedEntry(follower)
-            || (follower.match() <= log.commit() && log.commit() < log.last()));
-  }
-
-  private boolean isQuorum(Predicate<NodeId> voters) {
+  boolean isQuorum(Predicate<NodeId> voters) {
     return protocol.quorumReached(voter -> voters.test(voter) ? 1 : 0) == 1;
   }
 
@@ -286,24 +219,6 @@ public final class FollowerTracker<F extends FollowerProgress>
       }
     }
     return best;
-  }
-
-  /** Returns the best successor, and then the other live ones with a working disk. */
-  List<NodeId> possibleSuccessors(Now now) {
-    NodeId best = bestSuccessor(now);
-    List<NodeId> possible = new ArrayList<>();
-    for (NodeId node : protocol.successors()) {
-      F follower = find(node);
-      if (node.equals(best)) {
-        possible.addFirst(node);
-      } else if (follower != null
-          && follower.countsTowardsQuorum()
-          && isReplicatingVoter(node, now)
-          && !hasBadDisk(follower, now)) {
-        possible.add(node);
-      }
-    }
-    return possible;
   }
 
   private boolean isBetterSuccessor(NodeId node, NodeId other) {

@@ -41,6 +41,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   private final LeadershipTransfer transfer;
   private final MembershipChangeDriver members;
   private final ProposalThrottler throttler;
+  private final BlockedLeaderDetector detector;
   private final SuccessorProbe probe;
   private long uncommittedBytes;
   private @Nullable String stepDownReason;
@@ -72,7 +73,8 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
     this.members = new MembershipChangeDriver(followers, 2L * settings.batchesInFlightMax());
     this.throttler = new ProposalThrottler(followers, settings.timeoutNanos());
-    this.probe = new SuccessorProbe(followers);
+    this.detector = new BlockedLeaderDetector(protocol, log, self, followers);
+    this.probe = new SuccessorProbe(followers, detector);
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 
@@ -249,7 +251,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     boolean failed = transfer.abortIfTimedOut(now, out);
     boolean othersHaveSpace = followers.checkDisks(diskFull, now);
     boolean blocked =
-        followers.blockedNanos(now) > BLOCKED_NANOS_MAX + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
+        detector.blockedNanos(now) > BLOCKED_NANOS_MAX + BLOCKED_NANOS_PER_BYTE * uncommittedBytes;
     if (!blocked) {
       probe.reset();
     }

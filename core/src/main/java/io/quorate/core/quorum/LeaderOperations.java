@@ -10,6 +10,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Refusal;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,14 @@ public interface LeaderOperations {
    * highest slot that a quorum has stored.
    */
   long quorumReached(ToLongFunction<NodeId> valueOf);
+
+  /**
+   * Returns false if a pending membership change needs a quorum that {@link #quorumReached} does
+   * not include, and the given voters do not form it.
+   */
+  default boolean isProposedQuorum(Predicate<NodeId> voters) {
+    return true;
+  }
 
   /** Appends a batch, reports it with {@link Effects#proposed}, and sends it to the followers. */
   void propose(Proposal proposal, Now now, Effects out);

@@ -139,7 +139,8 @@ public final class RequestRouter {
     boolean healthy = !diskStalled && !state.diskFull() && state.role() != Role.RECOVERING;
     NodeId to =
         switch (ping.hop()) {
-          case LEADER_TO_RELAY -> ping.target();
+          case LEADER_TO_RELAY ->
+              log.configurations().current().has(ping.target()) ? ping.target() : null;
           case RELAY_TO_TARGET -> healthy ? from : null;
           case TARGET_TO_RELAY -> state.leader();
           case RELAY_TO_LEADER -> {
@@ -149,7 +150,7 @@ public final class RequestRouter {
             yield null;
           }
         };
-    if (to != null && !to.equals(state.self()) && log.configurations().current().has(to)) {
+    if (to != null && !to.equals(state.self())) {
       out.send(new Outgoing(to, ping.next()));
     }
   }

@@ -19,6 +19,7 @@ final class SuccessorProbe {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
 
   private final FollowerTracker<?> followers;
+  private final BlockedLeaderDetector detector;
 
   /** The voters that each relay has reached since its last turn began. */
   private final TreeMap<NodeId, TreeSet<NodeId>> reached = new TreeMap<>();
@@ -27,13 +28,14 @@ final class SuccessorProbe {
   private boolean succeeded;
   private long nextRoundNanos = Long.MIN_VALUE;
 
-  SuccessorProbe(FollowerTracker<?> followers) {
+  SuccessorProbe(FollowerTracker<?> followers, BlockedLeaderDetector detector) {
     this.followers = followers;
+    this.detector = detector;
   }
 
   /** Sends the pings that are due. Returns a successor that reaches a quorum, or null. */
   @Nullable NodeId poll(Now now, Effects out) {
-    List<NodeId> successors = followers.possibleSuccessors(now);
+    List<NodeId> successors = detector.possibleSuccessors(now);
     NodeId confirmed =
         successors.stream().filter(each -> reachesQuorum(each, now)).findFirst().orElse(null);
     if (!successors.isEmpty() && now.monotonicNanos() >= nextRoundNanos) {
@@ -47,7 +49,7 @@ final class SuccessorProbe {
 
   private boolean reachesQuorum(NodeId relay, Now now) {
     TreeSet<NodeId> voters = reached.get(relay);
-    return voters != null && followers.successorCanCommitWith(voters, now);
+    return voters != null && detector.successorCanCommitWith(relay, voters, now);
   }
 
   private void startRound(NodeId relay, Now now, Effects out) {

@@ -101,6 +101,33 @@ public interface MemberStories {
     s.check();
   }
 
+  /** Checks that the old voters do not keep a leader that cannot complete a change. */
+  @Test
+  default void leaderThatCannotReachTheNewVotersIsReplaced() {
+    for (boolean onlyRepliesAreLost : new boolean[] {false, true}) {
+      Scenario s = group();
+      s.await(s.client(1).put(1, 10));
+      SimNode leader = s.leader();
+      SimNode remaining = s.follower(2);
+      s.happens("replace " + s.follower(1).id() + " n4");
+      s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
+      awaitNextConfiguration(s, "the promotion of n4 is proposed");
+      for (SimNode voter : List.of(remaining, node(s, "n4"))) {
+        s.cutOneWay(voter, leader);
+        if (!onlyRepliesAreLost) {
+          s.cutOneWay(leader, voter);
+        }
+      }
+
+      s.until(
+          s.client(1).put(1, 11)::succeeded,
+          SOON.multipliedBy(2),
+          "the other voters commit a write");
+      s.heal();
+      s.check();
+    }
+  }
+
   /**
    * Checks that a majority of an old configuration cannot elect a leader. One replica is replaced
    * while it is partitioned. Another restarts and can reach only the replaced replica.

@@ -40,7 +40,7 @@ public final class HealthyQuorum {
 
   /**
    * Leaves out the replicas that were wiped under S3, if they form a quorum with the broken ones.
-   * The others cannot tell that from a wipe after that quorum has committed an entry.
+   * To the others, that is indistinguishable from a wipe after that quorum has committed an entry.
    */
   private static List<NodeId> usableVoters(
       SimCluster cluster, List<SimNode> healthy, int commitQuorum) {
