@@ -232,19 +232,9 @@ final class Proposer {
     return reason == null;
   }
 
-  /**
-   * Starts phase 1 in response to a leadership transfer. If lease reads are enabled, the request is
-   * ignored when a higher ballot is known, because the leader of that ballot may hold a lease.
-   * Rule: Drop the lease on a leadership transfer.
-   */
+  /** Starts phase 1 in response to a leadership transfer. */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
-    if (config.leases().reads() && highestSeenBallot > log.promised()) {
-      out.trace(
-          new Trace.Noted(
-              "paxos transfer",
-              "ignoring the leadership transfer because another acceptor has promised ballot "
-                  + highestSeenBallot));
-    } else if (canCampaign(diskStalled, out)) {
+    if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
       timer.restart(now);
@@ -252,10 +242,7 @@ final class Proposer {
     }
   }
 
-  /**
-   * Starts phase 1 by sending Prepare with a ballot that is higher than any ballot this replica has
-   * promised or seen.
-   */
+  /** Starts phase 1 by sending Prepare with a ballot that this replica has not promised yet. */
   void startPhase1(boolean transfer, Now now, Effects out) {
     timer.onAttempt();
     requestNextBallot(transfer, now, out);
@@ -267,12 +254,15 @@ final class Proposer {
       log.commitTo(decided);
       out.commit(decided);
     }
-    long ballot = Math.max(highestSeenBallot, log.promised()) + 1;
+    // A transfer overrides leases, so it must not outrank a leader that was elected since.
+    // Rule: Drop the lease on a leadership transfer.
+    boolean overridesLease = transfer && config.leases().reads();
+    long ballot = Math.max(overridesLease ? 0 : highestSeenBallot, log.promised()) + 1;
     lastAttempt++;
     mayRetry = false;
     Campaign next = new Campaign(ballot, lastAttempt, transfer, now.monotonicNanos());
     campaign = next;
-    highestRequested = ballot;
+    highestRequested = Math.max(highestRequested, ballot);
     updateConfigurations(next);
     state.transitionTo(
         Role.CANDIDATE,

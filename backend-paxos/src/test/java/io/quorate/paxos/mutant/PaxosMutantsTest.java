@@ -49,6 +49,21 @@ final class PaxosMutantsTest implements MutantSuite {
             "leavingVoterDoesNotTakeOverIfNoQuorumWouldRemain",
             "the ballot"),
         story(
+            SourceMutant.named("ignore a transfer after seeing a higher ballot")
+                .replace(
+                    "io.quorate.paxos.protocol.Proposer",
+                    "startPhase1(true, now, out);",
+                    "if (highestSeenBallot <= log.promised()) startPhase1(true, now, out);"),
+            LeaseTest.class,
+            "takeOverIsValidOnlyForNextBallot",
+            "may have been abandoned"),
+        story(
+            SourceMutant.named("let a transfer outrank a higher ballot")
+                .replace("io.quorate.paxos.protocol.Proposer", "overridesLease ? 0 :", ""),
+            LeaseTest.class,
+            "takeOverIsValidOnlyForNextBallot",
+            "may have a lease"),
+        story(
             SourceMutant.named("let a damaged leader campaign before the others")
                 .replace("io.quorate.paxos.protocol.PaxosReplica", "timer.yieldElection(now);", ""),
             PaxosScenariosTest.class,

@@ -83,7 +83,11 @@ public final class LeaseTest {
   public void takeOverIsValidOnlyForNextBallot() {
     PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
     f.receive(N3, new Nack(1, 7)).receive(N2, new TakeOver(1)).persist();
-    assertThat(f.sentTo(N3, Prepare.class)).as("the leader of ballot 7 may have a lease").isEmpty();
+    assertThat(f.sentTo(N3, Prepare.class)).as("ballot 7 may have been abandoned").isNotEmpty();
+    f.receive(N3, new Nack(2, 7)).persist();
+    assertThat(f.sentTo(N3, Prepare.class))
+        .as("the leader of ballot 7 may have a lease")
+        .allMatch(request -> request.ballot() == 2);
     PaxosFixture next = group().receive(N2, HEARTBEAT).receive(N2, new TakeOver(1)).persist();
     Prepare sent = next.lastSentTo(N3, Prepare.class);
     assertThat(sent).isEqualTo(new Prepare(2, 0, 0, true, sent.attempt()));
