@@ -79,7 +79,9 @@ final class ElectionTimer {
     long extraDelayNanos = unhealthy ? 2 * timeout.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(timedOutAttempts, attempts) - 1, 0, BACKOFF_DOUBLINGS_MAX);
     deadlineNanos =
-        Math.max(now.monotonicNanos(), yieldUntilNanos) + extraDelayNanos + (wait << doublings);
+        Math.max(now.monotonicNanos(), yieldUntilNanos)
+            + extraDelayNanos
+            + timeout.backOff(wait, doublings, now);
   }
 
   /**

@@ -17,6 +17,8 @@ import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -124,5 +126,16 @@ public final class LeaseTest {
     PaxosFixture f = group().advanceClock(1_000).receive(N3, HEARTBEAT).persist();
     assertThat(grantsPromise(f.advanceClock(149), late)).isFalse();
     assertThat(grantsPromise(f.advanceClock(1), late)).isTrue();
+  }
+
+  @Test
+  public void transferDoesNotHideAHigherRequestedBallot() {
+    PaxosFixture f = group().receive(N2, HEARTBEAT).persist().receive(N3, new Nack(1, 7)).tick();
+    assertThat(f.lastSentTo(N3, Prepare.class).ballot()).isEqualTo(8);
+
+    f.receive(N2, new TakeOver(1)).receive(N3, new RecoveryRequest(0, 1)).persist();
+
+    assertThat(f.lastSentTo(N3, Prepare.class).ballot()).isEqualTo(2);
+    assertThat(f.lastSentTo(N3, RecoveryResponse.class).ballot()).isEqualTo(8);
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.vsr.protocol.OpRepairTest;
 import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
+import io.quorate.vsr.protocol.ViewChangeTest;
 import io.quorate.vsr.scenario.CrashAfterRemovalTest;
 import io.quorate.vsr.scenario.DamagedLogScenariosTest;
 import io.quorate.vsr.scenario.DiskLossDuringReconfigurationTest;
@@ -292,6 +293,13 @@ final class VsrMutantsTest implements MutantSuite {
             VsrScenariosTest.class,
             "leaderThatCannotReachTheNewVotersIsReplaced",
             "the other voters commit a write"),
+        story(
+            SourceMutant.named("multiply the backoff after late heartbeats")
+                .replace(
+                    "io.quorate.core.quorum.AdaptiveTimeout", "2 * limitNanos", "16 * limitNanos"),
+            ViewChangeTest.class,
+            "lateHeartbeatsDoNotMultiplyTheBackoff",
+            "the vote for the next view"),
         story(
             VsrMutants.removedPrimaryStays(),
             RemovedPrimaryTest.class,

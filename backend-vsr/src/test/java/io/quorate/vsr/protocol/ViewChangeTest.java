@@ -17,13 +17,14 @@ import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
+import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests view changes (VRR §4.2) and restarts. */
-final class ViewChangeTest {
+public final class ViewChangeTest {
   private static Commit commit(long view, long op, long commit) {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
@@ -49,6 +50,21 @@ final class ViewChangeTest {
         .containsOnly(new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
     assertThat(n1.out().writes).isEmpty();
+  }
+
+  @Test
+  void lateHeartbeatsDoNotMultiplyTheBackoff() {
+    VsrFixture n1 = backup(1);
+    n1.run(2_000).receive(N2, commit(1, 1, 0));
+    for (long view = 2; view <= 5; view++) {
+      n1.receive(N2, new RequestStartView(view, 0)).persist();
+    }
+
+    n1.run(6_100);
+
+    assertThat(n1.drainSent(StartViewChange.class))
+        .as("the vote for the next view")
+        .contains(new StartViewChange(5, 6, false));
   }
 
   @Test // A backup withdraws its vote when heartbeats resume (VRR §4.2 step 1).

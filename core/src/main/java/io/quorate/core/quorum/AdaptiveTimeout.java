@@ -104,6 +104,16 @@ public final class AdaptiveTimeout {
     return (long) (minNanos(now) * spread);
   }
 
+  /**
+   * Doubles a timeout from the current range after failed elections. The range ends at twice the
+   * limit, unless the configured timeout would grow further. Otherwise late heartbeats would
+   * multiply the longest backoff.
+   */
+  public long backOff(long timeoutNanos, int doublings, Now now) {
+    double capNanos = Math.max((double) (minNanos << doublings), 2 * limitNanos / spread);
+    return Math.min(timeoutNanos << doublings, (long) (timeoutNanos * (capNanos / minNanos(now))));
+  }
+
   /** Returns the maximum value to which the election timeout can grow. */
   public long limitNanos() {
     return limitNanos;

@@ -117,4 +117,18 @@ final class AdaptiveTimeoutTest {
     assertThat(checkQuorum.hasTimedOut(100_000 * MS, 102_999 * MS, at(102_999))).isFalse();
     assertThat(checkQuorum.hasTimedOut(100_000 * MS, 103_000 * MS, at(103_000))).isTrue();
   }
+
+  @Test
+  void backoffEndsAtTwiceTheLimitUnlessTheConfiguredTimeoutGrowsFurther() {
+    finishWarmup();
+    Now now = at(100_000);
+    assertThat(timeout.backOff(300 * MS, 4, now)).isEqualTo(4_800 * MS);
+
+    timeout.recordHeartbeat(2_000 * MS, now);
+
+    assertThat(timeout.backOff(3_000 * MS, 0, now)).isEqualTo(3_000 * MS);
+    assertThat(timeout.backOff(1_500 * MS, 4, now)).isEqualTo(3_000 * MS);
+    assertThat(timeout.backOff(3_000 * MS, 4, now)).isEqualTo(6_000 * MS);
+    assertThat(timeout.backOff(3_000 * MS, 5, now)).isEqualTo(9_600 * MS);
+  }
 }

@@ -110,7 +110,7 @@ public final class LeaderElection {
     long extraDelayNanos = unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
     long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
     int doublings = Math.clamp(timedOutCampaigns - 1, 0, BACKOFF_DOUBLINGS_MAX);
-    waitNanos = extraDelayNanos + (wait << doublings);
+    waitNanos = extraDelayNanos + timeout.backOff(wait, doublings, now);
     deadlineNanos = now.monotonicNanos() + waitNanos;
   }
 

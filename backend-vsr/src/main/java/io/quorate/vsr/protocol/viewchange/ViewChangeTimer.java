@@ -46,7 +46,8 @@ final class ViewChangeTimer {
 
   /** Resets the timer to a new random timeout. */
   void restart(Now now) {
-    long min = timeout.minNanos(now) << Math.min(failures, BACKOFF_DOUBLINGS_MAX);
+    long min =
+        timeout.backOff(timeout.minNanos(now), Math.min(failures, BACKOFF_DOUBLINGS_MAX), now);
     deadlineNanos = now.monotonicNanos() + random.nextLong(min, 2 * min);
   }
 
