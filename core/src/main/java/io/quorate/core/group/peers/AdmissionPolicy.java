@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param latest the latest configuration in the log, committed or not
  * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
- * @param catchingUp see {@link Membership#isCatchingUp}
+ * @param catchingUp see {@link MembershipRecord#isCatchingUp}
  * @param witnesses the histories that peers have recently reported
  */
 record AdmissionPolicy(
@@ -116,14 +116,6 @@ record AdmissionPolicy(
     return !theirs.isAddressedTo(self);
   }
 
-  /**
-   * Returns true if a caller of an earlier release may be {@linkplain #isMisdirected misdirected}.
-   * This replica dials that member too, and the reply is certainly about this replica.
-   */
-  private boolean mayBeMisdirected() {
-    return !dialed && theirs.addressee().isEmpty() && latest.has(peer) && !theirs.hasMet(ours);
-  }
-
   private HistoryCheck histories() {
     // An address that an operator has just added proves nothing, because the machine may have kept
     // the directory of another group.
@@ -202,17 +194,14 @@ record AdmissionPolicy(
     }
     boolean mayHaveCounted =
         latest.quorumHolds(voter -> !voter.equals(self) && !theirs.clearedBy().contains(voter));
-    // Earlier releases send no addressee, and do not report who has cleared them.
-    return !ours.leads() || (mayHaveCounted && !theirs.addressee().isEmpty());
+    return !ours.leads() || (mayHaveCounted && LegacyPeers.reportsClearance(theirs));
   }
 
   /** Returns true until the peer has admitted this wiped voter, which would stop reporting that. */
   private boolean mustWaitAsWipedVoter() {
-    // The earliest releases send no address, and the later ones admit it without conditions.
     return ours.isWipedVoter()
         && theirs.receiver().equals(PeerRecord.NONE)
-        && !theirs.address().isEmpty()
-        && !(theirs.leads() && theirs.addressee().isEmpty());
+        && !LegacyPeers.admitsWipedVoter(theirs);
   }
 
   /**
@@ -238,7 +227,7 @@ record AdmissionPolicy(
   private @Nullable Verdict checkMembers() {
     MembershipState state = stored.memberState();
     Admission claim = theirs.greeting().admission();
-    if (claim.word() == Admission.Word.UNTOLD) {
+    if (!LegacyPeers.supportsMembershipChanges(theirs)) {
       return null;
     }
     if (claim.admits()) {
@@ -283,8 +272,7 @@ record AdmissionPolicy(
 
   /** Returns why the replacement of a lost disk must not follow the peer yet, or null. */
   private @Nullable String historyObjection() {
-    // The earliest releases send no address and do not report that they lead, so they are exempt.
-    if (!stored.memberState().isJoinSlotUnknown() || theirs.address().isEmpty()) {
+    if (!stored.memberState().isJoinSlotUnknown() || !LegacyPeers.reportsLeadership(theirs)) {
       return null;
     }
     if (!stored.identity().isKnown()) {
@@ -300,10 +288,10 @@ record AdmissionPolicy(
    * rejected.
    */
   private boolean isFirstCallToReplacement() {
-    // Earlier releases send no addressee, and a peer without a members file records nothing.
+    // A peer without a members file records nothing.
     return !dialed
         && ours.isUnrecordedReplacement()
-        && !theirs.addressee().isEmpty()
+        && LegacyPeers.confirmsAdmission(theirs)
         && !theirs.greeting().starts().isEmpty()
         && !theirs.hasMet(ours)
         && !ours.hasMet(theirs);
@@ -317,7 +305,7 @@ record AdmissionPolicy(
   private boolean isFirstCallOfSecondReplacement() {
     return !dialed
         && theirs.isUnrecordedReplacement()
-        && !theirs.addressee().isEmpty()
+        && LegacyPeers.confirmsAdmission(theirs)
         && ours.receiver().met() != null
         && ours.receiver().directory().creationStamp() > 0
         && ours.receiver().directory().id() != theirs.directory().id()
@@ -339,9 +327,9 @@ record AdmissionPolicy(
         && !stored.identity().isKnown()
         && !dialed
         && !theirs.leads()
-        && !(theirs.address().isEmpty() && theirs.history().ancestors().isEmpty())) {
+        && !LegacyPeers.mayBeLeader(theirs)) {
       // This directory would adopt the history for good, and the caller may be left over from
-      // another one. The earliest releases send no address, and do not report that they lead.
+      // another one.
       return new Rejected(self + " must first reach a configured member, or hear from the leader");
     }
     if (loss == null && catchingUp && knowsEarlierHolder()) {
@@ -368,7 +356,8 @@ record AdmissionPolicy(
         (theirs.receiver().equals(PeerRecord.NONE) ? "a peer" : peer)
             + " has recorded "
             + loss.description();
-    if (mayBeMisdirected()) {
+    // This replica dials that member too, and the reply is certainly about this replica.
+    if (!dialed && latest.has(peer) && LegacyPeers.mayBeMisdirected(ours, theirs)) {
       return new Rejected(
           peer
               + " has recorded another data directory, or expected another replica than "
@@ -401,12 +390,12 @@ record AdmissionPolicy(
 
   /**
    * Returns true if the peer has replied to this waiting directory without recording it. The reply
-   * then lists the name as a member, but means another holder. Earlier releases send no addressee.
+   * then lists the name as a member, but means another holder.
    */
   private boolean isRejectingReply() {
     return dialed
         && stored.directory().isWaiting()
-        && !theirs.addressee().isEmpty()
+        && LegacyPeers.confirmsAdmission(theirs)
         && !theirs.hasMet(ours);
   }
 

@@ -55,13 +55,7 @@ record HistoryCheck(
     if (byId.differs() || !stored.memberState().isOtherLineage(claim)) {
       return byId;
     }
-    // A forced recovery by an earlier release kept the id and changed only the lineage.
-    if (claim.line() == 0) {
-      return Relation.DESCENDANT;
-    }
-    return lineage == 0 && (byId == Relation.SAME || ours.hasMet(theirs))
-        ? Relation.ANCESTOR
-        : Relation.UNRELATED;
+    return LegacyPeers.relationByLineage(lineage, ours, theirs);
   }
 
   /** Returns the number by which an operator's decision refers to the peer's history. */

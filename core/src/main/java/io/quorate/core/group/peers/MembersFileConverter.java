@@ -9,6 +9,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,7 @@ public final class MembersFileConverter {
   public MembersFileConverter(NodeId self, byte @Nullable [] oldFile) {
     this.self = self;
     this.old =
-        oldFile == null
-            ? new MembershipRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE)
-            : MembersFileCodec.decode(oldFile);
+        oldFile == null ? MembershipRecord.initial(List.of()) : MembersFileCodec.decode(oldFile);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
+import io.quorate.core.log.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -160,5 +161,40 @@ record MembershipRecord(
       }
     });
     return ids;
+  }
+
+  /**
+   * Returns true if a log that ends at the given slot does not yet reach the point at which this
+   * directory joined. Its configurations may then list an earlier holder of this replica's name.
+   */
+  boolean isCatchingUp(long lastLogSlot) {
+    return starts.generation() == 0
+        && directory.status() == LocalDirectory.Status.ADMITTED
+        && lastLogSlot < directory.slot();
+  }
+
+  MembershipRecord afterForcedRecovery(Entry configuration, long lineage, boolean newHistory) {
+    Configuration only = Configuration.decode(configuration.body());
+    MembershipRecord changed =
+        with(memberState().afterForcedRecovery(configuration.slot(), only, lineage)).withoutPeers();
+    // Neither the rest of the log nor an admission will ever arrive.
+    if (isCatchingUp(configuration.slot()) || directory().isWaiting()) {
+      changed =
+          changed.with(
+              new LocalDirectory(
+                  directory().id(), LocalDirectory.Status.ADMITTED, configuration.slot()));
+    }
+    if (newHistory && identity().isKnown()) {
+      changed =
+          changed.with(
+              history().child(GroupIdentity.of(identity().value() ^ Long.reverse(lineage))));
+    }
+    return changed;
+  }
+
+  /** Returns the record of a new directory. Without members, the replica joins a group. */
+  static MembershipRecord initial(List<NodeId> members) {
+    return new MembershipRecord(
+        MembershipState.initial(Configuration.ofVoters(members)), Starts.NONE);
   }
 }

@@ -203,20 +203,7 @@ record PeerState(
   static PeerState decode(Handshake handshake) {
     Greeting greeting = handshake.greeting();
     if (handshake.extension().length == 0) {
-      return new PeerState(
-          greeting,
-          GroupHistory.of(greeting.identity()),
-          LocalDirectory.INITIAL,
-          "",
-          PeerRecord.NONE.with(greeting.receiver()),
-          new FeatureLevels(0, 0, 0),
-          false,
-          false,
-          false,
-          "",
-          List.of(),
-          List.of(),
-          0);
+      return LegacyPeers.stateOf(greeting);
     }
     var in = new ByteReader<>(handshake.extension(), MALFORMED);
     List<GroupIdentity> ancestors = new ArrayList<>();

@@ -123,7 +123,8 @@ final class AdmissionPolicyTest {
 
     assertThat(joining.dial(n3)).isFalse();
     assertThat(joining.restart().dial(n2)).isTrue();
-    assertThat(joining.replica.isCatchingUp(20)).isFalse();
+    assertThat(joining.replica.isEarlierHolderOnlyVoter(Configuration.ofVoters(List.of(N1)), 20))
+        .isFalse();
   }
 
   @Test

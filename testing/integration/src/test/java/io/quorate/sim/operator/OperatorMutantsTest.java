@@ -4,7 +4,6 @@ package io.quorate.sim.operator;
 
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.greeting.Handshake;
-import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.apply.QueryExecutor;
@@ -25,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the simulated operator detects bugs in startup, admission, reads and upgrades. */
 final class OperatorMutantsTest implements MutantSuite {
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
+  private static final String HANDLER = "io.quorate.core.group.peers.AdmissionHandler";
+  private static final String BUILDER = "io.quorate.core.group.peers.HandshakeBuilder";
+  private static final String LEGACY = "io.quorate.core.group.peers.LegacyPeers";
   private static final String HISTORY = "io.quorate.core.group.peers.HistoryCheck";
   private static final String INVOKER = "io.quorate.core.apply.StateMachineInvoker";
   private static final String WITNESSES = "io.quorate.core.group.peers.HistoryWitnesses";
@@ -161,21 +163,21 @@ final class OperatorMutantsTest implements MutantSuite {
             "locked out"),
         MutantCase.story(
             SourceMutant.named("let only the log displace a connected machine")
-                .replace(Membership.class, "policy.isLaterHolder()", "false"),
+                .replace(HANDLER, "policy.isLaterHolder()", "false"),
             WrongHolderTest.class,
             "recoveringReplicaDropsARemovedMachineWhenItsSuccessorCalls",
             "locked out"),
         MutantCase.story(
             SourceMutant.named("admit a joining directory while recovering")
-                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!(")
-                .replace(Membership.class, "!state.isConfirmed()", "!isMember()")
+                .replace(LEGACY, "!reportsLeadership(caller) &&", "")
+                .replace(BUILDER, "!state.isConfirmed()", "!state.isMember()")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsALeftoverJoiningDirectory",
             "is admitted"),
         MutantCase.story(
             SourceMutant.named("let a follower admit an empty directory as an added voter")
-                .replace(Membership.class, "known.mayHaveMissedHolder(self, to, latest)", "false"),
+                .replace(BUILDER, "known.mayHaveMissedHolder(self, to, latest)", "false"),
             WrongHolderTest.class,
             "followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader",
             "the follower's objection"),
@@ -199,7 +201,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the announced slot"),
         MutantCase.story(
             SourceMutant.named("let any caller claim a recovering directory")
-                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!(")
+                .replace(LEGACY, "!reportsLeadership(caller) &&", "")
                 .replace(ADMISSION, "witnesses.objectionTo(theirs)", "null"),
             WrongHolderTest.class,
             "recoveringReplicaRejectsAnUnlistedCallerOfAnOldHistory",
@@ -287,7 +289,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "logs diverge"),
         MutantCase.story(
             SourceMutant.named("keep the records of peers in a forced recovery")
-                .replace(Membership.class, ".withoutPeers()", ""),
+                .replace("io.quorate.core.group.peers.MembershipRecord", ".withoutPeers()", ""),
             WrongHolderTest.class,
             "survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers",
             "no progress"),
@@ -311,7 +313,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "the leftover is a member"),
         MutantCase.story(
             SourceMutant.named("ask a moved peer about a switch at its old address")
-                .replace(Membership.class, "policy.isRecordedPeer(logRetired)", "false"),
+                .replace(HANDLER, "policy.isRecordedPeer(logRetired)", "false"),
             SkippedVoterTest.class,
             "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
             "a leader"),
@@ -332,7 +334,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "second group"),
         MutantCase.story(
             SourceMutant.named("let a leftover admit a joining replica")
-                .replace(ADMISSION, "!(theirs.address().isEmpty() &&", "!("),
+                .replace(LEGACY, "!reportsLeadership(caller) &&", ""),
             LeftoverGroupTest.class,
             "itDoesNotAdmitAJoiningReplica",
             "joined the leftover"),
