@@ -35,6 +35,7 @@ import io.quorate.core.runtime.switching.ReplicaEnvironment;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
+import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +142,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     StateMachineNameFile.verify(files, config.dataDirectory(), stateMachine.name());
     BackendSettingsFile.update(config, files.backendFile());
     try {
-      return new ReplicaLifecycle(config.startup(), this, shared.host(), shared.observer());
+      ReplicaLifecycle replica =
+          ReplicaLifecycle.load(config.startup(), this, shared.host(), shared.observer());
+      members = replica.members();
+      return replica.start();
     } catch (StartRefusedException e) {
       // If the store could not be opened, the cause determines whether a retry can help.
       if (e.reason() == StartRefusedException.Reason.STORE_UNAVAILABLE && e.getCause() == null) {
@@ -393,9 +398,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   SortedMap<NodeId, Endpoint> addresses() {
     InitialMembership initial = members();
     SortedMap<NodeId, Endpoint> known =
-        memberAddresses()
-            .atStart(
-                config.node(), initial.contacts(), initial.directory().members().configuration());
+        memberAddresses().atStart(config.node(), initial.contacts(), initial.dialedMembers());
     if (!known.containsKey(config.node())) {
       throw new StartException(
           "node "
@@ -410,6 +413,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
+  public SortedMap<NodeId, String> listedAddresses() {
+    return new TreeMap<>(NetworkConnector.toText(config.members()));
+  }
+
+  @Override
   public String address() {
     return Objects.toString(config.members().get(config.node()), "");
   }
@@ -417,13 +425,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   @Override
   public List<NodeId> peers() {
     List<SnapshotRef> snapshots = files.snapshots().found();
-    InitialMembership current = members;
     SortedMap<NodeId, Endpoint> known =
-        memberAddresses()
-            .ofPossiblePeers(
-                config.node(),
-                snapshots.isEmpty() ? new byte[0] : snapshots.getLast().configuration(),
-                current == null ? List.of() : current.membership().lastKnownMembers());
+        memberAddresses().ofPossiblePeers(config.node(), members().possiblePeers(snapshots));
     peerAddresses.putAll(known);
     return List.copyOf(known.keySet());
   }

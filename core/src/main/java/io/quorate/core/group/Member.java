@@ -17,6 +17,11 @@ public record Member(NodeId node, Part part, String address, @Nullable NodeId in
     this(node, part, address, null);
   }
 
+  /** Returns this member with another address. */
+  public Member at(String newAddress) {
+    return new Member(node, part, newAddress, inPlaceOf);
+  }
+
   Member as(Part next) {
     return new Member(node, next, address);
   }

@@ -67,16 +67,10 @@ public record MemberAddresses<A>(
   /**
    * Returns the nodes to ask about a backend switch. They include all listed nodes, which may have
    * joined while this replica was down.
-   *
-   * @param inSnapshot the encoded members of the newest snapshot, or an empty array
    */
-  public SortedMap<NodeId, A> ofPossiblePeers(
-      NodeId self, byte[] inSnapshot, List<Member> current) {
+  public SortedMap<NodeId, A> ofPossiblePeers(NodeId self, List<Member> logged) {
     SortedMap<NodeId, A> known = new TreeMap<>(listed);
-    if (inSnapshot.length > 0) {
-      putLogged(Configuration.decode(inSnapshot).members(), known);
-    }
-    putLogged(current, known);
+    putLogged(logged, known);
     preferFileIfMoved(self, known);
     known.remove(self);
     return known;

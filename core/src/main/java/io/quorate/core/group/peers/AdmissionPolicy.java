@@ -8,6 +8,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.Member;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -385,6 +386,12 @@ record AdmissionPolicy(
       // The log may start with an ancestor's id, and another history may call before it arrives.
       changed = changed.with(theirs.history());
     }
+    changed =
+        changed.with(
+            stored
+                .addresses()
+                .adopt(theirs.retired(), stored.announcedAddresses())
+                .reinstate(List.of(LegacyPeers.addressOf(peer, theirs, latest))));
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
   }
 

@@ -135,7 +135,8 @@ final class HandshakeBuilder {
         to.value(),
         clearedBy,
         switched ? List.of() : known.initialVoters(latest),
-        status == null ? 0 : replicaStatus().commitSlot());
+        status == null ? 0 : replicaStatus().commitSlot(),
+        known.addresses().retired());
   }
 
   private Greeting greetingFor(NodeId to, MembershipRecord known, @Nullable Configuration logged) {

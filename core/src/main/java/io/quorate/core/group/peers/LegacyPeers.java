@@ -2,10 +2,14 @@
 
 package io.quorate.core.group.peers;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.AddressBook.Address;
 import java.util.List;
 
 /**
@@ -30,7 +34,8 @@ final class LegacyPeers {
         "",
         List.of(),
         List.of(),
-        0);
+        0,
+        AddressBook.Retired.NONE);
   }
 
   static boolean supportsMembershipChanges(PeerState peer) {
@@ -43,6 +48,13 @@ final class LegacyPeers {
 
   static boolean reportsLeadership(PeerState peer) {
     return !peer.address().isEmpty();
+  }
+
+  /** Returns the peer's address. If it announces none, the one in the log is assumed. */
+  static Address addressOf(NodeId name, PeerState peer, Configuration latest) {
+    Member logged = latest.member(name);
+    return new Address(
+        name, peer.address().isEmpty() && logged != null ? logged.address() : peer.address());
   }
 
   /** Returns true if the peer reports {@link PeerState#clearedBy}. */

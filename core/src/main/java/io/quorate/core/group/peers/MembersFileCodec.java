@@ -10,6 +10,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.AddressBook.Address;
 import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * id=5c1e…                   the group id, once it is known
  * ancestors=4f9a…            the group ids before each restore or forced recovery
  * ignored=6d02…              the histories that cannot exclude this replica
+ * listed=n1=b:1 n2=b:2       see {@link AddressBook}
+ * retired=n2=a:2
+ * retired-since=1201
  * rocks-digest=history       see {@link Membership#hasHistoryDigests}
  * checksum=1d2c3b4a
  * </pre>
@@ -100,6 +104,10 @@ final class MembersFileCodec {
     }
     append(text, "ancestors", record.history().ancestors().toArray());
     append(text, "ignored", record.ignored().stream().map(HEX::toHexDigits).toArray());
+    AddressBook addresses = record.addresses();
+    append(text, "listed", addresses.listed().toArray());
+    append(text, "retired", addresses.retired().addresses().toArray());
+    append(text, "retired-since", addresses.retired().sinceSlot());
     if (historyDigests) {
       append(text, "rocks-digest", "history");
     }
@@ -195,7 +203,16 @@ final class MembersFileCodec {
             GroupIdentity.parse(fields.getOrDefault(GROUP_ID_KEY, "0")),
             parseIds(fields.get("ancestors")).stream().map(GroupIdentity::new).toList()),
         exclusion(fields, state),
-        parseIds(fields.get("ignored")));
+        parseIds(fields.get("ignored")),
+        new AddressBook(
+            parseAddresses(fields.get("listed")),
+            new AddressBook.Retired(
+                parseAddresses(fields.get("retired")),
+                parseNumber(fields.getOrDefault("retired-since", "0")))));
+  }
+
+  private static List<Address> parseAddresses(@Nullable String line) {
+    return splitWords(line).stream().map(Address::parse).toList();
   }
 
   private static PeerRecord peer(Map<String, String> fields, String name) {

@@ -140,7 +140,14 @@ public final class MembersFileConverter {
     LocalDirectory directory =
         lostDisk && old.starts().equals(Starts.NONE) ? LocalDirectory.INITIAL : old.directory();
     return new MembershipRecord(
-            state, directory, old.starts(), peers, old.history(), null, old.ignored())
+            state,
+            directory,
+            old.starts(),
+            peers,
+            old.history(),
+            null,
+            old.ignored(),
+            old.addresses())
         .encode();
   }
 }

@@ -54,6 +54,11 @@ final class MembersStore {
     return record;
   }
 
+  /** Replaces the record in memory. The next write stores it. */
+  void stage(MembershipRecord changed) {
+    record = changed;
+  }
+
   boolean hasFile() {
     return file != null;
   }

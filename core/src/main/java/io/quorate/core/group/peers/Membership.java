@@ -13,6 +13,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.group.peers.AddressBook.Address;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
@@ -45,6 +46,7 @@ public final class Membership {
   private final PeerTable peers;
   private final HandshakeBuilder handshakes;
   private final AdmissionHandler admissions;
+  private AddressBook.@Nullable Listing listing; // Guarded by this.
 
   private Membership(MembersStore store, NodeId self, boolean usesRemoteRegistry, long startId) {
     this.store = store;
@@ -158,7 +160,47 @@ public final class Membership {
    * learn from the log that one of them has moved.
    */
   public List<Member> lastKnownMembers() {
-    return configuration().members().stream().map(admissions::relocate).toList();
+    return withoutRetiredAddresses(configuration()).members().stream()
+        .map(admissions::relocate)
+        .toList();
+  }
+
+  /**
+   * Compares the configuration file with the stored addresses, to detect that the whole group has
+   * moved. See {@link AddressBook}.
+   *
+   * @param logged the configurations that are known before the log is opened
+   */
+  public synchronized void setListedAddresses(
+      SortedMap<NodeId, String> listed, boolean joins, List<Configuration> logged) {
+    listing = new AddressBook.Listing(self, Address.of(listed), joins);
+    store.stage(record().with(record().addressesFor(listing, logged, 0)));
+  }
+
+  /** Completes {@link #setListedAddresses} with the configurations in the log. */
+  public synchronized void onLogOpened(List<Configuration> logged, long lastSlot) {
+    if (listing != null) {
+      store.stage(
+          record().with(record().addressesFor(listing, logged, lastSlot + 1).list(listing)));
+    }
+  }
+
+  /** Removes the addresses that the group has left as a whole. */
+  public Configuration withoutRetiredAddresses(Configuration members) {
+    return new Configuration(
+        members.members().stream().map(record().addresses()::hide).toList(), members.firstEpoch());
+  }
+
+  /** Returns a member with the listed address if the group has left its logged one. */
+  public Member withUsableAddress(Member member) {
+    return record().addresses().resolve(member);
+  }
+
+  /** Call this before {@link #onCommitted} for a configuration entry, but not for a snapshot. */
+  public synchronized void onChangeApplied(long slot, Configuration members) {
+    if (slot > configurationSlot()) {
+      store.stage(record().with(record().addresses().afterChange(slot, configuration(), members)));
+    }
   }
 
   /** Records that the group has switched its backend, so that its snapshots list the members. */

@@ -9,6 +9,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.peers.AddressBook.Address;
 import io.quorate.core.log.Entry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,8 @@ record MembershipRecord(
     SortedMap<NodeId, PeerRecord> peers,
     GroupHistory history,
     @Nullable Exclusion exclusion,
-    List<Long> ignored) {
+    List<Long> ignored,
+    AddressBook addresses) {
   MembershipRecord {
     peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
   }
@@ -45,7 +47,8 @@ record MembershipRecord(
         new TreeMap<>(),
         GroupHistory.UNKNOWN,
         null,
-        List.of());
+        List.of(),
+        AddressBook.EMPTY);
   }
 
   GroupIdentity identity() {
@@ -79,32 +82,56 @@ record MembershipRecord(
   }
 
   MembershipRecord with(GroupHistory changed) {
-    return new MembershipRecord(memberState, directory, starts, peers, changed, exclusion, ignored);
+    return new MembershipRecord(
+        memberState, directory, starts, peers, changed, exclusion, ignored, addresses);
   }
 
   MembershipRecord with(LocalDirectory changed) {
-    return new MembershipRecord(memberState, changed, starts, peers, history, exclusion, ignored);
+    return new MembershipRecord(
+        memberState, changed, starts, peers, history, exclusion, ignored, addresses);
   }
 
   MembershipRecord with(Starts changed) {
     return new MembershipRecord(
-        memberState, directory, changed, peers, history, exclusion, ignored);
+        memberState, directory, changed, peers, history, exclusion, ignored, addresses);
   }
 
   MembershipRecord with(Exclusion changed) {
-    return new MembershipRecord(memberState, directory, starts, peers, history, changed, ignored);
+    return new MembershipRecord(
+        memberState, directory, starts, peers, history, changed, ignored, addresses);
   }
 
   MembershipRecord with(NodeId peer, PeerRecord known) {
     SortedMap<NodeId, PeerRecord> changed = new TreeMap<>(peers);
     changed.put(peer, known);
     return new MembershipRecord(
-        memberState, directory, starts, changed, history, exclusion, ignored);
+        memberState, directory, starts, changed, history, exclusion, ignored, addresses);
+  }
+
+  MembershipRecord with(AddressBook changed) {
+    return new MembershipRecord(
+        memberState, directory, starts, peers, history, exclusion, ignored, changed);
+  }
+
+  /** Returns the addresses that the peers announced in their last handshakes. */
+  List<Address> announcedAddresses() {
+    return peers.keySet().stream()
+        .map(name -> new Address(name, peer(name).address()))
+        .filter(each -> !each.value().isEmpty())
+        .toList();
+  }
+
+  /** See {@link AddressBook#retireIfMoved}. */
+  AddressBook addressesFor(AddressBook.Listing file, List<Configuration> logged, long nextSlot) {
+    List<Address> known = new ArrayList<>(announcedAddresses());
+    known.addAll(Address.of(memberState.committed()));
+    logged.forEach(members -> known.addAll(Address.of(members)));
+    return addresses.retireIfMoved(file, known, nextSlot);
   }
 
   MembershipRecord withoutPeers() {
     return new MembershipRecord(
-        memberState, directory, starts, new TreeMap<>(), history, exclusion, ignored);
+        memberState, directory, starts, new TreeMap<>(), history, exclusion, ignored, addresses);
   }
 
   /** Returns a copy with the new membership, without the records of removed peers. */
@@ -127,7 +154,8 @@ record MembershipRecord(
             && directory.status() == LocalDirectory.Status.ADMITTED
             && changed.slot() == changed.joinSlot();
     LocalDirectory own = added ? directory.as(directory.status(), changed.joinSlot()) : directory;
-    return new MembershipRecord(changed, own, starts, known, history, exclusion, ignored);
+    return new MembershipRecord(
+        changed, own, starts, known, history, exclusion, ignored, addresses);
   }
 
   /**
@@ -144,7 +172,8 @@ record MembershipRecord(
     if (exclusion != null && exclusion.history() != 0) {
       all.add(exclusion.history());
     }
-    return new MembershipRecord(memberState, directory, starts, peers, history, null, all);
+    return new MembershipRecord(
+        memberState, directory, starts, peers, history, null, all, addresses);
   }
 
   byte[] encode() {

@@ -30,7 +30,6 @@ final class MovedPeers {
   }
 
   Member relocate(Member member) {
-    String address = announced.getOrDefault(member.node(), member.address());
-    return new Member(member.node(), member.part(), address, member.inPlaceOf());
+    return member.at(announced.getOrDefault(member.node(), member.address()));
   }
 }

@@ -9,10 +9,12 @@ import io.quorate.core.greeting.Handshake;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.AddressBook.Address;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One side of a handshake, with its extension decoded. A later release may append fields to the
@@ -44,7 +46,8 @@ record PeerState(
     String addressee,
     List<NodeId> clearedBy,
     List<NodeId> initialVoters,
-    long commitSlot) {
+    long commitSlot,
+    AddressBook.Retired retired) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -152,7 +155,8 @@ record PeerState(
         addressee,
         clearedBy,
         initialVoters,
-        commitSlot);
+        commitSlot,
+        retired);
   }
 
   /**
@@ -189,9 +193,11 @@ record PeerState(
     out.putText(receiver.address());
     out.putInt(levels.readable).putInt(levels.allowed).putInt(levels.active);
     out.putFlag(leads).putFlag(excluded).putFlag(behind).putText(addressee);
-    writeNames(out, clearedBy);
-    writeNames(out, initialVoters);
+    writeTexts(out, clearedBy);
+    writeTexts(out, initialVoters);
     out.putLong(commitSlot);
+    writeTexts(out, retired.addresses());
+    out.putLong(retired.sinceSlot());
     return new Handshake(greeting, out.toBytes());
   }
 
@@ -235,22 +241,12 @@ record PeerState(
         excluded,
         behind,
         hasMore ? in.getText() : "",
-        hasMore ? readNames(in) : List.of(),
-        hasMore ? readNames(in) : List.of(),
-        hasMore ? in.getLong() : 0);
-  }
-
-  private static void writeNames(ByteWriter out, List<NodeId> names) {
-    out.putInt(names.size());
-    names.forEach(name -> out.putText(name.value()));
-  }
-
-  private static List<NodeId> readNames(ByteReader<IllegalArgumentException> in) {
-    List<NodeId> names = new ArrayList<>();
-    for (int count = in.getCount(1); count > 0; count--) {
-      names.add(NodeId.of(in.getText()));
-    }
-    return names;
+        hasMore ? readTexts(in, NodeId::of) : List.of(),
+        hasMore ? readTexts(in, NodeId::of) : List.of(),
+        hasMore ? in.getLong() : 0,
+        hasMore
+            ? new AddressBook.Retired(readTexts(in, Address::parse), in.getLong())
+            : AddressBook.Retired.NONE);
   }
 
   private static LocalDirectory.Status statusOf(int number) {
@@ -258,5 +254,19 @@ record PeerState(
       throw new IllegalArgumentException("unknown directory status " + number);
     }
     return LocalDirectory.Status.values()[number];
+  }
+
+  private static void writeTexts(ByteWriter out, List<?> values) {
+    out.putInt(values.size());
+    values.forEach(value -> out.putText(value.toString()));
+  }
+
+  private static <T> List<T> readTexts(
+      ByteReader<IllegalArgumentException> in, Function<String, T> parser) {
+    List<T> values = new ArrayList<>();
+    for (int count = in.getCount(1); count > 0; count--) {
+      values.add(parser.apply(in.getText()));
+    }
+    return values;
   }
 }

@@ -57,7 +57,14 @@ public final class RestoredMembershipWriter {
     MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
     file.replace(
         new MembershipRecord(
-                place, LocalDirectory.INITIAL, own, met, GroupHistory.of(identity), null, List.of())
+                place,
+                LocalDirectory.INITIAL,
+                own,
+                met,
+                GroupHistory.of(identity),
+                null,
+                List.of(),
+                AddressBook.EMPTY)
             .encode());
   }
 

@@ -396,6 +396,7 @@ public final class Replica implements AutoCloseable {
 
   private void onHandshake() {
     excludeIfRequired();
+    shared.group.onHandshake();
     shared.control.disconnectDisplacedPeers();
     shared.control.wakeIfDue();
   }

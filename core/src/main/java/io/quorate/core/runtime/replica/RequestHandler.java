@@ -241,7 +241,7 @@ final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.
       if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
         apply.offer(new Task.TakeSnapshot(sink, tag));
       }
-    } else if (!queue.offerAdmin(command, sink, tag)) {
+    } else if (!queue.offerAdmin(members.withLoggedAddresses(command), sink, tag)) {
       ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending admin requests"));
     }

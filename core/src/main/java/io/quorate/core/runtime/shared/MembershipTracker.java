@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
@@ -14,6 +15,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.Seat;
@@ -34,6 +36,7 @@ public final class MembershipTracker {
   private Configuration inForce = Configuration.UNKNOWN; // Guarded by this.
 
   private volatile Configuration latest;
+  private List<Member> dialed = List.of(); // Guarded by this.
 
   /**
    * The stored and later member lists, while a restarted core may still report an earlier one.
@@ -71,6 +74,9 @@ public final class MembershipTracker {
   public synchronized void restore(DurableState state) {
     long slot = members.configurationSlot();
     SnapshotRef snapshot = state.snapshot();
+    members.onLogOpened(
+        state.configurations().stream().map(entry -> Configuration.decode(entry.body())).toList(),
+        state.head().slot());
     if (slot > (snapshot == null ? 0 : snapshot.slot())) {
       upToDate.add(members.configuration().members());
       for (Entry entry : state.configurations()) {
@@ -107,6 +113,7 @@ public final class MembershipTracker {
    */
   public void onApplied(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
+      members.onChangeApplied(entry.slot(), Configuration.decode(entry.body()));
       onCommitted(entry.slot(), entry.body());
     }
   }
@@ -139,10 +146,22 @@ public final class MembershipTracker {
     connectExcept(peer -> false);
   }
 
+  /** Updates the transport if a handshake has retired or reinstated an address. */
+  public synchronized void onHandshake() {
+    if (!wantedMembers().equals(dialed)) {
+      connect();
+    }
+  }
+
   private synchronized void connectExcept(Predicate<NodeId> skipped) {
     if (inForce.members().isEmpty()) {
       return; // A joining replica has no configuration yet, so keep its existing connections.
     }
+    dialed = wantedMembers().stream().filter(member -> !skipped.test(member.node())).toList();
+    transport.members(dialed);
+  }
+
+  private List<Member> wantedMembers() {
     TreeMap<NodeId, Member> wanted = new TreeMap<>();
     members.configuration().members().forEach(member -> wanted.put(member.node(), member));
     for (Member member : inForce.members()) {
@@ -150,12 +169,9 @@ public final class MembershipTracker {
         wanted.put(member.node(), member);
       }
     }
-    wanted.keySet().removeIf(skipped);
-    wanted.replaceAll((node, member) ->
-        isFromBeforeMove(member)
-            ? new Member(node, member.part(), "", member.inPlaceOf())
-            : member);
-    transport.members(List.copyOf(wanted.values()));
+    return wanted.values().stream()
+        .map(member -> isFromBeforeMove(member) ? member.at("") : members.withUsableAddress(member))
+        .toList();
   }
 
   private boolean isFromBeforeMove(@Nullable Member member) {
@@ -179,9 +195,21 @@ public final class MembershipTracker {
           Refusal.of(
               RefusalCode.UNSUPPORTED, "this replica has no membership information for its group"));
     } else {
-      sink.done(tag, 0, 0, known.encode());
+      Configuration usable = members.withoutRetiredAddresses(known.configuration());
+      sink.done(tag, 0, 0, new GroupView(known.slot(), usable).encode());
     }
     sink.flush();
+  }
+
+  /** Gives a change that was based on {@link #handleQuery} the addresses that the log has. */
+  public AdminCommand withLoggedAddresses(AdminCommand command) {
+    Configuration logged = members.configuration();
+    if (command instanceof AdminCommand.ChangeMembers(ChangeRequest request)
+        && members.withoutRetiredAddresses(logged).equals(request.from())) {
+      return new AdminCommand.ChangeMembers(
+          new ChangeRequest(request.change(), logged, request.forced()));
+    }
+    return command;
   }
 
   /** Returns why the membership cannot be changed yet, or null if it can. */

@@ -128,7 +128,16 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     require(
         !remote || environment.remoteLog(target) != null,
         "switching to the " + target.name() + " backend is not supported");
+    Configuration usable =
+        replica.components().storage().members().withoutRetiredAddresses(members);
     for (Member member : members.members()) {
+      // An empty directory takes its peers from the snapshot, before any handshake can warn it.
+      require(
+          member.equals(usable.member(member.node())),
+          "the log has the address of "
+              + member.node()
+              + " from before the group was moved or copied. Run 'quorate admin move' or 'quorate"
+              + " admin remove' for it");
       require(
           member.part() == Part.VOTER || member.part() == Part.LEARNER,
           member.node()

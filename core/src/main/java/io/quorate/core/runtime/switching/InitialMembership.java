@@ -3,29 +3,40 @@
 package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.DirectoryState;
 import io.quorate.core.lifecycle.DirectoryState.Kind;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SmallFile;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members with which a backend starts, according to the data directory and the configuration.
  *
+ * @param stored the members file, which is {@code membership} unless the log is in an object store
  * @param voters the initial voters, which apply until the log changes them
  * @param contacts the configured nodes to connect to, in addition to the stored members
  */
 public record InitialMembership(
-    DirectoryState directory, Membership membership, List<NodeId> voters, List<NodeId> contacts) {
+    DirectoryState directory,
+    Membership membership,
+    Membership stored,
+    List<NodeId> voters,
+    List<NodeId> contacts) {
   /** Loads the members without modifying the data directory. */
   static InitialMembership load(
-      NodeId self,
+      StartupConfig config,
       StartupPolicy policy,
       BackendDirectoryManager directory,
       ReplicaEnvironment environment) {
+    NodeId self = config.self();
     int generation = directory.generation();
     boolean remote = environment.usesObjectStore(directory.backend());
     long startId = environment.newStartId(generation);
@@ -41,6 +52,10 @@ public record InitialMembership(
             : Membership.read(file, self, defaults, startId);
     if (generation > 0) {
       stored.markSwitched();
+    }
+    if (!remote) {
+      stored.setListedAddresses(
+          environment.listedAddresses(), config.joins(), List.of(membersOf(snapshot)));
     }
     Kind kind;
     if (remote) {
@@ -60,7 +75,29 @@ public record InitialMembership(
     return new InitialMembership(
         state,
         remote ? Membership.registered(self, startId) : stored,
+        stored,
         policy.initialVoters(state),
         policy.contacts(state));
+  }
+
+  /** Returns the stored members, with the addresses that may be dialed. */
+  public Configuration dialedMembers() {
+    return stored.withoutRetiredAddresses(directory.members().configuration());
+  }
+
+  /**
+   * Returns the members to ask about a backend switch. A later element overrides an earlier one.
+   */
+  public List<Member> possiblePeers(List<SnapshotRef> snapshots) {
+    Configuration saved = membersOf(snapshots.isEmpty() ? null : snapshots.getLast());
+    List<Member> all = new ArrayList<>(stored.withoutRetiredAddresses(saved).members());
+    all.addAll(membership.lastKnownMembers());
+    return all;
+  }
+
+  private static Configuration membersOf(@Nullable SnapshotRef snapshot) {
+    return snapshot == null || snapshot.configuration().length == 0
+        ? Configuration.UNKNOWN
+        : Configuration.decode(snapshot.configuration());
   }
 }

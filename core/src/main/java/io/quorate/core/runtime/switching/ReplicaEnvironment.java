@@ -15,6 +15,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,9 @@ public interface ReplicaEnvironment {
   default String address() {
     return "";
   }
+
+  /** Returns the addresses in the configuration file, including that of {@code --join}. */
+  SortedMap<NodeId, String> listedAddresses();
 
   /** Returns the other replicas whose addresses are known. Thread-safe. */
   List<NodeId> peers();

@@ -53,6 +53,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final StartupConfig config;
+  private final ActorHost host;
   private final StartupPolicy policy;
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
@@ -74,51 +75,76 @@ public final class ReplicaLifecycle implements AutoCloseable {
   /** The replica that a switch is currently stopping, if any. */
   private volatile @Nullable Replica stopping;
 
+  private ReplicaLifecycle(
+      StartupConfig config,
+      ReplicaEnvironment environment,
+      ActorHost host,
+      ReplicaObserver observer,
+      StartupPolicy policy,
+      BackendDirectoryManager directory,
+      InitialMembership members) {
+    this.config = config;
+    this.environment = environment;
+    this.host = host;
+    this.observer = observer;
+    this.policy = policy;
+    this.directory = directory;
+    this.members = members;
+    // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
+    var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
+    driver =
+        new BackendSwitchDriver(config.self(), this, environment, directory, cleanup, waker::wake);
+    gateway =
+        new BackendSwitchGateway(
+            config.group(),
+            config.self(),
+            this,
+            new BackendSwitchValidator(environment, directory),
+            new BackendSwitchWorker(unused -> {}),
+            new AtomicLong());
+  }
+
   /**
-   * Starts the backend that the data directory belongs to. If a switch was interrupted, it is
-   * resumed in the background instead, and {@link #replica} is null until it completes.
+   * Reads the backend and the members from the data directory. Nothing runs until {@link #start()}.
    *
    * @param host runs the actors that switch the backend
    * @param observer the observer that the environment also gives to each {@link Replica}
-   * @throws StartRefusedException if the {@link StartupPolicy} does not allow the start
+   * @throws StartRefusedException if the configured backend is wrong
    * @throws StorageFault if the stored data is damaged or incompatible
    */
-  public ReplicaLifecycle(
+  public static ReplicaLifecycle load(
       StartupConfig config,
       ReplicaEnvironment environment,
       ActorHost host,
       ReplicaObserver observer) {
-    this.config = config;
-    this.environment = environment;
-    this.observer = observer;
-    NodeId self = config.self();
-    policy = new StartupPolicy(config, environment.probe());
-    directory = new BackendDirectoryManager(self, policy, environment);
-    members = InitialMembership.load(self, policy, directory, environment);
-    var worker = new BackendSwitchWorker(unused -> {});
-    // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
-    var cleanup = new BackendSwitchWorker(used -> startWorker(host, "switch-cleanup", used));
-    driver = new BackendSwitchDriver(self, this, environment, directory, cleanup, waker::wake);
-    gateway =
-        new BackendSwitchGateway(
-            config.group(),
-            self,
-            this,
-            new BackendSwitchValidator(environment, directory),
-            worker,
-            new AtomicLong());
+    var policy = new StartupPolicy(config, environment.probe());
+    var directory = new BackendDirectoryManager(config.self(), policy, environment);
+    InitialMembership members = InitialMembership.load(config, policy, directory, environment);
+    return new ReplicaLifecycle(config, environment, host, observer, policy, directory, members);
+  }
+
+  /**
+   * Starts the backend that the data directory belongs to. If a switch was interrupted, it is
+   * resumed in the background instead, and {@link #replica} is null until it completes.
+   *
+   * @return this object
+   * @throws StartRefusedException if the {@link StartupPolicy} does not allow the start
+   * @throws StorageFault if the stored data is damaged or incompatible
+   */
+  public ReplicaLifecycle start() {
     if (directory.successorSnapshot() != null || !startStoredBackend()) {
       LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
       transitionTo(LifecycleState.SWITCHING);
     }
     synchronized (this) {
       handles.add(host.host(actorName("switch"), driver, this::fail));
-      startWorker(host, "switch-io", worker);
+      startWorker("switch-io", gateway.worker());
       waker.attach(handles.getFirst());
     }
+    return this;
   }
 
-  private synchronized void startWorker(ActorHost host, String job, BackendSwitchWorker worker) {
+  private synchronized void startWorker(String job, BackendSwitchWorker worker) {
     if (state != LifecycleState.STOPPED) {
       handles.add(host.host(actorName(job), worker, this::fail));
       worker.waker.attach(handles.getLast());
@@ -156,16 +182,16 @@ public final class ReplicaLifecycle implements AutoCloseable {
       objects.close();
       return false;
     }
-    start(objects, null, false);
+    startBackend(objects, null, false);
     return true;
   }
 
   private void startNextBackend(@Nullable Applier applier, boolean wasLeader) throws IOException {
-    members = InitialMembership.load(config.self(), policy, directory, environment);
-    start(environment.openObjectStore(directory.backend()), applier, wasLeader);
+    members = InitialMembership.load(config, policy, directory, environment);
+    startBackend(environment.openObjectStore(directory.backend()), applier, wasLeader);
   }
 
-  private void start(ObjectStore objects, @Nullable Applier applier, boolean wasLeader) {
+  private void startBackend(ObjectStore objects, @Nullable Applier applier, boolean wasLeader) {
     int generation = directory.generation();
     Replica.Components components = environment.open(directory.backend(), members, objects);
     if (!transitionTo(LifecycleState.RUNNING)) {

@@ -364,8 +364,8 @@ final class AdmissionPolicyTest {
     // Release 93c39806 sends neither the addressee nor the fields after it.
     int released =
         length
-            - Long.BYTES
-            - 2 * Integer.BYTES
+            - 2 * Long.BYTES
+            - 3 * Integer.BYTES
             - (1 + ALL.size()) * (Integer.BYTES + N1.value().length());
     for (int cut = 1; cut < length + 8; cut++) {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));

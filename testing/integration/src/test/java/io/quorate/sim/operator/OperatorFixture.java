@@ -19,20 +19,28 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A cluster on which a test takes the operator's steps. A step throws if a check fails. */
 abstract class OperatorFixture {
-  final Fleet fleet =
-      new Fleet(
-          new SimCluster(
-              new World(1, 1_000_000, new TraceLog(false)),
-              ClusterOptions.calm(0),
-              Backends.simulated("raft"),
-              this::newStateMachine));
-  final SimRandom random = fleet.world().random("test");
-  final Inventory inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
-  final AdminClient admin =
-      new AdminClient(
-          fleet, inventory, new HistoryChecker(fleet, inventory, 0, new LoadProfile()), random);
+  final Fleet fleet;
+  final SimRandom random;
+  final Inventory inventory;
+  final AdminClient admin;
 
   OperatorFixture() {
+    this(1);
+  }
+
+  OperatorFixture(long seed) {
+    fleet =
+        new Fleet(
+            new SimCluster(
+                new World(seed, 1_000_000, new TraceLog(false)),
+                ClusterOptions.calm(0),
+                Backends.simulated("raft"),
+                this::newStateMachine));
+    random = fleet.world().random("test");
+    inventory = new Inventory(fleet.backends().newDefaultSpec("raft"));
+    admin =
+        new AdminClient(
+            fleet, inventory, new HistoryChecker(fleet, inventory, 0, new LoadProfile()), random);
     fleet
         .provisioner()
         .setOperator(new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)));

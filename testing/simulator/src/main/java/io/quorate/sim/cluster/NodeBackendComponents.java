@@ -99,9 +99,7 @@ final class NodeBackendComponents {
             cluster,
             node,
             ownTransport,
-            node.process()
-                .addresses()
-                .atStart(id, initial.contacts(), initial.directory().members().configuration()));
+            node.process().addresses().atStart(id, initial.contacts(), initial.dialedMembers()));
     PeerConnections.of(ownTransport).useRoutes(connector);
     if (!cluster.isOperated() && next.usesObjectStore()) {
       ownTransport.knowsOnly(initial.contacts());

@@ -81,10 +81,7 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
     List<SnapshotRef> saved = snapshots().found();
     return node.process()
         .addresses()
-        .ofPossiblePeers(
-            node.id(),
-            saved.isEmpty() ? new byte[0] : saved.getLast().configuration(),
-            node.lifecycle().members().membership().lastKnownMembers());
+        .ofPossiblePeers(node.id(), node.lifecycle().members().possiblePeers(saved));
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,9 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   /** Starts the process. The actors that switch the backend have no work, and are never run. */
   ReplicaLifecycle start() {
-    return new ReplicaLifecycle(
-        node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), observer());
+    return ReplicaLifecycle.load(
+            node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), observer())
+        .start();
   }
 
   /** Returns the observer that all backends of the process share. */
@@ -142,6 +144,11 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   @Override
   public long freeBytes() {
     return node.disk().isFull() ? 0 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public SortedMap<NodeId, String> listedAddresses() {
+    return node.process().addresses().listed();
   }
 
   @Override

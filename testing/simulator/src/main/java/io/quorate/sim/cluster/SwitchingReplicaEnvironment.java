@@ -40,7 +40,7 @@ abstract sealed class SwitchingReplicaEnvironment extends SimReplicaEnvironment
 
   @Override
   ReplicaLifecycle start() {
-    return new ReplicaLifecycle(node.configFile(), this, host, observer());
+    return ReplicaLifecycle.load(node.configFile(), this, host, observer()).start();
   }
 
   /** Traces the start of a backend, and returns the text that peers must share to connect. */

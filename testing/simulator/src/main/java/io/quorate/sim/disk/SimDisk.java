@@ -2,7 +2,10 @@
 
 package io.quorate.sim.disk;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
@@ -72,6 +75,7 @@ public final class SimDisk {
   private byte @Nullable [] members;
   private byte @Nullable [] results;
   private byte @Nullable [] backend;
+  private long directoryId;
   private int configuredGeneration = -1;
   private @Nullable String logBackend;
   private LogBase base = LogBase.EMPTY;
@@ -150,6 +154,11 @@ public final class SimDisk {
       public void replace(byte[] bytes) {
         // Unlike other writes, this one succeeds even if the simulated disk is full.
         members = bytes.clone();
+      }
+
+      @Override
+      public long directoryId() {
+        return directoryId;
       }
     };
   }
@@ -269,6 +278,7 @@ public final class SimDisk {
     snapshots.addAll(other.snapshots);
     hardState = other.hardState;
     members = other.members;
+    directoryId = other.directoryId;
     results = other.results;
     backend = other.backend;
     configuredGeneration = other.configuredGeneration;
@@ -505,6 +515,10 @@ public final class SimDisk {
 
   /** Deletes the members file, as an operator does after restoring a copy. */
   public void deleteMembers() {
+    // A real directory keeps its id in the identity file.
+    NodeId any = NodeId.of("any");
+    MemberDirectory own = Membership.read(members(), any, List.of(), 0).admittedDirectory(any);
+    directoryId = own == null ? directoryId : own.id();
     members = null;
   }
 
@@ -513,6 +527,7 @@ public final class SimDisk {
     clearLog();
     snapshots.clear();
     members = null;
+    directoryId = 0;
     results = null;
     backend = null;
     configuredGeneration = -1;

@@ -144,7 +144,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         .ifPresent(fleet.provisioner()::activateLogOf);
   }
 
-  private List<SimNode> leaders() {
+  List<SimNode> leaders() {
     return fleet.machines(machine -> hasRole(machine, Role.LEADER) && checker.isCurrent(machine));
   }
 
@@ -191,7 +191,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   }
 
   /** Requests a change until the committed members are those of the inventory. */
-  private void changeMembers(MemberChange change) {
+  void changeMembers(MemberChange change) {
     var command = new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true));
     List<NodeId> voters = inventory.voters().stream().map(SimNode::id).toList();
     await(

@@ -128,7 +128,7 @@ final class Applications {
     return remote;
   }
 
-  private void restartRemotes() {
+  void restartRemotes() {
     remoteLogs.values().forEach(LogClient::abort);
     remoteLogs.clear();
     remote = null;

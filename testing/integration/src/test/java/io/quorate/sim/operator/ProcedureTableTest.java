@@ -1,0 +1,174 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorate.core.apply.ControlState;
+import io.quorate.sim.disk.SimDisk;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs every procedure on every kind of group, with every backend to which both apply. */
+final class ProcedureTableTest {
+  private static final List<String> DISKS = List.of("raft", "vsr", "paxos");
+  private static final List<String> ALL = List.of("raft", "vsr", "paxos", "s3");
+  private static final long SEED = Long.getLong("quorate.seed", 1);
+
+  enum Kind {
+    NEW,
+    GROWN,
+    REPLACED_MEMBER,
+    MOVED_MEMBER,
+    SWITCHED_FROM_DISKS,
+    SWITCHED_FROM_S3,
+    RESTORED,
+    FORCED,
+    UPGRADED,
+    COPIED;
+
+    List<String> backends() {
+      return this == FORCED || this == COPIED ? DISKS : ALL;
+    }
+
+    Procedures create(long seed, String backend) {
+      String first =
+          switch (this) {
+            case SWITCHED_FROM_DISKS -> otherDiskBackend(backend);
+            case SWITCHED_FROM_S3 -> "s3";
+            default -> backend;
+          };
+      return new Procedures(
+          seed, first, this == GROWN ? 1 : 3, this == UPGRADED ? 0 : ControlState.LEVEL_MAX);
+    }
+
+    void prepare(Procedures group, String backend) throws Exception {
+      switch (this) {
+        case NEW -> {}
+        case GROWN -> group.growToThree();
+        case REPLACED_MEMBER -> group.replaceMachine();
+        case MOVED_MEMBER -> group.moveMember();
+        case SWITCHED_FROM_DISKS, SWITCHED_FROM_S3 -> group.switchTo(backend);
+        case RESTORED -> group.restoreBackup();
+        case FORCED -> group.forceRecovery();
+        case UPGRADED -> group.upgrade();
+        case COPIED -> {
+          group.replaceMachine();
+          group.verify();
+          group.copyGroup(disk -> {});
+        }
+      }
+    }
+  }
+
+  enum Procedure {
+    RESTART,
+    ROLLING_UPGRADE,
+    TRANSFER_LEADERSHIP,
+    FULL_DISK,
+    ADD_MEMBER,
+    ADD_LEARNER,
+    REMOVE_MEMBER,
+    REPLACE_MACHINE,
+    MOVE_MEMBER,
+    MOVE_GROUP,
+    COPY_GROUP,
+    COPY_GROUP_WITHOUT_MEMBERS_FILES,
+    RESTORE_COPIES,
+    RESTORE_COPIES_WITHOUT_MEMBERS_FILES,
+    LOST_DISK,
+    SECOND_GROUP,
+    LOST_MAJORITY,
+    READMIT,
+    RESTORE_BACKUP,
+    SWITCH_TO_DISKS,
+    SWITCH_TO_S3;
+
+    List<String> backends() {
+      return switch (this) {
+        case ADD_LEARNER,
+            COPY_GROUP,
+            COPY_GROUP_WITHOUT_MEMBERS_FILES,
+            RESTORE_COPIES,
+            RESTORE_COPIES_WITHOUT_MEMBERS_FILES,
+            SECOND_GROUP,
+            LOST_MAJORITY,
+            READMIT ->
+            DISKS;
+        default -> ALL;
+      };
+    }
+
+    void run(Procedures group, String backend) throws Exception {
+      switch (this) {
+        case RESTART -> group.restart();
+        case ROLLING_UPGRADE -> group.upgrade();
+        case TRANSFER_LEADERSHIP -> group.transferLeadership();
+        case FULL_DISK -> group.freeFullDisks();
+        case ADD_MEMBER -> group.addMember(false);
+        case ADD_LEARNER -> group.addMember(true);
+        case REMOVE_MEMBER -> group.removeMember();
+        case REPLACE_MACHINE -> group.replaceMachine();
+        case MOVE_MEMBER -> group.moveMember();
+        case MOVE_GROUP -> group.moveGroup();
+        case COPY_GROUP -> group.copyGroup(disk -> {});
+        case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(SimDisk::deleteMembers);
+        case RESTORE_COPIES -> group.restoreCopies(disk -> {});
+        case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> {
+          group.updateFiles(); // Without its members file, a replica relies on the configuration.
+          group.restoreCopies(SimDisk::deleteMembers);
+        }
+        case LOST_DISK -> group.recoverLostDisk();
+        case SECOND_GROUP -> group.mountOriginalDisks();
+        case LOST_MAJORITY -> group.forceRecovery();
+        case READMIT -> group.readmit();
+        case RESTORE_BACKUP -> group.restoreBackup();
+        case SWITCH_TO_DISKS -> group.switchTo(otherDiskBackend(backend));
+        case SWITCH_TO_S3 -> group.switchTo("s3");
+      }
+    }
+  }
+
+  static List<Arguments> cells() {
+    List<Arguments> cells = new ArrayList<>();
+    for (Procedure procedure : Procedure.values()) {
+      for (Kind kind : Kind.values()) {
+        for (String backend : procedure.backends()) {
+          if (kind.backends().contains(backend)) {
+            cells.add(Arguments.of(procedure, kind, backend, SEED + cells.size()));
+          }
+        }
+      }
+    }
+    return cells;
+  }
+
+  @ParameterizedTest(name = "{0} on a {1} {2} group, seed {3}")
+  @MethodSource("cells")
+  void procedureWorks(Procedure procedure, Kind kind, String backend, long seed) {
+    assertThatCode(() -> run(procedure, kind, backend, seed)).doesNotThrowAnyException();
+  }
+
+  private static void run(Procedure procedure, Kind kind, String backend, long seed)
+      throws Exception {
+    try (Procedures group = kind.create(seed, backend)) {
+      kind.prepare(group, backend);
+      group.verify();
+      if (group.random.coin()) {
+        group.takeSnapshots();
+      }
+      procedure.run(group, backend);
+      group.verify();
+      // The result must not depend on anything that only the running processes know.
+      group.restart();
+      group.verify();
+    }
+  }
+
+  private static String otherDiskBackend(String backend) {
+    return DISKS.get((DISKS.indexOf(backend) + 1) % DISKS.size());
+  }
+}

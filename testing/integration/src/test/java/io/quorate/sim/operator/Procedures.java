@@ -1,0 +1,322 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static io.quorate.sim.operator.Fleet.SECOND;
+import static io.quorate.sim.operator.Replicas.address;
+import static io.quorate.sim.operator.Replicas.hasRole;
+import static io.quorate.sim.operator.Replicas.writes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.apply.ControlState;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The procedures of {@code docs/operating} on a simulated group. Remote and embedded clients
+ * submit, read and watch throughout. A file is edited only if the procedure requires that.
+ */
+final class Procedures extends OperatorFixture implements AutoCloseable {
+  private final Applications applications;
+
+  /** The running groups from which this one was copied. */
+  private final List<SimNode> originals = new ArrayList<>();
+
+  private int names;
+  private int addresses;
+
+  Procedures(long seed, String backend, int size, int featureLevel) {
+    super(seed);
+    fleet.cluster().settings().allowFeatureLevel(featureLevel);
+    inventory.backend = fleet.backends().newDefaultSpec(backend);
+    inventory.beginHistory();
+    for (int i = 0; i < size; i++) {
+      provision(newName(), newAddress());
+    }
+    updateFiles();
+    startAll();
+    applications = new Applications(fleet, inventory, admin.checker());
+    applications.enableWatches();
+    applications.start();
+    watchAddresses();
+  }
+
+  /** Checks that all members and clients make progress, and that no original was affected. */
+  void verify() {
+    admin.awaitCaughtUp(members());
+    applications.checkProgress();
+    admin.sleep(SECOND);
+    for (SimNode original : originals) {
+      assertThat(original.haltReason()).as("the stop reason of an original").isNull();
+      assertThat(HistoryChecker.historyOf(writes(original))).isLessThan(inventory.history);
+    }
+  }
+
+  void restart() {
+    members().forEach(admin::shutDown);
+    startAll();
+  }
+
+  void upgrade() {
+    fleet.cluster().settings().allowFeatureLevel(ControlState.LEVEL_MAX);
+    for (SimNode member : members()) {
+      admin.shutDown(member);
+      fleet.start(member);
+      admin.awaitCaughtUp(members());
+    }
+  }
+
+  void transferLeadership() {
+    for (SimNode target : inventory.voters()) {
+      var command = new AdminCommand.TransferLeadership(target.id());
+      admin.await(
+          target + " to lead",
+          () -> {
+            admin.leaders().forEach(leader -> AdminClient.send(leader, command));
+            return hasRole(target, Role.LEADER);
+          });
+      verify();
+    }
+  }
+
+  void takeSnapshots() {
+    members().forEach(admin::backUp);
+  }
+
+  void freeFullDisks() {
+    members().forEach(member -> member.disk().setFull(true));
+    admin.sleep(3 * SECOND);
+    members().forEach(member -> member.disk().setFull(false));
+  }
+
+  void addMember(boolean learner) {
+    admin.add(joining(newName().value(), newAddress()), learner);
+  }
+
+  void growToThree() {
+    while (members().size() < 3) {
+      addMember(false);
+    }
+  }
+
+  void removeMember() {
+    admin.remove(anyVoter());
+  }
+
+  void replaceMachine() {
+    SimNode old = anyVoter();
+    if (usesObjectStore()) {
+      addMember(false);
+      admin.remove(old);
+      return;
+    }
+    SimNode next = joining(newName().value(), newAddress());
+    inventory.members.remove(old.id());
+    inventory.members.put(next.id(), next);
+    fleet.start(next);
+    admin.changeMembers(new MemberChange.Replace(old.id(), next.id(), address(next)));
+    fleet.stop(old);
+  }
+
+  void moveMember() {
+    SimNode member = anyVoter();
+    admin.shutDown(member);
+    fleet.relocate(member, newAddress());
+    fleet.start(member);
+    admin.announceAddress(member);
+  }
+
+  void moveGroup() {
+    members().forEach(admin::shutDown);
+    members().forEach(member -> fleet.relocate(member, newAddress()));
+    updateFiles();
+    startAll();
+    applications.restartRemotes();
+  }
+
+  /** Continues with a copy at other addresses, while the original keeps running. */
+  void copyGroup(Consumer<SimDisk> edit) {
+    List<SimNode> copied = members();
+    List<SimNode> voters = inventory.voters();
+    copied.forEach(admin::shutDown);
+    inventory.beginHistory();
+    // The copy's file omits the learners.
+    for (SimNode original : voters) {
+      SimDisk disk = provision(original.id(), newAddress()).disk();
+      disk.putBack(original.disk().copy());
+      disk.setLogBackend(inventory.backend.name());
+      edit.accept(disk);
+    }
+    updateFiles();
+    originals.addAll(copied);
+    copied.forEach(fleet::start);
+    startAll();
+    applications.restartRemotes();
+  }
+
+  void restoreCopies(Consumer<SimDisk> edit) {
+    List<SimNode> members = members();
+    List<SimDisk.Copy> copies = takeCopies();
+    members.forEach(fleet::stop);
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).disk().putBack(copies.get(i));
+      edit.accept(members.get(i).disk());
+    }
+    inventory.history++;
+    applications.restartRemotes();
+    startAll();
+  }
+
+  /** Copies the stopped members, and lets the group continue. */
+  private List<SimDisk.Copy> takeCopies() {
+    members().forEach(admin::shutDown);
+    List<SimDisk.Copy> copies = members().stream().map(member -> member.disk().copy()).toList();
+    startAll();
+    return copies;
+  }
+
+  void recoverLostDisk() throws Exception {
+    SimNode old = anyVoter();
+    if (usesObjectStore()) {
+      fleet.start(provision(old.id(), address(old)));
+    } else {
+      loseDisk(old);
+    }
+  }
+
+  /** Starts a majority on empty disks, and then mounts the original ones. */
+  void mountOriginalDisks() {
+    for (SimNode member : inventory.voters().subList(0, 2)) {
+      fleet.stop(member);
+      inventory.substitutes.put(
+          member.id(), fleet.provision(member.id(), address(member), fleet.file(member)));
+    }
+    inventory.substitutes.values().forEach(fleet::start);
+    admin.sleep(5 * SECOND);
+    inventory.substitutes.clear();
+    startAll();
+  }
+
+  void forceRecovery() throws Exception {
+    force(anyVoter());
+    growToThree();
+  }
+
+  /** Forces a recovery by mistake, and returns to the old history. */
+  void readmit() throws Exception {
+    List<SimNode> old = new ArrayList<>(members());
+    SimNode survivor = anyVoter();
+    force(survivor);
+    old.remove(survivor);
+    old.forEach(fleet::start);
+    admin.await("the exclusions", () -> old.stream().allMatch(SimNode::isAside));
+    fleet.stop(survivor);
+    inventory.history++;
+    for (SimNode member : old) {
+      fleet.stop(member);
+      Membership.read(member.disk().members(), member.id(), List.of(), 0).readmit();
+      inventory.members.put(member.id(), member);
+    }
+    old.forEach(fleet::start);
+    loseDisk(survivor);
+    applications.restartRemotes();
+  }
+
+  void restoreBackup() throws Exception {
+    RecoveryTools.Backup backup = admin.backUp(anyVoter());
+    List<SimNode> old = members();
+    old.forEach(fleet::stop);
+    admin.sleep(SECOND);
+    inventory.beginHistory();
+    inventory.backend = fleet.backends().newDefaultSpec(inventory.backend.name());
+    old.forEach(member -> provision(member.id(), address(member)));
+    updateFiles();
+    new RecoveryTools(fleet, random).restore(backup, members());
+    startAll();
+  }
+
+  void switchTo(String backend) {
+    var target = fleet.backends().newDefaultSpec(backend);
+    if (!originals.isEmpty()) {
+      admin.switchBackend(target, members());
+      assertThat(inventory.backend).as("the backend before the announcements").isNotEqualTo(target);
+      members().forEach(admin::announceAddress);
+    }
+    admin.switchBackend(target, members());
+    assertThat(inventory.backend).as("the backend after the switch").isEqualTo(target);
+  }
+
+  private void watchAddresses() {
+    fleet.world().after(5 * Fleet.MILLI, this::watchAddresses);
+    for (SimNode member : originals.isEmpty() ? List.<SimNode>of() : members()) {
+      requireNoOriginal(member + " dials", NodeLocation.of(member).known().values());
+      var sink =
+          new ResultSink(view ->
+              requireNoOriginal(
+                  member + " sends clients to",
+                  GroupView.decode(view).configuration().members().stream()
+                      .map(Member::address)
+                      .toList()));
+      member.ask(gateway -> gateway.ask(Gateway.Subject.MEMBERS, new byte[0], sink, 0));
+    }
+  }
+
+  private void requireNoOriginal(String action, Collection<String> used) {
+    if (originals.stream().map(Replicas::address).anyMatch(used::contains)) {
+      fleet.world().fail("the copy " + action + " its original: " + used);
+    }
+  }
+
+  private SimNode provision(NodeId name, String address) {
+    SimNode machine = fleet.provision(name, address, inventory.currentFile());
+    inventory.members.put(name, machine);
+    return machine;
+  }
+
+  void updateFiles() {
+    members().forEach(member -> fleet.setFile(member, inventory.currentFile()));
+  }
+
+  private void startAll() {
+    members().forEach(fleet::start);
+    admin.awaitCaughtUp(members());
+  }
+
+  private List<SimNode> members() {
+    return inventory.intact();
+  }
+
+  private SimNode anyVoter() {
+    return random.pick(inventory.voters());
+  }
+
+  private boolean usesObjectStore() {
+    return fleet.backends().usesObjectStore(inventory.backend);
+  }
+
+  private NodeId newName() {
+    return NodeId.of("n" + ++names);
+  }
+
+  private String newAddress() {
+    return "host" + ++addresses;
+  }
+
+  @Override
+  public void close() {
+    fleet.close();
+  }
+}
