@@ -42,7 +42,7 @@ record DataDirectoryBackendInfo(
     if (stored == null || stored.equals(configured)) {
       return new DataDirectoryBackendInfo(BackendSpecs.of(config), configured, null);
     }
-    var policy = new StartupPolicy(config.startup(), new PeerProbe(config, plugins.network()));
+    var policy = new StartupPolicy(config.startup(), new PeerProbe(config, plugins));
     try (StorageEngine.Opened files =
         plugins.storage().open(config.dataDirectory(), config.group(), config.node(), stored)) {
       return new DataDirectoryBackendInfo(

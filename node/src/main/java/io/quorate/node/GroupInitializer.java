@@ -20,13 +20,13 @@ final class GroupInitializer {
 
   static void initialize(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    Optional<SharedLog> log = QuorateStorage.sharedLog(config);
+    Optional<SharedLog> log = Optional.ofNullable(plugins.log());
     List<NodeId> members = List.copyOf(config.members().keySet());
     if (log.isEmpty()) {
       checkNewMember(config, plugins.storage());
     }
     try {
-      new StartupPolicy(config.startup(), new PeerProbe(config, plugins.network()))
+      new StartupPolicy(config.startup(), new PeerProbe(config, plugins))
           .checkMayInitialize(log.isPresent());
     } catch (StartRefusedException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);

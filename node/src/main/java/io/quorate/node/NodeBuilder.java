@@ -165,7 +165,7 @@ public final class NodeBuilder {
       UnaryOperator<StorageEngine> storageDecorator, UnaryOperator<Network> networkDecorator) {
     ReplicaPlugins configured = ReplicaPlugins.of(config);
     ReplicaPlugins plugins =
-        new ReplicaPlugins(
+        configured.with(
             configured.backend(),
             storageDecorator.apply(configured.storage()),
             configured.objects(),

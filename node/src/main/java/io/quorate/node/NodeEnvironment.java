@@ -104,18 +104,31 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private volatile Network.@Nullable ReplicaEnd replicaEndpoint;
   private volatile @Nullable InitialMembership members;
 
-  /** Opens the data directory. */
-  NodeEnvironment(QuorateConfig config, ReplicaPlugins plugins, Shared shared) {
+  private NodeEnvironment(
+      QuorateConfig config,
+      ReplicaPlugins plugins,
+      Shared shared,
+      StateMachine stateMachine,
+      @Nullable String storedBackend,
+      StorageEngine.Opened files) {
     this.config = config;
     this.plugins = plugins;
     this.shared = shared;
-    stateMachine = DeterminismAudit.ifAskedFor(shared.application().stateMachine());
+    this.stateMachine = stateMachine;
+    this.storedBackend = storedBackend;
+    this.files = files;
     connections = new BackendSwitchConnections(config.group(), plugins.network());
+  }
+
+  /** Opens and locks the data directory. */
+  static NodeEnvironment openDirectory(
+      QuorateConfig config, ReplicaPlugins plugins, Shared shared) {
+    StateMachine stateMachine = DeterminismAudit.ifAskedFor(shared.application().stateMachine());
     StorageEngine storage = plugins.storage();
     String stored = storage.storedBackend(config.dataDirectory());
     String expected = plugins.backend().name();
     // A plugin's name in the configuration may differ from the name of its backend.
-    storedBackend = expected.equals(stored) ? config.backend() : stored;
+    String storedBackend = expected.equals(stored) ? config.backend() : stored;
     BackendMetadata record = DataDirectoryBackendInfo.readRecord(storage, config.dataDirectory());
     if (record != null) {
       // Fail before anything is opened if the directory's backend is not available.
@@ -124,17 +137,18 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     if (!plugins.backend().needs().objects()
         && storage.filesOfReplica(config.dataDirectory()).isEmpty()) {
       try {
-        new StartupPolicy(config.startup(), probe()).checkMayStartEmpty();
+        new StartupPolicy(config.startup(), new PeerProbe(config, plugins)).checkMayStartEmpty();
       } catch (StartRefusedException e) {
         throw new StartException(String.valueOf(e.getMessage()), e);
       }
     }
-    files =
+    StorageEngine.Opened files =
         storage.open(
             config.dataDirectory(),
             config.group(),
             config.node(),
             stored == null ? expected : stored);
+    return new NodeEnvironment(config, plugins, shared, stateMachine, storedBackend, files);
   }
 
   /** Starts the replica. Call this method only once. */
@@ -198,7 +212,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   @Override
   public StartupProbe probe() {
-    return new PeerProbe(config, plugins.network());
+    return new PeerProbe(config, plugins);
   }
 
   @Override
@@ -234,13 +248,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   private Selection configure(BackendSpec spec) {
     QuorateConfig effective = BackendSpecs.overlay(config, spec);
-    ReplicaPlugins selected = effective.equals(config) ? plugins : ReplicaPlugins.of(effective);
+    ReplicaPlugins selected = effective.equals(config) ? plugins : plugins.afterSwitch(effective);
     RemoteLogManager log =
-        selected.backend().needs().objects()
-            ? QuorateStorage.sharedLog(effective)
-                .flatMap(it -> it.remoteLog(config.group()))
-                .orElse(null)
-            : null;
+        selected.backend().needs().objects() ? selected.remoteLog(effective) : null;
     return new Selection(effective, selected, log);
   }
 
@@ -444,6 +454,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       network().close();
     }
     objects.close();
+    if (plugins.objects() instanceof ApplicationObjectStorage storage) {
+      storage.close();
+    }
     files.close();
   }
 }

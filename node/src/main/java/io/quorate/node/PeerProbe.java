@@ -58,11 +58,13 @@ final class PeerProbe implements StartupProbe {
   private static final Executor THREADS = ThreadPools.cached("quorate-probe");
 
   private final QuorateConfig config;
+  private final ReplicaPlugins plugins;
   private final Network network;
 
-  PeerProbe(QuorateConfig config, Network network) {
+  PeerProbe(QuorateConfig config, ReplicaPlugins plugins) {
     this.config = config;
-    this.network = network;
+    this.plugins = plugins;
+    this.network = plugins.network();
   }
 
   @Override
@@ -98,7 +100,7 @@ final class PeerProbe implements StartupProbe {
 
   @Override
   public RemoteLog findConfiguredLog() {
-    RemoteLogManager log = remoteLog(config);
+    RemoteLogManager log = plugins.remoteLog(config);
     try {
       return new RemoteLog(log == null ? null : log.id(), null);
     } catch (IOException e) {
@@ -111,24 +113,19 @@ final class PeerProbe implements StartupProbe {
     if (!backend.name().equals(config.backend())) {
       return Location.OTHER;
     }
-    RemoteLogManager configured = remoteLog(config);
+    RemoteLogManager configured = plugins.remoteLog(config);
     if (configured == null) {
       return Location.SAME;
     }
     QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
     if (effective.equals(config)
-        || configured.hasSameLocation(Objects.requireNonNull(remoteLog(effective)))) {
+        || configured.hasSameLocation(
+            Objects.requireNonNull(plugins.afterSwitch(effective).remoteLog(effective)))) {
       return Location.SAME;
     }
     return BackendSpecs.differInEndpoint(BackendSpecs.of(config), backend)
         ? Location.OTHER_ENDPOINT
         : Location.OTHER;
-  }
-
-  private static @Nullable RemoteLogManager remoteLog(QuorateConfig config) {
-    return QuorateStorage.sharedLog(config)
-        .flatMap(log -> log.remoteLog(config.group()))
-        .orElse(null);
   }
 
   @Override

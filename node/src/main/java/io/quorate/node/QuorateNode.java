@@ -187,7 +187,7 @@ public final class QuorateNode implements AutoCloseable {
     RoleNotifier watch = new RoleNotifier(roles, observer, halted::complete);
     ConsensusMetrics metrics = new ConsensusMetrics(backups);
     var shared = new NodeEnvironment.Shared(app, clock, host, metrics, watch, this::onBackend);
-    NodeEnvironment opened = new NodeEnvironment(config, plugins, shared);
+    NodeEnvironment opened = NodeEnvironment.openDirectory(config, plugins, shared);
     @Nullable ReplicaLifecycle replica = null;
     starting = new CountDownLatch(1);
     try {

@@ -121,7 +121,7 @@ final class ReplicaBindings extends PrivateModule {
                     + " quorate.backend instead of overriding the Guice binding.")
                 .formatted(config.get().backend(), actual.name()));
       }
-      return new ReplicaPlugins(actual, storage.get(), objects.get(), network.get());
+      return configured.get().with(actual, storage.get(), objects.get(), network.get());
     };
   }
 

@@ -12,16 +12,27 @@ import com.google.inject.spi.Message;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The replica components that the configuration selects. Creating them opens no files or ports. */
+/**
+ * The replica components that the configuration selects. Creating them opens no files or ports.
+ *
+ * @param log the backend's log in an object store, or null if it has none
+ */
 record ReplicaPlugins(
-    Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
+    Backend backend,
+    StorageEngine storage,
+    ObjectStorage objects,
+    Network network,
+    @Nullable SharedLog log) {
 
   /**
    * Creates the components in a separate injector, so that the bindings of plugins never conflict
@@ -54,7 +65,44 @@ record ReplicaPlugins(
         injector.getExistingBinding(Key.get(ObjectStorage.class)) == null
             ? noObjects(backend)
             : injector.getInstance(ObjectStorage.class),
-        injector.getInstance(Network.class));
+        injector.getInstance(Network.class),
+        injector.getExistingBinding(Key.get(SharedLog.class)) == null
+            ? null
+            : injector.getInstance(SharedLog.class));
+  }
+
+  /** Returns a copy with the components that an application has supplied or kept. */
+  ReplicaPlugins with(
+      Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
+    return new ReplicaPlugins(
+        backend,
+        storage,
+        objects.equals(this.objects) ? objects : new ApplicationObjectStorage(objects),
+        network,
+        log);
+  }
+
+  /** Returns the components for another backend. They keep the application's overrides. */
+  ReplicaPlugins afterSwitch(QuorateConfig effective) {
+    ReplicaPlugins next = of(effective);
+    // The override stands for the configured store, so it does not replace another bucket.
+    boolean overridden =
+        objects instanceof ApplicationObjectStorage
+            && next.log != null
+            && (log == null || log.storeName().equals(next.log.storeName()));
+    return new ReplicaPlugins(
+        next.backend, storage, overridden ? objects : next.objects, network, next.log);
+  }
+
+  /** Returns the replica's log in its object store, or null. Does not contact the store. */
+  @Nullable RemoteLogManager remoteLog(QuorateConfig config) {
+    if (log == null) {
+      return null;
+    }
+    return objects instanceof ApplicationObjectStorage
+        ? log.remoteLog(config.group(), () -> objects.open(config.group(), config.node()))
+            .orElse(null)
+        : log.remoteLog(config.group()).orElse(null);
   }
 
   /** Returns the backend that a group with this configuration runs after a switch. */

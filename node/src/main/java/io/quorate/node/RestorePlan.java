@@ -89,7 +89,7 @@ public final class RestorePlan {
     ReplicaPlugins plugins = ReplicaPlugins.of(group);
     this.backend = plugins.backend();
     this.storage = plugins.storage();
-    this.log = QuorateStorage.sharedLog(group).orElse(null);
+    this.log = plugins.log();
   }
 
   static RestorePlan of(

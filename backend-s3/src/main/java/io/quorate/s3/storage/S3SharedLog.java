@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Provides offline access to a group's log in the configured bucket or directory. Read-only
@@ -102,6 +103,32 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
     return Optional.of(
         new S3RemoteLogManager(
             new ConfiguredStoreProvider(location), prefix, group, partBytes, random));
+  }
+
+  @Override
+  public Optional<RemoteLogManager> remoteLog(GroupId group, Supplier<ObjectStore> store) {
+    S3RemoteLogManager.StoreProvider provider =
+        new S3RemoteLogManager.StoreProvider() {
+          @Override
+          public ObjectStore open() throws IOException {
+            try {
+              return store.get();
+            } catch (RuntimeException e) {
+              throw new IOException(e.getMessage(), e);
+            }
+          }
+
+          @Override
+          public String name() {
+            return storeName();
+          }
+        };
+    return Optional.of(new S3RemoteLogManager(provider, prefix, group, partBytes, random));
+  }
+
+  @Override
+  public String storeName() {
+    return new ConfiguredStoreProvider(location).name();
   }
 
   @Override

@@ -6,12 +6,14 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Direct access to a log that all replicas share, without running a replica. Only backends with
@@ -86,6 +88,21 @@ public interface SharedLog {
    */
   default Optional<RemoteLogManager> remoteLog(GroupId group) {
     return Optional.empty();
+  }
+
+  /**
+   * Like {@link #remoteLog(GroupId)}, for an application that has replaced the {@link
+   * ObjectStorage}.
+   *
+   * @param store opens the application's store, or throws {@link StartException}
+   */
+  default Optional<RemoteLogManager> remoteLog(GroupId group, Supplier<ObjectStore> store) {
+    return remoteLog(group);
+  }
+
+  /** Returns a name that identifies the store, such as its endpoint and bucket. */
+  default String storeName() {
+    return "";
   }
 
   /**

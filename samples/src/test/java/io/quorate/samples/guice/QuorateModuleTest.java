@@ -37,8 +37,11 @@ import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.api.typed.TypedLog;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.session.Nonce;
+import io.quorate.node.BackendSwitchException;
+import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateClientModule;
@@ -46,8 +49,10 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateModule;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.raft.guice.RaftModule;
+import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.samples.guice.Fixtures.MemoryStorage;
 import io.quorate.samples.guice.Fixtures.StubNetwork;
 import io.quorate.samples.guice.Shop.Command;
@@ -58,10 +63,12 @@ import io.quorate.vsr.guice.VsrModule;
 import jakarta.inject.Inject;
 import jakarta.inject.Qualifier;
 import jakarta.inject.Singleton;
+import java.io.IOException;
 import java.io.InputStream;
 import java.lang.annotation.Retention;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -327,6 +334,34 @@ class QuorateModuleTest {
     }
     assertThat(network.opened).isTrue();
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void objectStorageOverrideSurvivesBackendSwitches() throws IOException, BackendSwitchException {
+    Path configured = directory.resolve("configured");
+    Path bound = directory.resolve("bound");
+    ObjectStore store = DirectoryObjectStore.open(bound);
+    Module replica =
+        QuorateModule.builder(raft("t", directory)).stateMachine(ClockMachine.class).build();
+    Module override = binder -> binder.bind(ObjectStorage.class).toInstance((group, node) -> store);
+    Injector injector = Guice.createInjector(Modules.override(replica).with(override));
+    var s3 =
+        QuorateConfig.builder().set("s3.store", "folder").set("s3.folder", configured.toString());
+
+    try (QuorateNode node = start(injector);
+        QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
+      for (String backend : List.of("s3", "vsr", "s3")) {
+        injector.getInstance(TIME).submit("now").join();
+        var options =
+            backend.equals("s3")
+                ? BackendSwitchOptions.to(backend, s3)
+                : BackendSwitchOptions.to(backend);
+        client.switchBackend(options.withForce(true));
+        assertThat(node.backend()).isEqualTo(backend);
+      }
+    }
+    assertThat(bound).isDirectoryRecursivelyContaining("glob:**/root*");
+    assertThat(configured).doesNotExist();
   }
 
   @Test

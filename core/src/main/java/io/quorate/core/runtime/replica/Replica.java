@@ -52,6 +52,7 @@ import io.quorate.core.session.SessionLimits;
 import io.quorate.core.sleep.SleepMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +121,7 @@ public final class Replica implements AutoCloseable {
   private final CommandHandler commands;
   private final RequestHandler requests;
   private final PeerListener peers;
-  private final ActorHost.Handle applyHandle;
+  private volatile ActorHost.@Nullable Handle applyHandle;
 
   /** Runs side effects, or null if no effect handlers are registered. */
   private final @Nullable OutboxRunner runner;
@@ -128,22 +129,17 @@ public final class Replica implements AutoCloseable {
   private final ReplicaActors actors;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
-  private Replica(Components components, Generation generation) {
+  private Replica(
+      Components components,
+      Generation generation,
+      Applier applier,
+      @Nullable SnapshotRef restored,
+      DurableState durable) {
     this.components = components;
     this.generation = generation;
     Seat seat = components.seat();
-    ReplicaStorage storage = components.storage();
     halt = newHaltController();
     actors = new ReplicaActors(components.host(), seat.group() + "-" + seat.self(), halt);
-
-    Applier inherited = generation.state();
-    Applier applier = inherited != null ? inherited : newApplier();
-    applier.assumeRocksDigest(SharedState.knownRocksDigest(components));
-    applier.startGeneration(generation.number());
-    SnapshotRef restored =
-        inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();
-    DurableState durable =
-        storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
 
     shared =
         new SharedState(
@@ -168,8 +164,9 @@ public final class Replica implements AutoCloseable {
     requests = newRequestHandler(health);
     peers = newPeerListener();
     runner = components.effects().types().isEmpty() ? null : newOutboxRunner();
+  }
 
-    restore(durable);
+  private void startActors() {
     applyHandle = apply.start();
     io.start(actors);
     shared.queue.waker.attach(actors.start("loop", loop));
@@ -204,7 +201,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  private Applier newApplier() {
+  private static Applier newApplier(Components components) {
     return new Applier(
         components.seat().group(),
         components.stateMachine(),
@@ -609,7 +606,20 @@ public final class Replica implements AutoCloseable {
 
   /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
   public static Replica start(Components components, Generation generation) {
-    return new Replica(components, generation);
+    ReplicaStorage storage = components.storage();
+    Applier inherited = generation.state();
+    Applier applier = inherited != null ? inherited : newApplier(components);
+    applier.assumeRocksDigest(SharedState.knownRocksDigest(components));
+    applier.startGeneration(generation.number());
+    SnapshotRef restored =
+        inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();
+    DurableState durable =
+        storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
+
+    var replica = new Replica(components, generation, applier, restored, durable);
+    replica.restore(durable);
+    replica.startActors();
+    return replica;
   }
 
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
@@ -650,7 +660,10 @@ public final class Replica implements AutoCloseable {
     halt.close();
     boolean applyStopped =
         actors.close(
-            applyHandle, shared.applier, apply.watchdog, components.applyOptions().applyTimeout());
+            Objects.requireNonNull(applyHandle),
+            shared.applier,
+            apply.watchdog,
+            components.applyOptions().applyTimeout());
     if (stopped.compareAndSet(false, true)) {
       failPendingRequests(applyStopped);
     }

@@ -39,15 +39,19 @@ final class BackendDirectoryManager {
   private static final byte[] NO_HARD_STATE = {};
 
   private final NodeId self;
-  private final BackendSpec initial;
+  private volatile BackendSpec initial;
   private final ReplicaEnvironment environment;
-  private final byte @Nullable [] initialHardState;
+  private volatile byte @Nullable [] initialHardState;
   private volatile @Nullable BackendMetadata record;
 
-  /** Reads the directory, and completes a conversion that was interrupted. */
-  BackendDirectoryManager(NodeId self, StartupPolicy policy, ReplicaEnvironment environment) {
+  BackendDirectoryManager(NodeId self, BackendSpec configured, ReplicaEnvironment environment) {
     this.self = self;
+    this.initial = configured;
     this.environment = environment;
+  }
+
+  /** Reads the directory, and completes an interrupted conversion. Call this method first. */
+  void load(StartupPolicy policy) {
     SmallFile file = environment.backendFile();
     byte[] stored = file == null ? null : file.read();
     if (stored != null) {

@@ -118,7 +118,8 @@ public final class ReplicaLifecycle implements AutoCloseable {
       ActorHost host,
       ReplicaObserver observer) {
     var policy = new StartupPolicy(config, environment.probe());
-    var directory = new BackendDirectoryManager(config.self(), policy, environment);
+    var directory = new BackendDirectoryManager(config.self(), config.backend(), environment);
+    directory.load(policy);
     InitialMembership members = InitialMembership.load(config, policy, directory, environment);
     return new ReplicaLifecycle(config, environment, host, observer, policy, directory, members);
   }
