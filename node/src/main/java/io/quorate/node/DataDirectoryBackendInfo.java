@@ -52,7 +52,7 @@ record DataDirectoryBackendInfo(
     }
   }
 
-  private static @Nullable LogSeal newestSeal(StorageEngine.Opened files) {
+  static @Nullable LogSeal newestSeal(StorageEngine.Opened files) {
     List<SnapshotRef> snapshots = files.snapshots().found();
     return snapshots.isEmpty() ? null : LogSeal.of(snapshots.getLast());
   }

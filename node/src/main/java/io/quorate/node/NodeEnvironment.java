@@ -9,6 +9,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.lifecycle.StartupProbe;
@@ -75,6 +76,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       ActorHost host,
       ConsensusMetrics metrics,
       ReplicaObserver observer,
+      NodeDestroyer destroyer,
       Consumer<String> onBackend) {}
 
   /** The plugins of a backend, and the configuration from which they were created. */
@@ -395,6 +397,16 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
+  public Tombstone tombstone() {
+    return Tombstone.read(plugins.storage().tombstoneFile(config.dataDirectory()));
+  }
+
+  @Override
+  public void destroy(byte[] request, Gateway.ReplySink sink, long tag) {
+    shared.destroyer().handle(members().membership().identity(), request, sink, tag);
+  }
+
+  @Override
   public void replaceLog(String backend, Consumer<LogStore> initializer) {
     files.replaceLog(backend, initializer);
   }
@@ -434,11 +446,15 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   @Override
   public List<NodeId> peers() {
-    List<SnapshotRef> snapshots = files.snapshots().found();
-    SortedMap<NodeId, Endpoint> known =
-        memberAddresses().ofPossiblePeers(config.node(), members().possiblePeers(snapshots));
+    SortedMap<NodeId, Endpoint> known = possiblePeers();
     peerAddresses.putAll(known);
     return List.copyOf(known.keySet());
+  }
+
+  /** Returns the other members, and the nodes in the file. */
+  SortedMap<NodeId, Endpoint> possiblePeers() {
+    List<SnapshotRef> snapshots = files.snapshots().found();
+    return memberAddresses().ofPossiblePeers(config.node(), members().possiblePeers(snapshots));
   }
 
   @Override
@@ -457,6 +473,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     if (plugins.objects() instanceof ApplicationObjectStorage storage) {
       storage.close();
     }
+    files.close();
+  }
+
+  /** Unlocks the data directory, but keeps the port. The replica must have been closed. */
+  void closeFiles() {
     files.close();
   }
 }

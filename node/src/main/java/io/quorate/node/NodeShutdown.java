@@ -43,13 +43,13 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
   }
 
   /** Stops the replica. Its files stay locked until the last write has returned. */
-  void close(ReplicaLifecycle replica, NodeEnvironment environment) {
+  void close(ReplicaLifecycle replica, NodeEnvironment environment, Runnable release) {
     Replica running = replica.replica();
     CompletableFuture<Boolean> closed =
         CompletableFuture.supplyAsync(
             () -> {
               replica.close();
-              environment.close();
+              release.run();
               return true;
             },
             this::execute);
@@ -85,6 +85,11 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
       step.run(); // Another thread would wait for the actor that is calling.
       return;
     }
+    executeLater(step);
+  }
+
+  /** Runs a blocking step on another thread. */
+  void executeLater(Runnable step) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     THREADS.execute(() -> {
       ThreadPools.setContext("quorate-close", loader);

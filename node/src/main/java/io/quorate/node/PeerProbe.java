@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupView;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
@@ -69,10 +70,11 @@ final class PeerProbe implements StartupProbe {
 
   @Override
   public PeerAnswers queryPeers() {
+    Tombstone destroyed = Tombstone.read(plugins.storage().tombstoneFile(config.dataDirectory()));
     // Send both queries concurrently, so that an unreachable peer causes only one timeout.
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
-                () -> Optional.ofNullable(findLatestSwitch(config, network)), THREADS)
+                () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS)
             .exceptionally(failure -> Optional.empty());
     SortedMap<NodeId, List<NodeId>> members =
         queryAll(
@@ -81,8 +83,13 @@ final class PeerProbe implements StartupProbe {
             config.startup().peers(),
             replica ->
                 replica
-                    .introduction(BOOTSTRAP_TIMEOUT.toNanos())
-                    .thenApply(answer -> List.copyOf(answer.members().keySet())));
+                    .identify(BOOTSTRAP_TIMEOUT.toNanos())
+                    .thenCompose(answer ->
+                        destroyed.contains(answer.history().id())
+                            ? CompletableFuture.failedFuture(
+                                new IOException("its group was destroyed"))
+                            : CompletableFuture.completedFuture(
+                                List.copyOf(answer.introduction().members().keySet()))));
     return new PeerAnswers(members, switched.join().map(BackendSwitchStatus::seal).orElse(null));
   }
 
@@ -158,9 +165,11 @@ final class PeerProbe implements StartupProbe {
   }
 
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
-  private static @Nullable BackendSwitchStatus findLatestSwitch(
-      QuorateConfig config, Network network) {
-    return Reply.latestSwitch(queryStatuses(config, network));
+  private @Nullable BackendSwitchStatus findLatestSwitch(Tombstone destroyed) {
+    return Reply.latestSwitch(
+        queryStatuses(config, network).stream()
+            .filter(reply -> !destroyed.contains(reply.status().identity()))
+            .toList());
   }
 
   /** Returns the statuses of the other configured members that respond. */

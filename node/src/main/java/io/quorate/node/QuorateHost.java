@@ -13,6 +13,8 @@ import io.quorate.core.runtime.WorkerPool;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts, stops, deletes and lists the groups of a process. A host has at most one replica of each
@@ -91,7 +94,9 @@ public final class QuorateHost implements AutoCloseable {
       groups.put(group, new Starting(config));
       try {
         QuorateNode node = replica.start();
-        groups.put(group, new Running(node));
+        var state = new Running(node);
+        groups.put(group, state);
+        node.destroyer().onDestroyed(() -> groups.remove(group, state));
         return node;
       } catch (RuntimeException | Error e) {
         listAsFailed(config, config.members(), "cannot start: " + e.getMessage());
@@ -181,11 +186,56 @@ public final class QuorateHost implements AutoCloseable {
 
   /**
    * Like {@link #delete}, but also deletes a member. For the group, this is the same as a lost
-   * disk. Call it on every host to destroy a group. Objects in a bucket and backups are never
-   * deleted.
+   * disk. Objects in a bucket and backups are never deleted. To delete a whole group, call {@link
+   * #destroy}.
    */
   public void forceDelete(QuorateConfig config) {
     delete(config, /* force= */ true);
+  }
+
+  /**
+   * Permanently deletes the group of this host's replica, which need not be running. All reachable
+   * members stop and delete their files, and the objects of the log are deleted. Backups are kept.
+   * A group that is started with the same name afterwards is empty.
+   *
+   * <p>One call is enough, but every host may make it. It affects only the group whose files this
+   * host has, so call it also on a host that was down, even if the name has been reused meanwhile.
+   * This call blocks.
+   *
+   * @return the members that may still have their files, each with the reason
+   * @throws UncheckedIOException if a member refuses, or if the object store fails. The call can be
+   *     repeated
+   * @throws IllegalArgumentException if the group runs here with another data directory
+   * @throws StartException if this host has never had the group, or the directory is in use or
+   *     damaged
+   */
+  public SortedMap<NodeId, String> destroy(QuorateConfig config) {
+    GroupId group = config.group();
+    lock(group);
+    try {
+      QuorateNode node = nodeOf(config);
+      if (node == null || !GroupDestruction.awaitGroupId(node)) {
+        remove(group);
+        return GroupDestruction.ofReplica(config).remaining();
+      }
+      GroupDestruction result = GroupDestruction.ofNode(node);
+      remove(group);
+      return result.remaining();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot destroy group " + group + ": " + e.getMessage(), e);
+    } finally {
+      unlock(group);
+    }
+  }
+
+  private @Nullable QuorateNode nodeOf(QuorateConfig config) {
+    QuorateNode node = node(config.group()).orElse(null);
+    if (node != null && !node.config().dataDirectory().equals(config.dataDirectory())) {
+      throw new IllegalArgumentException(
+          "group %s runs in %s, not in %s. Pass the configuration that it was started with"
+              .formatted(config.group(), node.config().dataDirectory(), config.dataDirectory()));
+    }
+    return node;
   }
 
   private void delete(QuorateConfig config, boolean force) {
@@ -193,12 +243,7 @@ public final class QuorateHost implements AutoCloseable {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     lock(group);
     try {
-      QuorateNode node = node(group).orElse(null);
-      if (node != null && !node.config().dataDirectory().equals(config.dataDirectory())) {
-        throw new IllegalArgumentException(
-            "group %s runs in %s, not in %s. Pass the configuration that it was started with"
-                .formatted(group, node.config().dataDirectory(), config.dataDirectory()));
-      }
+      QuorateNode node = nodeOf(config);
       if (!force
           && !(node == null
               ? isRemovedOrAbsent(config, plugins)

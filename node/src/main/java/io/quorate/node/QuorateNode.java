@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
@@ -91,6 +92,10 @@ public final class QuorateNode implements AutoCloseable {
   private volatile CountDownLatch starting = new CountDownLatch(0);
   private volatile @Nullable RunningReplica running;
   private volatile String backend;
+  private volatile NodeDestroyer destroyer;
+
+  /** Whether the replica was stopped for its deletion, and only answers status calls. */
+  private boolean destroying; // Guarded by this.
 
   /** The environment of the last successful start. It is kept after the replica has stopped. */
   private volatile @Nullable NodeEnvironment environment;
@@ -123,6 +128,7 @@ public final class QuorateNode implements AutoCloseable {
     this.application = application;
     this.context = ReplicaContext.of(config.group(), config.node());
     this.shutdown = new NodeShutdown(config, context);
+    this.destroyer = newDestroyer();
     this.logger = ReplicaLogger.of(QuorateNode.class, context);
   }
 
@@ -186,7 +192,10 @@ public final class QuorateNode implements AutoCloseable {
     ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
     RoleNotifier watch = new RoleNotifier(roles, observer, halted::complete);
     ConsensusMetrics metrics = new ConsensusMetrics(backups);
-    var shared = new NodeEnvironment.Shared(app, clock, host, metrics, watch, this::onBackend);
+    destroyer = newDestroyer();
+    destroying = false;
+    var shared =
+        new NodeEnvironment.Shared(app, clock, host, metrics, watch, destroyer, this::onBackend);
     NodeEnvironment opened = NodeEnvironment.openDirectory(config, plugins, shared);
     @Nullable ReplicaLifecycle replica = null;
     starting = new CountDownLatch(1);
@@ -254,7 +263,19 @@ public final class QuorateNode implements AutoCloseable {
     return new RoleNotifier.Callbacks(roles.listeners(), duties);
   }
 
-  private GroupIdentity groupId() {
+  private NodeDestroyer newDestroyer() {
+    return new NodeDestroyer(this, new ReplicaEraser(config, plugins), shutdown);
+  }
+
+  NodeDestroyer destroyer() {
+    return destroyer;
+  }
+
+  SortedMap<NodeId, Endpoint> peerAddresses() {
+    return environment().possiblePeers();
+  }
+
+  GroupIdentity groupId() {
     return environment().members().membership().identity();
   }
 
@@ -289,6 +310,9 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns this replica's membership state. */
   public Belonging belonging() {
+    if (destroyer.isDone()) {
+      return Belonging.REMOVED;
+    }
     Membership known = environment == null ? null : environment().members().membership();
     if (known == null || known.isMember()) {
       return Belonging.MEMBER;
@@ -302,7 +326,7 @@ public final class QuorateNode implements AutoCloseable {
     MEMBER,
     /** The replica is waiting to be added to the group. */
     WAITS,
-    /** The replica was removed from the group and can be shut down. */
+    /** The replica was removed from the group, or destroyed with it, and can be shut down. */
     REMOVED
   }
 
@@ -510,7 +534,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private void shutDown(RunningReplica stopping) {
-    if (stopping.replica().gateway().report().isServed()) {
+    if (!destroying && stopping.replica().gateway().report().isServed()) {
       stopping.clients().forEach(LogClient::releaseSessions);
       stopping.log().releaseSessions();
     }
@@ -531,16 +555,39 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
+  /** Stops the replica and unlocks its files. The port stays open for the caller's response. */
+  synchronized void stopAsDestroyed() {
+    RunningReplica stopping = requireRunning();
+    if (!destroying) {
+      destroying = true;
+      stopping.replica().haltAsDestroyed();
+      stopReplica(stopping, stopping.environment()::closeFiles);
+    }
+  }
+
+  /** Releases what {@link #stopAsDestroyed} has kept. {@link #status} keeps working. */
+  synchronized void releasePort() {
+    RunningReplica stopped = running;
+    if (stopped != null && destroying) {
+      stopped.network().stopServing();
+      stopped.environment().close();
+    }
+  }
+
   private void stop(RunningReplica stopping) {
-    stopping.roles().close();
-    stopping.clients().forEach(LogClient::abort);
-    stopping.log().abort();
-    shutdown.close(stopping.replica(), stopping.environment());
+    stopReplica(stopping, stopping.environment()::close);
     running = null;
   }
 
+  private void stopReplica(RunningReplica stopping, Runnable release) {
+    stopping.roles().close();
+    stopping.clients().forEach(LogClient::abort);
+    stopping.log().abort();
+    shutdown.close(stopping.replica(), stopping.environment(), release);
+  }
+
   boolean isRunning() {
-    return running != null;
+    return running != null && !destroyer.isDone();
   }
 
   private RunningReplica requireRunning() {

@@ -16,6 +16,7 @@ import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.protocol.store.RootManifestCache.Vacancy;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,11 +56,27 @@ public final class GroupRestorer {
     }
     try {
       RootManifest root = RootManifest.decode(keys.root(), name, object);
+      if (root.isDestroyed()) {
+        return "";
+      }
       return root.isRetired()
           ? root.describeRetirement(keys) + ". " + keys.reuseInstructions()
           : alreadyExistsMessage();
     } catch (CorruptObjectException e) {
       return alreadyExistsMessage();
+    }
+  }
+
+  /** Returns the tombstone of a destroyed group, or null if the root manifest is none. */
+  private @Nullable Vacancy findVacancy() throws IOException {
+    if (!(execute(new ObjectRequest.Get(keys.root(), null)) instanceof ObjectResult.Found found)) {
+      return null;
+    }
+    try {
+      RootManifest root = RootManifest.decode(keys.root(), name, found.bytes());
+      return root.isDestroyed() ? new Vacancy(root.epoch(), found.etag()) : null;
+    } catch (CorruptObjectException e) {
+      return null;
     }
   }
 
@@ -90,11 +107,18 @@ public final class GroupRestorer {
               && first.hash().equals(snapshot.hash())
               && first.lastIndex() == root.epoch()
               && blockingStore.list(keys.nodes()).isEmpty()
-              && blockingStore.list(keys.log()).isEmpty();
+              && blockingStore.list(keys.log()).stream()
+                  .allMatch(item -> isOfEarlierLog(item, root));
       return replaceable ? found.etag() : null;
     } catch (CorruptObjectException e) {
       return null;
     }
+  }
+
+  /** A destroyed group leaves its fence markers behind. */
+  private boolean isOfEarlierLog(ObjectResult.Item item, RootManifest root) {
+    return keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey key
+        && key.epoch() < root.epoch();
   }
 
   private ObjectResult execute(ObjectRequest request) throws IOException {
@@ -130,6 +154,12 @@ public final class GroupRestorer {
     if (!error.isEmpty() && replacedEtag == null) {
       throw new StartException(error);
     }
+    Vacancy vacancy = findVacancy();
+    long epoch = seed.epoch();
+    if (vacancy != null) {
+      replacedEtag = vacancy.etag();
+      epoch = Math.max(epoch, vacancy.lastEpoch() + 1);
+    }
     UUID group = UUID.randomUUID();
     LeaderId initialLeader = new LeaderId(leader, UUID.randomUUID());
     SnapshotUpload upload =
@@ -144,7 +174,7 @@ public final class GroupRestorer {
               name,
               group,
               UUID.randomUUID(),
-              seed.epoch(),
+              epoch,
               initialLeader,
               location,
               snapshot.timeFloorNanos());
@@ -165,7 +195,8 @@ public final class GroupRestorer {
   /** Creates the group without a backup, as if its first leader had crashed before any write. */
   public void createEmptyGroup(NodeId leader) throws IOException {
     String error = existingGroupError();
-    if (error.isEmpty()) {
+    Vacancy vacancy = findVacancy();
+    if (error.isEmpty() && vacancy == null) {
       error = leftoverError(keys.snapshots());
     }
     if (!error.isEmpty()) {
@@ -177,10 +208,11 @@ public final class GroupRestorer {
             name,
             UUID.randomUUID(),
             UUID.randomUUID(),
+            vacancy == null ? 1 : vacancy.lastEpoch() + 1,
             creator,
             0,
             System.currentTimeMillis() * 1_000_000);
-    if (!blockingStore.create(keys.root(), root.encode())) {
+    if (!writeRoot(root.encode(), vacancy == null ? null : vacancy.etag())) {
       throw new StartException(alreadyExistsMessage());
     }
   }

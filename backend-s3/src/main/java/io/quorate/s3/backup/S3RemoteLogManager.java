@@ -269,6 +269,11 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     }
   }
 
+  @Override
+  public void destroy(UUID id, GroupIdentity group) throws IOException {
+    retire(id, RootManifest.DESTROYED, group);
+  }
+
   /**
    * Replaces the log's root manifest with a tombstone. Returns the tombstone, or null if the log
    * does not exist.
@@ -277,14 +282,22 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       UUID id, String successor, GroupIdentity group, BlockingObjectStoreClient blockingStore)
       throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
-      StoredRoot root = lastRootOf(id, readExpectedRoot(blockingStore), blockingStore);
+      StoredRoot current = readExpectedRoot(blockingStore);
+      StoredRoot root = lastRootOf(id, current, blockingStore);
       if (root == null) {
         return null;
       }
-      if (root.manifest.isRetired()) {
+      boolean freesLocation =
+          successor.equals(RootManifest.DESTROYED)
+              && root.equals(current)
+              && !root.manifest.isDestroyed();
+      if (root.manifest.isRetired() && !freesLocation) {
         return root.manifest;
       }
       RootManifest tombstone = root.manifest.toTombstone(randomId(), successor, group);
+      if (freesLocation) {
+        archive(tombstone, blockingStore); // The next group replaces the root without doing so.
+      }
       if (compareAndSet(root, tombstone, blockingStore)) {
         return tombstone;
       }

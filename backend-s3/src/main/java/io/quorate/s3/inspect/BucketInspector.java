@@ -158,6 +158,11 @@ public final class BucketInspector {
   private void describeTombstone(RootManifest root, ReportBuilder findings) {
     findings.fact("root", keys.root());
     findings.fact("group", root.name() + " " + root.group());
+    if (root.isDestroyed()) {
+      findings.fact("state", "destroyed");
+      findings.note("the remaining objects contain no data. They keep stale replicas from writing");
+      return;
+    }
     findings.fact("state", "retired");
     findings.fact("successor", root.leader().node());
     findings.note(

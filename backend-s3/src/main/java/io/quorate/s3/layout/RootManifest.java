@@ -85,6 +85,9 @@ public record RootManifest(
     }
   }
 
+  /** The successor in the tombstone of a destroyed group. */
+  public static final String DESTROYED = "destroyed";
+
   /** Validates the arguments. */
   public RootManifest {
     segments = List.copyOf(segments);
@@ -162,14 +165,26 @@ public record RootManifest(
    */
   public static RootManifest initial(
       GroupId name, UUID group, UUID nonce, LeaderId creator, long leaseMillis, long timeNanos) {
+    return initial(name, group, nonce, 1, creator, leaseMillis, timeNanos);
+  }
+
+  /** Returns the initial root manifest of a group whose epochs continue a destroyed group's. */
+  public static RootManifest initial(
+      GroupId name,
+      UUID group,
+      UUID nonce,
+      long epoch,
+      LeaderId creator,
+      long leaseMillis,
+      long timeNanos) {
     return new RootManifest(
         name,
         group,
         nonce,
         1,
-        1,
+        epoch,
         creator,
-        List.of(new EpochSlotRange(1, 1, EpochSlotRange.OPEN, ChainHash.ROOT)),
+        List.of(new EpochSlotRange(epoch, 1, EpochSlotRange.OPEN, ChainHash.ROOT)),
         null,
         null,
         1,
@@ -380,6 +395,11 @@ public record RootManifest(
     return state == GroupState.TOMBSTONE;
   }
 
+  /** Returns true if this is the tombstone of a destroyed group, which a new group may replace. */
+  public boolean isDestroyed() {
+    return isRetired() && leader.node().value().equals(DESTROYED);
+  }
+
   /** Returns the group id in a tombstone. Earlier releases stored the nonce in its place. */
   public GroupIdentity retiredBy() {
     return isRetired() && !leader.runId().equals(nonce)
@@ -391,6 +411,9 @@ public record RootManifest(
    * Returns a message stating that this log was retired, and naming the backend that replaced it.
    */
   public String describeRetirement(ObjectKeys keys) {
+    if (isDestroyed()) {
+      return "the group at " + keys.prefix() + " was destroyed";
+    }
     return "the log at "
         + keys.prefix()
         + " was retired when group "

@@ -287,7 +287,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
     if (before == null) {
       require(
-          currentRoot.version() == 1 && (currentRoot.epoch() == 1 || !log.isEmpty()),
+          currentRoot.version() == 1
+              && (currentRoot.epoch() == 1 || !log.isEmpty() || execution.before() != null),
           "expected version 1 and epoch 1 in the initial root manifest, but found",
           currentRoot);
     } else {

@@ -7,6 +7,7 @@ import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
 import io.quorate.cli.recovery.AcceptCommand;
 import io.quorate.cli.recovery.BackupCommand;
+import io.quorate.cli.recovery.DestroyCommand;
 import io.quorate.cli.recovery.RebuildCommand;
 import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Option;
       RestoreCommand.class,
       RebuildCommand.class,
       VerifyCommand.class,
+      DestroyCommand.class,
       EffectCommands.class,
       InspectCommand.class,
       CheckCommand.class,

@@ -13,6 +13,7 @@ import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.node.QuorateConfig;
@@ -215,7 +216,7 @@ public final class ServeCommand extends Subcommand {
     }
     String fault = monitor(replica, log, stopping, out);
     if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
-      out.println(removedLine(effective));
+      out.println(removedLine(replica));
       failed.set(true); // Suppress the shutdown hook's message.
       replica.close();
       return 0;
@@ -350,7 +351,12 @@ public final class ServeCommand extends Subcommand {
     return hasListenAddress ? "advertised as" : "listening at";
   }
 
-  static String removedLine(QuorateConfig config) {
+  static String removedLine(QuorateNode replica) {
+    QuorateConfig config = replica.config();
+    if (replica.failure().orElse(null) == StopReason.DESTROYED) {
+      return "group %s was destroyed, and %s has deleted its files"
+          .formatted(config.group(), config.node());
+    }
     return "%s is no longer a member of group %s; the directory %s is no longer needed"
         .formatted(config.node(), config.group(), config.dataDirectory());
   }

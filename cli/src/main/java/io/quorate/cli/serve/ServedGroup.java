@@ -115,7 +115,7 @@ final class ServedGroup {
     }
     QuorateNode.Belonging belonging = running.belonging();
     if (belonging == QuorateNode.Belonging.REMOVED) {
-      return () -> stop(State.REMOVED, ServeCommand.removedLine(running.config()));
+      return () -> stop(State.REMOVED, ServeCommand.removedLine(running));
     }
     if (halt.isDone()) {
       return () -> stopHalted(running);

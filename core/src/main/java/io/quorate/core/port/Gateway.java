@@ -137,7 +137,13 @@ public interface Gateway {
     SWITCH(6),
 
     /** Accepts the state of a suspended replica. The response is its last index (8 bytes). */
-    ACCEPT(7);
+    ACCEPT(7),
+
+    /**
+     * Deletes the replica if it has the given group id (8 bytes). An empty request only checks that
+     * the caller may do so.
+     */
+    DESTROY(8);
 
     private final int number;
 

@@ -119,4 +119,12 @@ public interface RemoteLogManager {
   default void retire(UUID id, String successor, GroupIdentity group) throws IOException {
     retire(id, successor);
   }
+
+  /**
+   * Retires a log like {@link #retire(UUID, String, GroupIdentity)}, and lets a new group use its
+   * location. The log may have been retired by a switch.
+   */
+  default void destroy(UUID id, GroupIdentity group) throws IOException {
+    throw new IOException("this backend does not support destroying a group");
+  }
 }

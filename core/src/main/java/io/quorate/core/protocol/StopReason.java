@@ -38,7 +38,9 @@ public enum StopReason {
   /** A call to the state machine has exceeded its timeout. */
   APPLY_STALLED(Action.SUSPEND),
   /** The replicas' results differ, and no majority agrees. */
-  RESULTS_DISPUTED(Action.SUSPEND);
+  RESULTS_DISPUTED(Action.SUSPEND),
+  /** The group was destroyed. */
+  DESTROYED(Action.EXCLUDE);
 
   /** The key of the status detail that holds the {@link #label} of the reason. */
   public static final String DETAIL = "stop_reason";

@@ -176,6 +176,14 @@ public interface StorageEngine {
   }
 
   /**
+   * Returns the durable file that lists the destroyed groups of a directory, or null if this engine
+   * cannot destroy a group. The file must survive {@link #delete}. This call does not block.
+   */
+  default @Nullable SmallFile tombstoneFile(Path directory) {
+    return null;
+  }
+
+  /**
    * Describes and verifies a data directory without modifying it. This call blocks.
    *
    * @param out receives the description, one item per line

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * identity     format, group, node, incarnation, backend
  * backend      the last backend switch, if there was one
  * deleting     the identity file, while the replica is being deleted
+ * destroyed    the ids of destroyed groups that have used this directory
  * lock         held by the process that uses the directory
  * marker       the {@link SyncMarker}
  * members      the group's membership, and the recorded starts of this and other members

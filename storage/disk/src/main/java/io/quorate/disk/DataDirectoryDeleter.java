@@ -5,6 +5,7 @@ package io.quorate.disk;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
 import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,11 @@ public final class DataDirectoryDeleter {
           "log");
 
   private DataDirectoryDeleter() {}
+
+  /** Returns the file that lists the destroyed groups. {@link #delete} keeps it. */
+  public static SmallFile tombstoneFile(Path directory) {
+    return new AtomicFile(directory.resolve("destroyed"), /* sync= */ true);
+  }
 
   /** Deletes the replica in {@code path}, and then the directory if it is empty. */
   public static void delete(Path path, GroupId group, NodeId node) {

@@ -351,6 +351,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
           record.detail() == Gateway.Subject.SNAPSHOTS.number()
                   || record.detail() == Gateway.Subject.UPGRADE.number()
                   || record.detail() == Gateway.Subject.ACCEPT.number()
+                  || record.detail() == Gateway.Subject.DESTROY.number()
                   || record.detail() == Gateway.Subject.SWITCH.number()
               ? AccessLevel.OPERATE
               : AccessLevel.READ;

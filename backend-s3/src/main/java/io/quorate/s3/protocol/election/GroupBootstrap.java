@@ -21,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bootstraps a group under an empty prefix. Every retry writes an identical root manifest. The
- * replica whose root is stored becomes the first leader.
+ * Bootstraps a group under an empty prefix, or in the place of a destroyed group. Every retry
+ * writes an identical root manifest. The replica whose root is stored becomes the first leader.
  *
  * <p>Rule: Create a group only in an empty location.
  */
@@ -34,7 +34,7 @@ public final class GroupBootstrap {
   private final StoreRequestTracker requests;
   private final TimerQueue timers;
   private final TimerQueue.Action onCreated;
-  private final RootManifest root;
+  private RootManifest root;
   private final BucketListing listing;
   private final FatalErrorVerifier errorVerifier = new FatalErrorVerifier();
   private int attempts;
@@ -56,27 +56,41 @@ public final class GroupBootstrap {
     this.onCreated = onCreated;
     this.listing =
         new BucketListing(requests, () -> !ended, (listed, then, out) -> onListed(then, out));
-    this.root =
-        RootManifest.initial(
-            context.group(),
-            context.randomId(),
-            context.randomId(),
-            context.leaderId(),
-            context.config().reads().lease().toMillis(),
-            now.wallNanos());
+    this.root = newRoot(1, now);
+  }
+
+  private RootManifest newRoot(long epoch, Now now) {
+    return RootManifest.initial(
+        context.group(),
+        context.randomId(),
+        context.randomId(),
+        epoch,
+        context.leaderId(),
+        context.config().reads().lease().toMillis(),
+        now.wallNanos());
   }
 
   /** Creates the group, unless it exists or has lost its root manifest. */
   public void start(Now now, Effects out) {
     attempts++;
-    listing.load(List.of(context.keys().log(), context.keys().snapshots()), now, out);
+    RootManifestCache.Vacancy vacancy = rootCache.vacancy();
+    if (vacancy == null) {
+      listing.load(List.of(context.keys().log(), context.keys().snapshots()), now, out);
+      return;
+    }
+    // Higher epochs keep the keys apart from those that the destroyed group's leader may still
+    // write.
+    if (root.epoch() <= vacancy.lastEpoch()) {
+      root = newRoot(vacancy.lastEpoch() + 1, now);
+    }
+    send(new ObjectRequest.Replace(context.keys().root(), root.encode(), vacancy.etag()), now, out);
   }
 
   private void onListed(Now now, Effects out) {
     String evidence = findEvidenceOfGroup();
     if (evidence == null) {
       errorVerifier.reset();
-      send(now, out);
+      send(new ObjectRequest.Create(context.keys().root(), root.encode()), now, out);
       return;
     }
     // Another replica may have created the group since the root was read.
@@ -109,9 +123,9 @@ public final class GroupBootstrap {
     return rootCache.peerEpoch() > 0 ? "a peer has read it" : null;
   }
 
-  private void send(Now now, Effects out) {
+  private void send(ObjectRequest write, Now now, Effects out) {
     requests.sendOnce(
-        new ObjectRequest.Create(context.keys().root(), root.encode()),
+        write,
         attempts,
         (result, sentNanos, then, effects) -> onResponse(result, then, effects),
         now,

@@ -49,6 +49,7 @@ public final class RootManifestCache {
   private HardState latestSeen = HardState.NONE;
   private @Nullable RootManifest root;
   private @Nullable String etag;
+  private @Nullable Vacancy vacancy;
   private boolean startedFromSnapshot;
 
   /** A slot that was committed in the epoch of {@link #latestSeen} or an earlier one. */
@@ -110,6 +111,27 @@ public final class RootManifestCache {
     startedFromSnapshot = true;
     LogSeal seal = LogSeal.of(snapshot);
     snapshotLogId = seal == null ? null : seal.id();
+  }
+
+  /** The tombstone of a destroyed group, which a new group replaces. */
+  public record Vacancy(long lastEpoch, String etag) {}
+
+  /** Returns the last tombstone that {@link #tryRecordVacancy} has accepted, or null. */
+  public @Nullable Vacancy vacancy() {
+    return vacancy;
+  }
+
+  void clearVacancy() {
+    vacancy = null;
+  }
+
+  /** Returns true if the root's group was destroyed, and this replica never belonged to it. */
+  boolean tryRecordVacancy(RootManifest found, String foundEtag, HardState seenAtSend) {
+    if (!found.isDestroyed() || seenAtSend.version() > 0 || startedFromSnapshot) {
+      return false;
+    }
+    vacancy = new Vacancy(found.epoch(), foundEtag);
+    return true;
   }
 
   /** Returns true if the replica started from a snapshot, and so must not create an empty group. */

@@ -3,6 +3,7 @@
 package io.quorate.s3.protocol.store;
 
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
@@ -212,6 +213,9 @@ public final class RootReader {
           out);
       return false;
     }
+    if (rootCache.tryRecordVacancy(root, found.etag(), seenAtSend)) {
+      return rootCache.root() == null;
+    }
     return switch (rootCache.accept(root, found.etag(), seenAtSend)) {
       case RootManifestCache.ValidationResult.Unchanged same -> true;
       case RootManifestCache.ValidationResult.Newer newer -> {
@@ -225,7 +229,11 @@ public final class RootReader {
         yield false;
       }
       case RootManifestCache.ValidationResult.Retired retired -> {
-        out.stop(StopReason.SWITCH_MISSED, root.describeRetirement(context.keys()) + REJOIN_HINT);
+        if (root.isDestroyed()) {
+          stopAsDestroyed(out);
+        } else {
+          out.stop(StopReason.SWITCH_MISSED, root.describeRetirement(context.keys()) + REJOIN_HINT);
+        }
         yield false;
       }
       case RootManifestCache.ValidationResult.OtherLog other -> {
@@ -251,7 +259,9 @@ public final class RootReader {
         new ObjectRequest.Get(keys.retired(expected), null),
         failures + 1,
         (result, sentNanos, then, effects) -> {
-          if (result instanceof ObjectResult.Found) {
+          if (result instanceof ObjectResult.Found archived && isDestroyed(archived.bytes())) {
+            stopAsDestroyed(effects);
+          } else if (result instanceof ObjectResult.Found) {
             effects.stop(
                 StopReason.SWITCH_MISSED,
                 "a backend switch has replaced the log at " + keys.prefix() + REJOIN_HINT);
@@ -261,6 +271,20 @@ public final class RootReader {
         },
         now,
         out);
+  }
+
+  private boolean isDestroyed(byte[] tombstone) {
+    try {
+      return RootManifest.decode(context.keys().root(), context.group(), tombstone).isDestroyed();
+    } catch (CorruptObjectException e) {
+      return false;
+    }
+  }
+
+  private void stopAsDestroyed(Effects out) {
+    out.stop(
+        StopReason.DESTROYED,
+        "the group at " + context.keys().prefix() + " was destroyed. " + Tombstone.ADVICE);
   }
 
   /** Checks whether a switch has moved the expected log here from another bucket or prefix. */
@@ -326,6 +350,7 @@ public final class RootReader {
           out);
       return false;
     }
+    rootCache.clearVacancy();
     return rootCache.root() == null;
   }
 

@@ -73,7 +73,9 @@ final class AdmissionHandler {
     } catch (IllegalArgumentException e) {
       return from + " sent an invalid handshake: " + e.getMessage();
     }
-    if (store.record().directory().isWaiting() && (dialed || theirs.isAddressedTo(self))) {
+    if (store.record().directory().isWaiting()
+        && !handshakes.tombstone().contains(theirs)
+        && (dialed || theirs.isAddressedTo(self))) {
       witnesses.record(from, theirs, dialed, monotonicNanos.getAsLong());
     }
     boolean catchingUp = handshakes.isCatchingUp();

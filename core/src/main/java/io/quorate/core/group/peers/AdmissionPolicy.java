@@ -85,9 +85,10 @@ record AdmissionPolicy(
       return null;
     }
     // A replica without an id can still follow a backend switch.
-    return ours.history().id().isKnown() && theirs.history().id().isKnown()
-        ? histories().decide()
-        : null;
+    boolean comparable =
+        histories().involvesDestroyedGroup()
+            || (ours.history().id().isKnown() && theirs.history().id().isKnown());
+    return comparable ? histories().decide() : null;
   }
 
   /**

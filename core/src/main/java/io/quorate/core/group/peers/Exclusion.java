@@ -18,7 +18,9 @@ public record Exclusion(Kind kind, String message, long history) {
     /** A restore or a forced recovery has replaced this replica's history. */
     SUPERSEDED,
     /** This replica created a group on an empty directory, although the group already existed. */
-    DUPLICATE_GROUP
+    DUPLICATE_GROUP,
+    /** The group was destroyed while this replica was unreachable. */
+    DESTROYED
   }
 
   /** Joins the lines of the message, because it is stored as one line. */

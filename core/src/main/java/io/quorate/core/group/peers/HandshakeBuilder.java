@@ -32,6 +32,7 @@ final class HandshakeBuilder {
 
   private volatile PeerState.FeatureLevels levels =
       new PeerState.FeatureLevels(READABLE_FEATURE_LEVEL, 0, 0);
+  private volatile Tombstone tombstone = Tombstone.NONE;
   private volatile boolean switched;
   private volatile String address = "";
   private volatile @Nullable Supplier<ReplicaStatus> status;
@@ -69,6 +70,14 @@ final class HandshakeBuilder {
 
   @Nullable Configuration latestConfiguration() {
     return latestConfiguration;
+  }
+
+  void setTombstone(Tombstone stored) {
+    tombstone = stored;
+  }
+
+  Tombstone tombstone() {
+    return tombstone.without(store.record());
   }
 
   void setClearedBy(List<NodeId> names) {
@@ -136,7 +145,8 @@ final class HandshakeBuilder {
         clearedBy,
         switched ? List.of() : known.initialVoters(latest),
         status == null ? 0 : replicaStatus().commitSlot(),
-        known.addresses().retired());
+        known.addresses().retired(),
+        tombstone());
   }
 
   private Greeting greetingFor(NodeId to, MembershipRecord known, @Nullable Configuration logged) {

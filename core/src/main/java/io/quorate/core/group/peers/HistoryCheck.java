@@ -22,6 +22,9 @@ record HistoryCheck(
 
   /** Returns null unless the peer belongs to another history. */
   @Nullable Verdict decide() {
+    if (involvesDestroyedGroup()) {
+      return decideDestroyed();
+    }
     Relation relation = relation();
     if (!relation.differs()) {
       return null;
@@ -41,6 +44,22 @@ record HistoryCheck(
           case DESCENDANT -> outdatedMessage(peer);
           default -> otherGroupMessage();
         });
+  }
+
+  boolean involvesDestroyedGroup() {
+    return ours.tombstone().contains(theirs) || theirs.tombstone().contains(ours);
+  }
+
+  private Verdict decideDestroyed() {
+    if (!theirs.tombstone().contains(ours)) {
+      return new Rejected(peer + " belongs to an earlier group of this name, which was destroyed");
+    }
+    String message = "the group was destroyed, according to " + peer + ". " + Tombstone.ADVICE;
+    // Only a member's address counts, because a destroyed copy of the group has the same id.
+    long id = ours.history().id().value();
+    return dialed && !stored.ignored().contains(id)
+        ? exclude(Exclusion.Kind.DESTROYED, message, id)
+        : new Rejected(message);
   }
 
   Relation relation() {

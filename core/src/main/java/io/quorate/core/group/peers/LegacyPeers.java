@@ -35,7 +35,8 @@ final class LegacyPeers {
         List.of(),
         List.of(),
         0,
-        AddressBook.Retired.NONE);
+        AddressBook.Retired.NONE,
+        Tombstone.NONE);
   }
 
   static boolean supportsMembershipChanges(PeerState peer) {

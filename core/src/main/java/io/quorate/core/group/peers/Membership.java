@@ -417,6 +417,22 @@ public final class Membership {
     return admissions.isWitnessed(history, needsLeader);
   }
 
+  long directoryId() {
+    return record().directory().id();
+  }
+
+  /**
+   * Sets the destroyed groups that have used this directory. Call this before the replica starts.
+   */
+  public void setTombstone(Tombstone tombstone) {
+    handshakes.setTombstone(tombstone);
+  }
+
+  /** Returns true if a group was destroyed before this one was created in its directory. */
+  public boolean isDestroyedPredecessor(GroupIdentity group) {
+    return handshakes.tombstone().contains(group);
+  }
+
   /** Returns the random id of this startup. */
   public long startId() {
     return startId;

@@ -47,7 +47,8 @@ record PeerState(
     List<NodeId> clearedBy,
     List<NodeId> initialVoters,
     long commitSlot,
-    AddressBook.Retired retired) {
+    AddressBook.Retired retired,
+    Tombstone tombstone) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
 
@@ -156,7 +157,8 @@ record PeerState(
         clearedBy,
         initialVoters,
         commitSlot,
-        retired);
+        retired,
+        tombstone);
   }
 
   /**
@@ -198,6 +200,7 @@ record PeerState(
     out.putLong(commitSlot);
     writeTexts(out, retired.addresses());
     out.putLong(retired.sinceSlot());
+    writeTexts(out, tombstone.ids());
     return new Handshake(greeting, out.toBytes());
   }
 
@@ -246,7 +249,8 @@ record PeerState(
         hasMore ? in.getLong() : 0,
         hasMore
             ? new AddressBook.Retired(readTexts(in, Address::parse), in.getLong())
-            : AddressBook.Retired.NONE);
+            : AddressBook.Retired.NONE,
+        hasMore ? new Tombstone(readTexts(in, Long::valueOf)) : Tombstone.NONE);
   }
 
   private static LocalDirectory.Status statusOf(int number) {

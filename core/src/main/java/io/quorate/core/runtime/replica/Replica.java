@@ -491,6 +491,7 @@ public final class Replica implements AutoCloseable {
           switch (exclusion.kind()) {
             case REMOVED -> StopReason.REMOVED;
             case DATA_LOST -> StopReason.DATA_LOST;
+            case DESTROYED -> StopReason.DESTROYED;
             case SUPERSEDED -> StopReason.SUPERSEDED;
             case DUPLICATE_GROUP -> StopReason.DUPLICATE_GROUP;
           };

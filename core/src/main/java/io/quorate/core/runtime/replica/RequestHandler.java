@@ -139,7 +139,7 @@ final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> members.handleQuery(sink, tag);
-        case SWITCH -> ReplicaDoor.super.ask(subject, question, sink, tag);
+        case SWITCH, DESTROY -> ReplicaDoor.super.ask(subject, question, sink, tag);
         case ACCEPT -> health.acceptState(sink, tag);
         case UPGRADE -> {
           if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {

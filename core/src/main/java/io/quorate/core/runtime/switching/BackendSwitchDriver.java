@@ -104,7 +104,9 @@ final class BackendSwitchDriver implements Actor {
     this.directory = directory;
     this.worker = worker;
     this.wake = wake;
-    this.peers = new SwitchStatusPoller(environment, wake);
+    this.peers =
+        new SwitchStatusPoller(
+            environment, id -> owner.members().membership().isDestroyedPredecessor(id), wake);
     this.cleaner = new OldLogCleaner(environment, worker, wake);
   }
 

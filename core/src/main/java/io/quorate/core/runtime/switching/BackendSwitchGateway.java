@@ -17,6 +17,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
@@ -167,6 +168,14 @@ record BackendSwitchGateway(
 
   @Override
   public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
+    if (subject == Subject.DESTROY) {
+      rejectIfInvalid(() -> validator.environment().destroy(question, sink, tag), sink, tag);
+      return;
+    }
+    if (owner.lastReport() != null) {
+      ReplyUtils.reject(sink, tag, Refusal.of(RefusalCode.HALTED, "the group was destroyed"));
+      return;
+    }
     if (subject == Subject.SWITCH) {
       rejectIfInvalid(() -> handle(BackendSwitchRequest.decode(question), sink, tag), sink, tag);
       return;
@@ -281,6 +290,19 @@ record BackendSwitchGateway(
 
   @Override
   public ReplicaReport report() {
+    ReplicaReport last = owner.lastReport();
+    try {
+      return last == null ? currentReport() : last;
+    } catch (StorageFault e) {
+      last = owner.lastReport(); // The files may have been closed meanwhile.
+      if (last == null) {
+        throw e;
+      }
+      return last;
+    }
+  }
+
+  private ReplicaReport currentReport() {
     Replica replica = owner.replica();
     ReplicaReport report = replica == null ? null : replica.gateway().report();
     // A replica that the switch has just stopped reports itself as halted.

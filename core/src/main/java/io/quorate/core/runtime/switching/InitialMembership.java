@@ -72,12 +72,10 @@ public record InitialMembership(
             kind, generation, new GroupView(stored.configurationSlot(), stored.configuration()));
     // With an object store, members register themselves in the bucket. The members file only
     // supplies the addresses that they had at the last backend switch.
+    Membership membership = remote ? Membership.registered(self, startId) : stored;
+    membership.setTombstone(environment.tombstone());
     return new InitialMembership(
-        state,
-        remote ? Membership.registered(self, startId) : stored,
-        stored,
-        policy.initialVoters(state),
-        policy.contacts(state));
+        state, membership, stored, policy.initialVoters(state), policy.contacts(state));
   }
 
   /** Returns the stored members, with the addresses that may be dialed. */

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
@@ -71,6 +72,18 @@ public interface ReplicaEnvironment {
 
   /** Returns the file for the {@link BackendMetadata}, or null if the storage engine has none. */
   @Nullable SmallFile backendFile();
+
+  /** Returns the destroyed groups that have used the data directory. */
+  Tombstone tombstone();
+
+  /**
+   * Handles {@link Gateway.Subject#DESTROY} without blocking.
+   *
+   * @throws IllegalArgumentException if the request is refused
+   */
+  default void destroy(byte[] request, Gateway.ReplySink sink, long tag) {
+    throw new IllegalArgumentException("this replica cannot be destroyed remotely");
+  }
 
   /** Closes and deletes the local log, creates an empty one, and passes it to the initializer. */
   void replaceLog(String backend, Consumer<LogStore> initializer);

@@ -21,6 +21,7 @@ import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
@@ -69,6 +70,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
 
   private volatile @Nullable Replica replica;
   private volatile @Nullable String failure;
+  private volatile @Nullable ReplicaReport lastReport;
   private volatile LifecycleState state = LifecycleState.STARTING;
   private volatile InitialMembership members;
 
@@ -465,6 +467,20 @@ public final class ReplicaLifecycle implements AutoCloseable {
         };
     handles.add(running.components().host().host(actorName("shutdown"), shutdown, onFailure));
     shutdown.waker.attach(handles.getLast());
+  }
+
+  /** Halts the replica for its deletion. The gateway keeps reporting that after {@link #close}. */
+  public void haltAsDestroyed() {
+    Replica running = replica;
+    if (running != null) {
+      running.halt(StopReason.DESTROYED, "the group was destroyed");
+    }
+    lastReport = gateway.report();
+  }
+
+  /** Returns the report at {@link #haltAsDestroyed}, or null. */
+  @Nullable ReplicaReport lastReport() {
+    return lastReport;
   }
 
   /** Stops the replica immediately. A switch that is in progress resumes at the next start. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Polls the {@link BackendSwitchStatus} of the other replicas. It uses client connections, because
@@ -24,6 +25,7 @@ final class SwitchStatusPoller {
   private static final long STABLE_LEADER_NANOS = 5_000_000_000L;
 
   private final ReplicaEnvironment environment;
+  private final Predicate<GroupIdentity> isDestroyed;
   private final Runnable wake;
   private final SortedMap<NodeId, PendingPeerRequest> calls = new TreeMap<>();
 
@@ -44,7 +46,9 @@ final class SwitchStatusPoller {
   /** The time reserved for the next paced request to each peer. */
   private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
 
-  SwitchStatusPoller(ReplicaEnvironment environment, Runnable wake) {
+  SwitchStatusPoller(
+      ReplicaEnvironment environment, Predicate<GroupIdentity> isDestroyed, Runnable wake) {
+    this.isDestroyed = isDestroyed;
     this.environment = environment;
     this.wake = wake;
   }
@@ -71,7 +75,9 @@ final class SwitchStatusPoller {
         statuses.remove(peer);
         byte[] response = call.result();
         BackendSwitchStatus status = response == null ? null : BackendSwitchStatus.decode(response);
-        if (status != null && !identity.conflictsWith(status.identity())) {
+        if (status != null
+            && !identity.conflictsWith(status.identity())
+            && !isDestroyed.test(status.identity())) {
           statuses.put(peer, status);
           logEnds.merge(peer, status.lastSlot(), Math::min);
         }

@@ -114,6 +114,11 @@ public final class DiskStorageEngine implements StorageEngine {
   }
 
   @Override
+  public SmallFile tombstoneFile(Path directory) {
+    return DataDirectoryDeleter.tombstoneFile(directory);
+  }
+
+  @Override
   public boolean inspect(Path directory, PrintWriter out) {
     try {
       LogInspector.InspectionResult verdict =

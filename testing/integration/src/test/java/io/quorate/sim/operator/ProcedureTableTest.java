@@ -2,6 +2,9 @@
 
 package io.quorate.sim.operator;
 
+import static io.quorate.sim.operator.Procedure.ALL;
+import static io.quorate.sim.operator.Procedure.DISKS;
+import static io.quorate.sim.operator.Procedure.otherDiskBackend;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.core.apply.ControlState;
@@ -14,8 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every procedure on every kind of group, with every backend to which both apply. */
 final class ProcedureTableTest {
-  private static final List<String> DISKS = List.of("raft", "vsr", "paxos");
-  private static final List<String> ALL = List.of("raft", "vsr", "paxos", "s3");
   private static final long SEED = Long.getLong("quorate.seed", 1);
 
   enum Kind {
@@ -64,71 +65,34 @@ final class ProcedureTableTest {
     }
   }
 
-  enum Procedure {
-    RESTART,
-    ROLLING_UPGRADE,
-    TRANSFER_LEADERSHIP,
-    FULL_DISK,
-    ADD_MEMBER,
-    ADD_LEARNER,
-    REMOVE_MEMBER,
-    REPLACE_MACHINE,
-    MOVE_MEMBER,
-    MOVE_GROUP,
-    COPY_GROUP,
-    COPY_GROUP_WITHOUT_MEMBERS_FILES,
-    RESTORE_COPIES,
-    RESTORE_COPIES_WITHOUT_MEMBERS_FILES,
-    LOST_DISK,
-    SECOND_GROUP,
-    LOST_MAJORITY,
-    READMIT,
-    RESTORE_BACKUP,
-    SWITCH_TO_DISKS,
-    SWITCH_TO_S3;
-
-    List<String> backends() {
-      return switch (this) {
-        case ADD_LEARNER,
-            COPY_GROUP,
-            COPY_GROUP_WITHOUT_MEMBERS_FILES,
-            RESTORE_COPIES,
-            RESTORE_COPIES_WITHOUT_MEMBERS_FILES,
-            SECOND_GROUP,
-            LOST_MAJORITY,
-            READMIT ->
-            DISKS;
-        default -> ALL;
-      };
-    }
-
-    void run(Procedures group, String backend) throws Exception {
-      switch (this) {
-        case RESTART -> group.restart();
-        case ROLLING_UPGRADE -> group.upgrade();
-        case TRANSFER_LEADERSHIP -> group.transferLeadership();
-        case FULL_DISK -> group.freeFullDisks();
-        case ADD_MEMBER -> group.addMember(false);
-        case ADD_LEARNER -> group.addMember(true);
-        case REMOVE_MEMBER -> group.removeMember();
-        case REPLACE_MACHINE -> group.replaceMachine();
-        case MOVE_MEMBER -> group.moveMember();
-        case MOVE_GROUP -> group.moveGroup();
-        case COPY_GROUP -> group.copyGroup(disk -> {});
-        case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(SimDisk::deleteMembers);
-        case RESTORE_COPIES -> group.restoreCopies(disk -> {});
-        case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> {
-          group.updateFiles(); // Without its members file, a replica relies on the configuration.
-          group.restoreCopies(SimDisk::deleteMembers);
-        }
-        case LOST_DISK -> group.recoverLostDisk();
-        case SECOND_GROUP -> group.mountOriginalDisks();
-        case LOST_MAJORITY -> group.forceRecovery();
-        case READMIT -> group.readmit();
-        case RESTORE_BACKUP -> group.restoreBackup();
-        case SWITCH_TO_DISKS -> group.switchTo(otherDiskBackend(backend));
-        case SWITCH_TO_S3 -> group.switchTo("s3");
+  private static void follow(Procedure procedure, Procedures group, String backend)
+      throws Exception {
+    switch (procedure) {
+      case RESTART -> group.restart();
+      case ROLLING_UPGRADE -> group.upgrade();
+      case TRANSFER_LEADERSHIP -> group.transferLeadership();
+      case FULL_DISK -> group.freeFullDisks();
+      case ADD_MEMBER -> group.addMember(false);
+      case ADD_LEARNER -> group.addMember(true);
+      case REMOVE_MEMBER -> group.removeMember();
+      case REPLACE_MACHINE -> group.replaceMachine();
+      case MOVE_MEMBER -> group.moveMember();
+      case MOVE_GROUP -> group.moveGroup();
+      case COPY_GROUP -> group.copyGroup(disk -> {});
+      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(SimDisk::deleteMembers);
+      case RESTORE_COPIES -> group.restoreCopies(disk -> {});
+      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> {
+        group.updateFiles(); // Without its members file, a replica relies on the configuration.
+        group.restoreCopies(SimDisk::deleteMembers);
       }
+      case LOST_DISK -> group.recoverLostDisk();
+      case SECOND_GROUP -> group.mountOriginalDisks();
+      case LOST_MAJORITY -> group.forceRecovery();
+      case DESTROY -> group.destroyAndRecreate();
+      case READMIT -> group.readmit();
+      case RESTORE_BACKUP -> group.restoreBackup();
+      case SWITCH_TO_DISKS -> group.switchTo(otherDiskBackend(backend));
+      case SWITCH_TO_S3 -> group.switchTo("s3");
     }
   }
 
@@ -160,15 +124,11 @@ final class ProcedureTableTest {
       if (group.random.coin()) {
         group.takeSnapshots();
       }
-      procedure.run(group, backend);
+      follow(procedure, group, backend);
       group.verify();
       // The result must not depend on anything that only the running processes know.
       group.restart();
       group.verify();
     }
-  }
-
-  private static String otherDiskBackend(String backend) {
-    return DISKS.get((DISKS.indexOf(backend) + 1) % DISKS.size());
   }
 }

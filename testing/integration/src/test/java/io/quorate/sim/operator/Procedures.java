@@ -11,14 +11,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -245,6 +250,39 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     old.forEach(member -> provision(member.id(), address(member)));
     updateFiles();
     new RecoveryTools(fleet, random).restore(backup, members());
+    startAll();
+  }
+
+  /** Destroys the group while a member is cut off, and creates it again. */
+  void destroyAndRecreate() throws Exception {
+    List<SimNode> old = members();
+    SimNode absent = anyVoter();
+    GroupIdentity id = Replicas.status(absent).identity();
+    fleet.setPartitioned(absent, true);
+    inventory.beginHistory();
+    for (SimNode member : old) {
+      SimProvisioner.setTombstone(
+          provision(member.id(), address(member)), Tombstone.NONE.with(id, member.membership()));
+    }
+    updateFiles();
+    old.stream().filter(member -> member != absent).forEach(fleet::stop);
+    SimNode last = inventory.members.remove(absent.id());
+    RemoteLogManager log =
+        fleet.backends().remoteLog(inventory.backend, new RecoveryTools(fleet, random), random);
+    if (log != null) {
+      log.destroy(log.id(), id);
+    }
+    fleet.setPartitioned(absent, random.coin());
+    applications.restartRemotes();
+    startAll();
+    assertThat(admin.checker().descendsFrom(inventory.history - 1))
+        .as("old data in the new group")
+        .isFalse();
+
+    admin.await(
+        absent + " to stop",
+        () -> Replicas.report(absent).stopReason().orElse(null) == StopReason.DESTROYED);
+    inventory.members.put(last.id(), last);
     startAll();
   }
 

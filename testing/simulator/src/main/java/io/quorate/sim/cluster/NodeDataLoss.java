@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.disk.SimDisk;
@@ -14,6 +15,7 @@ final class NodeDataLoss {
   private final SimCluster cluster;
   private final World world;
   private final SimNode node;
+  private Tombstone tombstone = Tombstone.NONE;
   private final SimDisk disk;
   private boolean dead;
   private boolean rolledBack;
@@ -156,5 +158,13 @@ final class NodeDataLoss {
       }
     }
     return GroupHistory.UNKNOWN;
+  }
+
+  Tombstone tombstone() {
+    return tombstone;
+  }
+
+  void setTombstone(Tombstone left) {
+    tombstone = left;
   }
 }

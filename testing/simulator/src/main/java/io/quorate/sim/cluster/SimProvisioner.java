@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.objectstore.SimBucket;
@@ -125,6 +126,11 @@ public final class SimProvisioner implements AutoCloseable {
   /** Returns true if a fault has replaced the machine's disk with an older or empty one. */
   public static boolean isRolledBack(SimNode node) {
     return node.isRolledBack();
+  }
+
+  /** Gives an empty disk what a destroyed group has left on it. */
+  public static void setTombstone(SimNode node, Tombstone tombstone) {
+    node.data().setTombstone(tombstone);
   }
 
   /** Makes any further halt of a repaired machine a failure. */

@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
@@ -149,6 +150,11 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   @Override
   public SortedMap<NodeId, String> listedAddresses() {
     return node.process().addresses().listed();
+  }
+
+  @Override
+  public Tombstone tombstone() {
+    return node.data().tombstone();
   }
 
   @Override

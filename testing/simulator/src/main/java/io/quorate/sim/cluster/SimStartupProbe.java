@@ -53,7 +53,9 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
     SortedMap<NodeId, SimNode> found = new TreeMap<>();
     for (NodeId name : peers) {
       SimNode peer = self.location().reachListed(name);
-      if (peer != null && !self.config().losesProbes()) {
+      if (peer != null
+          && !self.config().losesProbes()
+          && !self.data().tombstone().contains(peer.lifecycle().gateway().history().id())) {
         found.put(name, peer);
       }
     }

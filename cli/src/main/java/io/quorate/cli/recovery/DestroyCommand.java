@@ -1,0 +1,94 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.recovery;
+
+import io.quorate.api.GroupId;
+import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ConfirmationPrompt;
+import io.quorate.cli.support.Subcommand;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.GroupDestruction;
+import io.quorate.node.QuorateConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate admin destroy}: permanently deletes a group. */
+@Command(
+    name = "destroy",
+    description = "Permanently deletes a group: the files of its members and its log in a bucket.",
+    footer = {
+      "",
+      "The running members delete their files and stop. For a member that is down, run this command"
+          + " later on its machine with --node. Backups are kept. See"
+          + " docs/operating/many-groups.md."
+    })
+public final class DestroyCommand extends Subcommand {
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "The group's configuration file (HOCON).")
+  private Path config;
+
+  @Option(
+      names = "--node",
+      paramLabel = "<name>",
+      description =
+          "Destroy the whole group to which this stopped replica belongs, but not a later group"
+              + " with the same name.")
+  private @Nullable String node;
+
+  @Option(
+      names = "--set",
+      paramLabel = "<key=value>",
+      description = "Override a configuration setting. Can be repeated.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException {
+    GroupId group = GroupConfig.load(config, overrides, this::warn).group();
+    QuorateConfig replica =
+        node == null
+            ? null
+            : QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
+    PrintWriter out = out();
+    if (!yes) {
+      out.println(
+          "All data of group "
+              + group
+              + " will be permanently deleted, on every member"
+              + (node == null ? "." : " that has the same group id as " + node + "."));
+      ConfirmationPrompt.require("Type yes to continue: ", out);
+    }
+    GroupDestruction result =
+        replica == null
+            ? GroupDestruction.ofGroup(config, overrides)
+            : GroupDestruction.ofReplica(replica);
+    result
+        .destroyed()
+        .forEach(member -> out.println(member + " has deleted its files and stopped"));
+    out.println(
+        node == null
+            ? "group " + group + " is destroyed"
+            : "the group of " + node + " is destroyed, and its files are deleted");
+    result
+        .remaining()
+        .forEach((member, reason) ->
+            warn(
+                member
+                    + " may still have its files ("
+                    + reason
+                    + "). If so, stop it and run this command on its machine with --node "
+                    + member));
+    return 0;
+  }
+}

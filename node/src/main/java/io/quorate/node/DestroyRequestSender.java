@@ -1,0 +1,203 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.error.ReadRefused;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.runtime.switching.BackendSwitchRequest;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.node.backup.Waits;
+import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.Network.Identification;
+import io.quorate.node.plugin.Network.RemoteReplica;
+import io.quorate.node.plugin.NotAllowed;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the running members of a group, and asks them to delete themselves. All methods block. */
+final class DestroyRequestSender implements AutoCloseable {
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration DESTROY_TIMEOUT = Duration.ofMinutes(5);
+  static final Duration ID_POLL_INTERVAL = Duration.ofMillis(100);
+  static final int ID_POLLS_MAX = 30;
+
+  private final GroupConfig group;
+  private final Network network;
+  private final @Nullable NodeId self;
+  private final Map<Endpoint, RemoteReplica> connections = new HashMap<>();
+  private final SortedMap<Endpoint, NodeId> names = new TreeMap<>();
+  private final SortedMap<Endpoint, Identification> running = new TreeMap<>();
+  private final SortedMap<Endpoint, Throwable> failures = new TreeMap<>();
+
+  /** Creates a sender that skips {@code self}, which the caller deletes. */
+  DestroyRequestSender(GroupConfig group, Network network, @Nullable NodeId self) {
+    this.group = group;
+    this.network = network;
+    this.self = self;
+  }
+
+  /** Contacts the given members, and returns the group ids that they report. */
+  Set<GroupIdentity> probe(Map<NodeId, Endpoint> members) throws IOException {
+    List<Endpoint> pending = new ArrayList<>();
+    members.forEach((node, address) -> {
+      if (!node.equals(self) && names.putIfAbsent(address, node) == null) {
+        pending.add(address);
+      }
+    });
+    // A member that has just started learns the group id shortly after the others.
+    for (int poll = 0; poll < ID_POLLS_MAX && !pending.isEmpty(); poll++) {
+      if (poll > 0) {
+        Waits.pause(ID_POLL_INTERVAL);
+      }
+      running.keySet().removeAll(pending);
+      running.putAll(
+          send(
+              pending,
+              PROBE_TIMEOUT.multipliedBy(2),
+              replica -> replica.identify(PROBE_TIMEOUT.toNanos())));
+      running
+          .entrySet()
+          .removeIf(
+              each -> !each.getValue().introduction().node().equals(names.get(each.getKey())));
+      pending.retainAll(membersOf(GroupIdentity.UNKNOWN));
+    }
+    return running.values().stream()
+        .map(found -> found.history().id())
+        .filter(GroupIdentity::isKnown)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Destroys the running members with a group id.
+   *
+   * @throws IOException if one of them refuses the dry run, in which case nothing was deleted
+   */
+  GroupDestruction destroy(GroupIdentity id) throws IOException {
+    List<Endpoint> targets = List.of();
+    if (id.isKnown()) {
+      for (Identification member : List.copyOf(running.values())) {
+        if (member.history().id().equals(id)) {
+          probe(member.introduction().members());
+        }
+      }
+      targets = List.copyOf(ask(membersOf(id), PROBE_TIMEOUT, new byte[0]));
+    }
+    for (Map.Entry<Endpoint, Throwable> failure : failures.entrySet()) {
+      if (failure.getValue() instanceof ReadRefused || failure.getValue() instanceof NotAllowed) {
+        throw new IOException(
+            "nothing was deleted, because "
+                + names.get(failure.getKey())
+                + " has refused: "
+                + failure.getValue().getMessage());
+      }
+    }
+    Set<Endpoint> deleted =
+        ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
+    List<NodeId> destroyed = deleted.stream().map(names::get).sorted().toList();
+    SortedMap<NodeId, String> remaining = new TreeMap<>();
+    names.forEach((address, node) -> {
+      Identification found = running.get(address);
+      Throwable failure = failures.get(address);
+      if (failure != null) {
+        remaining.put(node, String.valueOf(failure.getMessage()));
+      } else if (found == null) {
+        remaining.put(node, "another replica has its address " + address);
+      } else if (!found.history().id().isKnown()) {
+        remaining.put(node, "it does not know the group id");
+      }
+    });
+    destroyed.forEach(remaining::remove);
+    return new GroupDestruction(destroyed, remaining);
+  }
+
+  /** Returns the group id of the healthy members that use an object store, if there are any. */
+  GroupIdentity findUserOf(BackendSpec store) throws InterruptedIOException {
+    byte[] request = new BackendSwitchRequest.Status().encode();
+    return send(
+            List.copyOf(running.keySet()),
+            PROBE_TIMEOUT,
+            replica ->
+                new AdminRequestSender(replica.gateway()).query(Gateway.Subject.SWITCH, request))
+        .values()
+        .stream()
+        .map(BackendSwitchStatus::decode)
+        .filter(status ->
+            status.problem().isEmpty() && BackendSpecs.isEquivalent(status.backend(), store))
+        .map(BackendSwitchStatus::identity)
+        .filter(GroupIdentity::isKnown)
+        .findFirst()
+        .orElse(GroupIdentity.UNKNOWN);
+  }
+
+  private List<Endpoint> membersOf(GroupIdentity id) {
+    return running.entrySet().stream()
+        .filter(each -> each.getValue().history().id().equals(id))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private Set<Endpoint> ask(List<Endpoint> targets, Duration timeout, byte[] request)
+      throws InterruptedIOException {
+    return send(
+            targets,
+            timeout,
+            replica ->
+                new AdminRequestSender(replica.gateway()).query(Gateway.Subject.DESTROY, request))
+        .keySet();
+  }
+
+  /**
+   * Sends a request to all targets in parallel. Returns the responses, and records the failures.
+   */
+  private <T> Map<Endpoint, T> send(
+      List<Endpoint> targets,
+      Duration timeout,
+      Function<RemoteReplica, CompletableFuture<T>> request)
+      throws InterruptedIOException {
+    Map<Endpoint, CompletableFuture<T>> calls = new TreeMap<>();
+    for (Endpoint target : targets) {
+      calls.put(
+          target,
+          request.apply(
+              connections.computeIfAbsent(
+                  target, address -> network.connect(group.group(), address))));
+    }
+    Map<Endpoint, T> responses = new TreeMap<>();
+    for (Map.Entry<Endpoint, CompletableFuture<T>> call : calls.entrySet()) {
+      try {
+        responses.put(call.getKey(), Waits.on(call.getValue(), timeout));
+      } catch (InterruptedIOException e) {
+        throw e;
+      } catch (IOException e) {
+        failures.put(call.getKey(), e);
+      } catch (ExecutionException e) {
+        failures.put(call.getKey(), Waits.cause(e));
+      }
+    }
+    return responses;
+  }
+
+  @Override
+  public void close() {
+    connections.values().forEach(RemoteReplica::close);
+  }
+}

@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.RemoteLogManager.LogState;
+import io.quorate.core.port.SmallFile;
+import io.quorate.node.backup.Waits;
+import io.quorate.node.settings.ConfigSource;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Destroys a group. See {@link QuorateHost#destroy}.
+ *
+ * @param destroyed the other members that have deleted their files
+ * @param remaining the other members that may still have their files, each with the reason
+ * @hidden
+ */
+public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String> remaining) {
+  /** Destroys the group that runs at the configured addresses, or else the configured bucket's. */
+  public static GroupDestruction ofGroup(Path file, Map<String, String> overrides)
+      throws IOException {
+    QuorateConfig config = new ConfigReader(ConfigSource.read(file, overrides)).readAnyNode();
+    GroupConfig group = config.groupConfig();
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    try (var sender = new DestroyRequestSender(group, plugins.network(), null)) {
+      Set<GroupIdentity> ids = sender.probe(group.members());
+      if (!ids.isEmpty()) {
+        GroupDestruction result = sender.destroy(onlyOne(ids));
+        if (result.destroyed.isEmpty()) {
+          throw new IOException(
+              "no member has confirmed the deletion: "
+                  + result.remaining
+                  + ". Run the command again");
+        }
+        return result;
+      }
+      GroupDestruction result = sender.destroy(GroupIdentity.UNKNOWN);
+      RemoteLogManager location = plugins.remoteLog(config);
+      LogState log = location == null ? null : location.state();
+      if (location == null
+          || log == null
+          || (log.retired()
+              && !Objects.requireNonNull(plugins.log()).occupant(group.group()).isEmpty())) {
+        throw new IOException(
+            "no member of group "
+                + group.group()
+                + " is running. To delete a stopped replica, run this command on its machine with"
+                + " --node");
+      }
+      location.destroy(log.id(), GroupIdentity.UNKNOWN);
+      return result;
+    }
+  }
+
+  /** Destroys the group to which a stopped replica on this machine belongs. */
+  public static GroupDestruction ofReplica(QuorateConfig config) throws IOException {
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    var eraser = new ReplicaEraser(config, plugins);
+    if (eraser.tombstoneFile().read() != null
+        && plugins.storage().storedBackend(config.dataDirectory()) == null) {
+      // This completes a deletion that was interrupted.
+      plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
+      return new GroupDestruction(List.of(), new TreeMap<>());
+    }
+    StoppedReplica.requireExists(config, plugins);
+    try (var sender =
+        new DestroyRequestSender(config.groupConfig(), plugins.network(), config.node())) {
+      Set<GroupIdentity> ids = sender.probe(config.members());
+      ReplicaEraser.Owner owner = eraser.findOwner();
+      GroupIdentity id = owner.id();
+      if (!id.isKnown() && owner.isLogLive()) {
+        id = sender.findUserOf(BackendSpecs.of(config));
+      } else if (!id.isKnown() && !owner.hasLog()) {
+        RemoteLogManager location = plugins.remoteLog(config);
+        if (!ids.isEmpty() || (location != null && location.id() != null)) {
+          throw new IOException(
+              "nothing was deleted, because "
+                  + config.node()
+                  + " has never been part of the existing group. Use another member, or start this"
+                  + " one and wait until it is ready");
+        }
+      }
+      GroupDestruction result = sender.destroy(id);
+      eraser.erase(id);
+      return result;
+    }
+  }
+
+  /** Waits briefly for a replica that has just started. Returns true if it knows its group id. */
+  static boolean awaitGroupId(QuorateNode node) throws InterruptedIOException {
+    for (int poll = 0;
+        poll < DestroyRequestSender.ID_POLLS_MAX
+            && !node.groupId().isKnown()
+            && node.failure().isEmpty();
+        poll++) {
+      Waits.pause(DestroyRequestSender.ID_POLL_INTERVAL);
+    }
+    return node.groupId().isKnown();
+  }
+
+  /** Destroys the group of a running replica that knows its group id. */
+  static GroupDestruction ofNode(QuorateNode node) throws IOException {
+    NodeDestroyer local = node.destroyer();
+    QuorateConfig config = node.config();
+    if (local.isDone()) {
+      return new GroupDestruction(List.of(), new TreeMap<>());
+    }
+    SmallFile unused = local.eraser().tombstoneFile();
+    try (var sender =
+        new DestroyRequestSender(
+            config.groupConfig(), local.eraser().plugins().network(), config.node())) {
+      sender.probe(node.peerAddresses());
+      GroupDestruction result = sender.destroy(node.groupId());
+      local.destroy(node.groupId());
+      return result;
+    }
+  }
+
+  private static GroupIdentity onlyOne(Set<GroupIdentity> ids) throws IOException {
+    if (ids.size() > 1) {
+      throw new IOException(
+          "nothing was deleted, because the members belong to different groups. Stop a replica of"
+              + " the group to destroy, and run this command on its machine with --node");
+    }
+    return ids.iterator().next();
+  }
+}

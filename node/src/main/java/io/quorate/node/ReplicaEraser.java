@@ -1,0 +1,128 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.port.RemoteLogManager.LogState;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.runtime.switching.BackendMetadata;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the files of a stopped replica and the objects of its log, and leaves a {@link
+ * Tombstone}.
+ */
+record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
+  /** One log in an object store. A later group at the same location has another id. */
+  private record StoredLog(RemoteLogManager location, UUID id) {}
+
+  /**
+   * What a directory knows of its group. With an object store, it has no group id.
+   *
+   * @param hasLog whether it has read a log in an object store
+   * @param isLogLive whether that log still exists
+   */
+  record Owner(GroupIdentity id, boolean hasLog, boolean isLogLive) {}
+
+  SmallFile tombstoneFile() {
+    SmallFile file = plugins.storage().tombstoneFile(config.dataDirectory());
+    if (file == null) {
+      throw new IllegalArgumentException("this storage engine does not support destroying a group");
+    }
+    return file;
+  }
+
+  Owner findOwner() throws IOException {
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      GroupIdentity id = replica.membership().identity();
+      StoredLog log = currentLog(replica);
+      LogState state = log == null ? null : log.location.state();
+      if (log == null || state == null || !state.id().equals(log.id)) {
+        return new Owner(id, log != null, false);
+      }
+      return new Owner(id.isKnown() ? id : state.retiredBy(), true, !state.retired());
+    }
+  }
+
+  /** Deletes the files last, because a repeated call needs them to find the objects. */
+  void erase(GroupIdentity group) throws IOException {
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      SmallFile file = tombstoneFile();
+      file.replace(Tombstone.read(file).with(group, replica.membership()).encode());
+      for (StoredLog log : allLogs(replica, group)) {
+        log.location.destroy(log.id, group);
+      }
+    } catch (StorageFault e) {
+      throw StoppedReplica.unusable(config, e);
+    }
+    plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
+  }
+
+  private List<StoredLog> allLogs(StoppedReplica replica, GroupIdentity group) {
+    List<@Nullable StoredLog> logs = new ArrayList<>();
+    logs.add(currentLog(replica));
+    BackendMetadata last = replica.stored().record();
+    if (last != null && !last.oldLogDeleted()) {
+      logs.add(logAt(last.seal().predecessor(), last.seal().predecessorLog()));
+    }
+    LogSeal next = DataDirectoryBackendInfo.newestSeal(replica.files());
+    if (next != null && next.generation() > replica.stored().generation()) {
+      logs.add(logAt(next.successor(), next.id()));
+    }
+    if (last != null) {
+      logs.add(retiredConfiguredLog(group, last.seal()));
+    }
+    return logs.stream().filter(Objects::nonNull).toList();
+  }
+
+  private @Nullable StoredLog currentLog(StoppedReplica replica) {
+    BackendMetadata last = replica.stored().record();
+    if (last != null) {
+      return logAt(replica.stored().spec(), last.seal().id());
+    }
+    RemoteLogManager location = locate(replica.stored().spec());
+    if (location == null) {
+      return null;
+    }
+    byte[] hardState = replica.files().log().recover(null, 1).hardState();
+    LogState seen = hardState == null ? null : location.lastSeen(hardState);
+    return seen == null ? null : new StoredLog(location, seen.id());
+  }
+
+  /** Finds the tombstone of a switch, which would stop a new group that uses the same file. */
+  private @Nullable StoredLog retiredConfiguredLog(GroupIdentity group, LogSeal seal) {
+    RemoteLogManager location = plugins.remoteLog(config);
+    try {
+      LogState state = location == null ? null : location.state();
+      return location != null
+              && state != null
+              && (state.id().equals(seal.predecessorLog())
+                  || (group.isKnown() && group.equals(state.retiredBy())))
+          ? new StoredLog(location, state.id())
+          : null;
+    } catch (IOException e) {
+      return null; // The bucket may have been deleted since the group left it.
+    }
+  }
+
+  private @Nullable StoredLog logAt(BackendSpec backend, @Nullable UUID id) {
+    RemoteLogManager location = id == null ? null : locate(backend);
+    return location == null || id == null ? null : new StoredLog(location, id);
+  }
+
+  private @Nullable RemoteLogManager locate(BackendSpec backend) {
+    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
+    return (effective.equals(config) ? plugins : plugins.afterSwitch(effective))
+        .remoteLog(effective);
+  }
+}

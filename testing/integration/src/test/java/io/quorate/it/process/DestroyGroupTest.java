@@ -1,0 +1,254 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Checksums;
+import io.quorate.core.protocol.StopReason;
+import io.quorate.node.QuorateHost;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateStorage;
+import io.quorate.node.plugin.StartException;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Destroys groups on three hosts, with real files and gRPC. */
+@Tag("full")
+@Timeout(300)
+final class DestroyGroupTest {
+  private static final String SECRET = "the old tenant's secret";
+  private static final GroupId GROUP = GroupId.of("orders");
+
+  private final Map<String, QuorateHost> hosts = new TreeMap<>();
+  @TempDir private Path directory;
+  private LocalCluster group;
+
+  @AfterEach
+  void stop() {
+    group.close();
+    hosts.values().forEach(QuorateHost::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3", "raft -> s3", "s3 -> raft"})
+  void oneCallDeletesEverythingAndFreesTheName(String backend) {
+    create(backend, "");
+    QuorateNode remote = group.node("n2");
+
+    assertThat(destroy("n1")).isEmpty();
+
+    assertNoSecret();
+    assertThat(remote.belonging()).isEqualTo(QuorateNode.Belonging.REMOVED);
+    assertThat(remote.failure()).contains(StopReason.DESTROYED);
+    assertThat(host("n2").node(GROUP)).isEmpty();
+    // The file may still name the backend from before a switch.
+    group.set("backend", backend.replaceAll(" -> .*", "")).startAll();
+    assertThat(increment("n2")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "s3", "raft -> vsr"})
+  void hostThatWasDownNeitherStopsNorDestroysTheSuccessor(String backend) {
+    create(backend, "");
+    host("n3").stop(GROUP);
+    assertThat(destroy("n1")).containsOnlyKeys(NodeId.of("n3"));
+
+    QuorateNode old = group.start("n3");
+    group.start("n1");
+    group.start("n2");
+    assertThat(increment("n1")).isEqualTo(1);
+    Await.untilAsserted(() -> assertThat(old.failure()).contains(StopReason.DESTROYED));
+
+    destroy("n3");
+    assertNoSecret();
+    group.start("n3");
+    assertThat(increment("n3")).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "s3"})
+  void everyHostMayDestroyAndRecreateAtOnce(String backend) {
+    create(backend, "");
+
+    group.names().stream()
+        .map(name ->
+            CompletableFuture.runAsync(
+                () -> {
+                  destroy(name);
+                  group.start(name);
+                },
+                Thread::startVirtualThread))
+        .toList()
+        .forEach(Await::value);
+
+    assertThat(increment("n1")).isEqualTo(1);
+    awaitReady();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "s3"})
+  void stoppedReplicaDestroysItsGroupAndABackupBringsItBack(String backend) {
+    create(backend, "");
+    String backup = directory.resolve("backup").toString();
+    assertThat(run("backup", "--to", backup).code()).isZero();
+    host("n1").stop(GROUP);
+
+    assertThat(run("destroy", "--node", "n1", "--yes").out())
+        .contains("n2 has deleted", "n3 has deleted");
+    assertNoSecret();
+
+    assertThat(run("restore", backup).err()).isEmpty();
+    group.startAll();
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void bucketIsDestroyedWithoutAnyReplica() {
+    create("s3", "");
+    group.names().forEach(group::wipe);
+
+    assertThat(run("destroy", "--yes").code()).isZero();
+
+    assertNoSecret();
+    group.set("bootstrap", "never");
+    assertThatThrownBy(() -> group.start("n1")).hasMessageContaining("quorate init");
+    QuorateStorage.initialize(group.config("n1"));
+    group.startAll();
+    assertThat(increment("n1")).isEqualTo(1);
+    assertThat(QuorateStorage.inspectLog(group.configFile()).damage()).isEmpty();
+  }
+
+  @Test
+  void replicaThatWasDownCanBeReadmittedAfterAMistake() {
+    create("raft", "");
+    host("n3").stop(GROUP);
+    destroy("n1");
+    group.startAll();
+    Await.untilAsserted(
+        () -> assertThat(group.node("n3").failure()).contains(StopReason.DESTROYED));
+    group.killAll();
+
+    QuorateStorage.readmit(group.config("n3"), question -> true);
+    assertThat(
+            CliResult.run("recover", "--force-members", "n3", "--yes", "--config", group.config())
+                .code())
+        .isZero();
+
+    group.start("n3");
+    assertThat(increment("n3")).isEqualTo(2);
+  }
+
+  @Test
+  void callerWithoutTheRightToOperateDeletesNothing() throws IOException {
+    Path token = Files.writeString(directory.resolve("token"), "0123456789abcdef0123456789abcdef");
+    create(
+        "raft",
+        "access { write = [shop], tokens.shop = \"%s\" }, grpc.token-file = \"%s\""
+            .formatted(
+                HexFormat.of().formatHex(Checksums.sha256().digest(Files.readAllBytes(token))),
+                token));
+
+    assertThatThrownBy(() -> destroy("n1"))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContainingAll("nothing was deleted", "not authorized");
+
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void hostWithoutTheGroupRefuses() {
+    create("raft", "");
+    host("n3").forceDelete(group.config("n3"));
+
+    assertThatThrownBy(() -> destroy("n3"))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("no replica data");
+
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  private void create(String backend, String settings) {
+    group = new LocalCluster(directory, backend, 3).configure(settings);
+    group
+        .withStarter(config -> host(config.node().value()).start(config, new KvStateMachine()))
+        .startAll();
+    assertThat(increment("n1")).isEqualTo(1);
+    try (KvClient store = Await.value(KvClient.open(group.node("n1").log()))) {
+      Await.value(store.put("in a snapshot", SECRET));
+      awaitReady();
+      group.nodes().forEach(node -> Await.value(node.takeSnapshot()));
+      Await.value(store.put("in the log", SECRET));
+    }
+  }
+
+  private void awaitReady() {
+    Await.until(
+        "all replicas are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
+  }
+
+  private QuorateHost host(String name) {
+    return hosts.computeIfAbsent(name, unused -> new QuorateHost());
+  }
+
+  private Map<NodeId, String> destroy(String name) {
+    return host(name).destroy(group.config(name));
+  }
+
+  private CliResult run(String... arguments) {
+    List<String> all = new ArrayList<>(List.of("admin"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--config", group.config()));
+    return CliResult.run(all.toArray(String[]::new));
+  }
+
+  private long increment(String name) {
+    Await.until(name + " is ready", group.node(name)::isReady);
+    try (KvClient store = Await.value(KvClient.open(group.node(name).log()))) {
+      return Await.value(store.increment("count", 1));
+    }
+  }
+
+  private void assertNoSecret() {
+    // A running successor may replace a file while it is read.
+    Await.untilAsserted(() -> assertThatCode(this::searchFiles).doesNotThrowAnyException());
+  }
+
+  private void searchFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (file.startsWith(directory.resolve("data"))
+            || file.startsWith(directory.resolve("bucket"))) {
+          assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).contains(SECRET))
+              .as("%s has old data", file)
+              .isFalse();
+        }
+      }
+    }
+  }
+}

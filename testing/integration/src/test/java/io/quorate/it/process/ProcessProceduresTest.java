@@ -1,0 +1,422 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorate.node.ClientSettings;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.TestProcess;
+import io.quorate.sim.operator.Procedure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs each {@link Procedure} with real processes and the command line, one after another on the
+ * same group. A client stays connected, and checks a counter after each one.
+ */
+@Tag("slow")
+@Timeout(900)
+@ResourceLock(MultiProcessCluster.CPU)
+final class ProcessProceduresTest {
+  private final SortedMap<String, String> members = new TreeMap<>();
+  private final Map<String, TestProcess> running = new TreeMap<>();
+  private final List<TestProcess> started = new ArrayList<>();
+  @TempDir private Path directory;
+  private Path site;
+  private String backend;
+  private QuorateClient client;
+  private int names;
+  private int prefixes;
+  private long count;
+
+  @AfterEach
+  void killAll() {
+    client.close();
+    started.forEach(TestProcess::kill);
+    started.forEach(TestProcess::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void everyProcedureWorks(String tested) throws IOException {
+    backend = tested;
+    site = Files.createTempDirectory(directory, "site");
+    while (members.size() < 3) {
+      members.put("n" + ++names, FreePorts.address());
+    }
+    startAll();
+    client = connect();
+    for (Procedure procedure : Procedure.values()) {
+      if (procedure.backends().contains(tested)) {
+        assertThatCode(
+                () -> {
+                  follow(procedure);
+                  verify();
+                })
+            .as("%s", procedure)
+            .doesNotThrowAnyException();
+      }
+    }
+  }
+
+  private void follow(Procedure procedure) throws IOException {
+    String first = members.firstKey();
+    switch (procedure) {
+      case RESTART -> {
+        stopAll();
+        startAll();
+      }
+      // RollingUpgradeTest repeats this with the jars of the releases.
+      case ROLLING_UPGRADE -> {
+        for (String node : members.keySet()) {
+          stop(node);
+          startAll();
+        }
+      }
+      case TRANSFER_LEADERSHIP -> run("admin", "transfer");
+      case FULL_DISK -> freeFullDisk(first);
+      case ADD_MEMBER -> add();
+      case ADD_LEARNER -> remove(add("--learner"));
+      case REMOVE_MEMBER -> remove(first);
+      case REPLACE_MACHINE -> replace(first);
+      case MOVE_MEMBER -> {
+        stop(first);
+        members.put(first, FreePorts.address());
+        start(first, "--join", members.get(first));
+        announce(first);
+      }
+      case MOVE_GROUP -> {
+        stopAll();
+        startAtNewAddresses();
+        members.keySet().forEach(this::announce);
+      }
+      case COPY_GROUP -> copyGroup(true);
+      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> copyGroup(false);
+      case RESTORE_COPIES -> restoreCopies(true);
+      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> restoreCopies(false);
+      case LOST_DISK -> recoverLostDisk(first);
+      case SECOND_GROUP -> mountOriginalDisks();
+      case LOST_MAJORITY -> {
+        force(first);
+        members.keySet().retainAll(List.of(first));
+        add("--force");
+        add();
+      }
+      case READMIT -> readmit(first);
+      case RESTORE_BACKUP -> restoreBackup();
+      case SWITCH_TO_DISKS -> switchAndBack(Procedure.otherDiskBackend(backend));
+      case SWITCH_TO_S3 -> switchAndBack("s3");
+      case DESTROY -> destroy(first);
+    }
+  }
+
+  private void verify() throws IOException {
+    writeFile();
+    awaitHealthy();
+    assertThat(increment(client)).isEqualTo(++count);
+    awaitHealthy();
+  }
+
+  private void awaitHealthy() {
+    Await.untilAsserted(() -> run("status"));
+  }
+
+  private static long increment(QuorateClient through) {
+    try (KvClient store = Await.value(KvClient.open(through.log()))) {
+      return Await.value(store.increment("count", 1));
+    }
+  }
+
+  /** Runs a replica on a small file system in its own mount namespace, and fills that. */
+  private void freeFullDisk(String node) throws IOException {
+    stop(node);
+    Path saved = moveAside(node);
+    Files.createDirectory(data(node));
+    String mount =
+        "mount -t tmpfs -o size=160m none \"$1\" && cp -r \"$0\"/. \"$1\" && shift && exec \"$@\"";
+    TestProcess process =
+        track(
+            node,
+            QuorateJvm.serve(file(), node)
+                .wrapper(
+                    "unshare", "-rm", "sh", "-c", mount, saved.toString(), data(node).toString()));
+    process.awaitLine(QuorateJvm.READY);
+    Path filler = Path.of("/proc/" + process.pid() + "/root" + data(node), "filler");
+    TestProcess.command("sh", "-c", "cat /dev/zero > \"$0\"; true", filler.toString()).run();
+    Await.untilAsserted(() -> {
+      assertThat(increment(client)).isEqualTo(++count);
+      assertThat(CliResult.run("status", "--config", file().toString()).out()).contains("full");
+    });
+    Files.delete(filler);
+    verify();
+    recoverLostDisk(node); // The file system ends with the process.
+  }
+
+  private String join() {
+    String node = "n" + ++names;
+    members.put(node, FreePorts.address());
+    start(node, "--join", members.get(node));
+    return node;
+  }
+
+  private String add(String... options) {
+    String node = join();
+    if (usesDisks()) {
+      run(
+          Stream.concat(
+                  Stream.of("admin", "add", node + "=" + members.get(node)), Stream.of(options))
+              .toArray(String[]::new));
+    }
+    running.get(node).awaitLine(QuorateJvm.READY);
+    return node;
+  }
+
+  private void remove(String node) {
+    members.remove(node);
+    if (usesDisks()) {
+      run("admin", "remove", node);
+      running.remove(node).awaitSuccess();
+    } else {
+      stop(node);
+    }
+  }
+
+  private void replace(String old) {
+    if (!usesDisks()) {
+      add();
+      remove(old);
+      return;
+    }
+    String node = join();
+    run("admin", "replace", old, node + "=" + members.get(node));
+    members.remove(old);
+    running.remove(old).awaitSuccess();
+  }
+
+  private void announce(String node) {
+    if (usesDisks()) {
+      run("admin", "move", node, members.get(node));
+    }
+  }
+
+  private void startAtNewAddresses() throws IOException {
+    members.replaceAll((node, old) -> FreePorts.address());
+    startAll();
+    restartClient();
+  }
+
+  private void copyGroup(boolean withMembersFiles) throws IOException {
+    Path copy = takeCopies(withMembersFiles);
+    List<TestProcess> originals = List.copyOf(running.values());
+    long copied = count;
+    try (QuorateClient original = connect()) {
+      running.clear();
+      site = copy;
+      startAtNewAddresses();
+      verify();
+      members.keySet().forEach(this::announce);
+      assertThat(increment(original)).isEqualTo(copied + 1);
+      assertThat(MultiProcessCluster.reports(original).values())
+          .hasSize(3)
+          .allMatch(report -> report.stopReason().isEmpty());
+    }
+    originals.forEach(TestProcess::kill);
+  }
+
+  private void restoreCopies(boolean withMembersFiles) throws IOException {
+    Path copy = takeCopies(withMembersFiles);
+    increment(client);
+    stopAll();
+    site = copy;
+    startAll();
+    restartClient();
+  }
+
+  private Path takeCopies(boolean withMembersFiles) throws IOException {
+    stopAll();
+    Path copy = Files.createTempDirectory(directory, "site");
+    for (String node : members.keySet()) {
+      Path target = copy.resolve(site.relativize(data(node)));
+      Directories.copy(data(node), target);
+      if (!withMembersFiles) {
+        Files.delete(target.resolve("members"));
+      }
+    }
+    startAll();
+    return copy;
+  }
+
+  private void recoverLostDisk(String node) throws IOException {
+    moveAside(node);
+    if (usesDisks()) {
+      run("recover", "--lost-disk", "--node", node);
+    }
+    startAll();
+  }
+
+  private void mountOriginalDisks() throws IOException {
+    Map<String, Path> originals = new TreeMap<>();
+    for (String node : members.headMap(members.lastKey()).keySet()) {
+      originals.put(node, moveAside(node));
+    }
+    awaitExclusions(List.copyOf(originals.keySet()));
+    for (String node : originals.keySet()) {
+      moveAside(node);
+      Files.move(originals.get(node), data(node));
+    }
+    startAll();
+  }
+
+  private void awaitExclusions(List<String> nodes) {
+    nodes.forEach(this::start);
+    Await.untilAsserted(
+        () -> assertThat(nodes).allMatch(node -> running.get(node).output().contains("excluded")));
+  }
+
+  private void force(String survivor) {
+    stopAll();
+    run("recover", "--force-members", survivor, "--yes");
+    start(survivor).awaitLine(QuorateJvm.READY);
+  }
+
+  private void readmit(String survivor) throws IOException {
+    List<String> others = members.keySet().stream().filter(node -> !node.equals(survivor)).toList();
+    force(survivor);
+    awaitExclusions(others);
+    stopAll();
+    for (String node : others) {
+      run("recover", "--readmit", "--node", node, "--yes");
+      start(node);
+    }
+    recoverLostDisk(survivor);
+    restartClient();
+  }
+
+  private void restoreBackup() throws IOException {
+    String backup = directory.resolve("backup").toString();
+    run("admin", "backup", "--to", backup);
+    stopAll();
+    site = Files.createTempDirectory(directory, "site");
+    prefixes++;
+    writeFile();
+    run("admin", "restore", backup);
+    startAll();
+  }
+
+  private void switchAndBack(String other) throws IOException {
+    for (String target : List.of(other, backend)) {
+      prefixes++;
+      writeFile();
+      run("admin", "switch-backend", "--to", target, "--yes");
+      backend = target;
+      verify();
+    }
+  }
+
+  private void destroy(String absent) throws IOException {
+    running.remove(absent).kill();
+    run("admin", "destroy", "--yes");
+    running
+        .values()
+        .forEach(process -> assertThat(process.awaitSuccess()).contains("has deleted its files"));
+    running.clear();
+    run("admin", "destroy", "--node", absent, "--yes");
+    count = 0;
+    startAll();
+  }
+
+  private Path moveAside(String node) throws IOException {
+    if (running.containsKey(node)) {
+      running.remove(node).kill();
+    }
+    return Files.move(data(node), Files.createTempDirectory(directory, "aside").resolve(node));
+  }
+
+  private void startAll() throws IOException {
+    writeFile();
+    members.keySet().stream().filter(node -> !running.containsKey(node)).forEach(this::start);
+    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
+  }
+
+  private TestProcess start(String node, String... options) {
+    return track(node, QuorateJvm.serve(file(), node, options));
+  }
+
+  private TestProcess track(String node, TestProcess.Builder builder) {
+    started.add(builder.start());
+    running.put(node, started.getLast());
+    return started.getLast();
+  }
+
+  private void stopAll() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+  }
+
+  private void stop(String node) {
+    running.remove(node).terminate().awaitSuccess();
+  }
+
+  private void restartClient() {
+    client.close();
+    client = connect();
+  }
+
+  private QuorateClient connect() {
+    return QuorateClient.connect(
+        GroupConfig.load(file(), Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
+  }
+
+  private void run(String... arguments) {
+    CliResult result =
+        CliResult.run(
+            Stream.concat(Stream.of(arguments), Stream.of("--config", file().toString()))
+                .toArray(String[]::new));
+    assertThat(result.code()).as("%s", result).isZero();
+  }
+
+  private void writeFile() throws IOException {
+    StringBuilder text = new StringBuilder("quorate {\n");
+    members.forEach(
+        (node, address) -> text.append("members.%s = \"%s\"\n".formatted(node, address)));
+    text.append("group = orders, backend = %s, data-dir = \"%s\"\n".formatted(backend, site));
+    text.append(
+        "s3 { store = folder, folder = \"%s\", prefix = p%d }}"
+            .formatted(directory.resolve("bucket"), prefixes));
+    // A process may be reading the file.
+    Files.move(
+        Files.writeString(site.resolve("draft"), text), file(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private Path file() {
+    return site.resolve("quorate.conf");
+  }
+
+  private Path data(String node) {
+    return site.resolve("orders").resolve(node);
+  }
+
+  private boolean usesDisks() {
+    return !backend.equals("s3");
+  }
+}
