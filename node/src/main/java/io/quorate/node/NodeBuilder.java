@@ -42,6 +42,7 @@ public final class NodeBuilder {
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
   private final List<Lead.Duty> leaderTasks = new ArrayList<>();
   private @Nullable CommandTracer tracer;
+  private @Nullable QuorateRuntime runtime;
 
   NodeBuilder(QuorateConfig config, StateMachine stateMachine) {
     this.config = Objects.requireNonNull(config, "config");
@@ -156,13 +157,21 @@ public final class NodeBuilder {
     return this;
   }
 
+  /** Runs the replica in the given runtime, instead of its host's or the shared one. */
+  public NodeBuilder runtime(QuorateRuntime runtime) {
+    this.runtime = Objects.requireNonNull(runtime, "runtime");
+    return this;
+  }
+
   /** Starts the replica. See {@link QuorateNode#start(QuorateConfig, StateMachine)}. */
   public QuorateNode start() {
-    return start(UnaryOperator.identity(), UnaryOperator.identity());
+    return start(QuorateRuntime.shared(), UnaryOperator.identity(), UnaryOperator.identity());
   }
 
   QuorateNode start(
-      UnaryOperator<StorageEngine> storageDecorator, UnaryOperator<Network> networkDecorator) {
+      QuorateRuntime defaultRuntime,
+      UnaryOperator<StorageEngine> storageDecorator,
+      UnaryOperator<Network> networkDecorator) {
     ReplicaPlugins configured = ReplicaPlugins.of(config);
     ReplicaPlugins plugins =
         configured.with(
@@ -171,7 +180,13 @@ public final class NodeBuilder {
             configured.objects(),
             networkDecorator.apply(configured.network()));
     ApplicationComponents application = application();
-    QuorateNode node = new QuorateNode(config, plugins, new SystemClock(), () -> application);
+    QuorateNode node =
+        new QuorateNode(
+            config,
+            plugins,
+            new SystemClock(),
+            Objects.requireNonNullElse(runtime, defaultRuntime),
+            () -> application);
     node.start();
     return node;
   }

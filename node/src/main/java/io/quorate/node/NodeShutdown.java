@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.SharedTimer;
@@ -12,14 +13,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /** Runs the steps of a shutdown that can hang on a disk, and limits the caller's wait for them. */
 record NodeShutdown(QuorateConfig config, ReplicaContext context) {
-  private static final Executor THREADS = ThreadPools.cached("quorate-close");
+  private static final ProcessResource<ExecutorService> THREADS =
+      ProcessResource.cached("quorate-close");
 
   /**
    * Applies if the shorter timeouts of a graceful shutdown cannot fire, because its thread hangs.
@@ -70,7 +72,7 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
 
   private static boolean await(CompletableFuture<Boolean> closed, Duration timeout) {
     CompletableFuture<Boolean> outcome = closed.copy();
-    Future<?> timer = SharedTimer.schedule(timeout.toNanos(), () -> outcome.complete(false));
+    Future<?> timer = SharedTimer.get().schedule(timeout.toNanos(), () -> outcome.complete(false));
     try {
       return outcome.join();
     } catch (CompletionException e) {
@@ -91,10 +93,12 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
   /** Runs a blocking step on another thread. */
   void executeLater(Runnable step) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    THREADS.execute(() -> {
-      ThreadPools.setContext("quorate-close", loader);
-      context.run(step);
-    });
+    THREADS
+        .get()
+        .execute(() -> {
+          ThreadPools.setContext("quorate-close", loader);
+          context.run(step);
+        });
   }
 
   private Logger log() {

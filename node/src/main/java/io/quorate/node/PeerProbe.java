@@ -11,7 +11,7 @@ import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.recovery.LostDiskRecovery.Reply;
-import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
@@ -32,7 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,8 @@ final class PeerProbe implements StartupProbe {
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
-  private static final Executor THREADS = ThreadPools.cached("quorate-probe");
+  private static final ProcessResource<ExecutorService> THREADS =
+      ProcessResource.cached("quorate-probe");
 
   private final QuorateConfig config;
   private final ReplicaPlugins plugins;
@@ -74,7 +75,7 @@ final class PeerProbe implements StartupProbe {
     // Send both queries concurrently, so that an unreachable peer causes only one timeout.
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
-                () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS)
+                () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS.get())
             .exceptionally(failure -> Optional.empty());
     SortedMap<NodeId, List<NodeId>> members =
         queryAll(

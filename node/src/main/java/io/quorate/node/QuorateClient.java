@@ -20,6 +20,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.backup.Waits;
@@ -61,16 +62,29 @@ public final class QuorateClient implements AutoCloseable {
 
   private final GroupConfig group;
   private final Network network;
+  private final ProcessResources resources;
   private final MemberLocator directory;
   private final LogClient log;
   private final Duration callTimeout;
 
-  QuorateClient(GroupConfig group, Network network, Clock clock, ClientOptions options) {
-    this(group, group.members().keySet(), network, clock, options);
+  QuorateClient(
+      GroupConfig group,
+      Network network,
+      Clock clock,
+      QuorateRuntime runtime,
+      ClientOptions options) {
+    this(group, group.members().keySet(), network, clock, runtime, options);
   }
 
   private QuorateClient(
-      GroupConfig group, Set<NodeId> named, Network network, Clock clock, ClientOptions options) {
+      GroupConfig group,
+      Set<NodeId> named,
+      Network network,
+      Clock clock,
+      QuorateRuntime runtime,
+      ClientOptions options) {
+    runtime.requireOpen();
+    this.resources = runtime.resources();
     this.group = group;
     this.network = network;
     this.callTimeout = options.timeout();
@@ -79,15 +93,16 @@ public final class QuorateClient implements AutoCloseable {
             group.group(),
             NetworkConnector.toText(group.members()),
             named,
-            new NetworkConnector(group.group(), network));
+            new NetworkConnector(group.group(), network, resources));
     this.log =
         LogClient.start(
             directory,
             clock,
-            new ThreadHost(clock),
+            resources.call(() -> new ThreadHost(clock)),
             options,
             new SecureRandom(),
             new JvmClientPlatform());
+    runtime.register(log);
   }
 
   /**
@@ -99,8 +114,14 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Like {@link #connect(GroupConfig)}, with custom timeouts and callbacks. */
   public static QuorateClient connect(GroupConfig group, ClientSettings settings) {
+    return connect(group, settings, QuorateRuntime.shared());
+  }
+
+  /** Like {@link #connect(GroupConfig, ClientSettings)}, in the given runtime. */
+  public static QuorateClient connect(
+      GroupConfig group, ClientSettings settings, QuorateRuntime runtime) {
     return new QuorateClient(
-        group, network(group.transport()), new SystemClock(), settings.options());
+        group, network(group.transport()), new SystemClock(), runtime, settings.options());
   }
 
   /**
@@ -209,7 +230,8 @@ public final class QuorateClient implements AutoCloseable {
     // Prefer the addresses at which replicas were just reached to those that they advertise.
     members.putAll(reached);
     var group = new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
-    return new QuorateClient(group, reached.keySet(), network, new SystemClock(), options);
+    return new QuorateClient(
+        group, reached.keySet(), network, new SystemClock(), QuorateRuntime.shared(), options);
   }
 
   /**
@@ -228,8 +250,8 @@ public final class QuorateClient implements AutoCloseable {
     group
         .members()
         .forEach((node, address) -> {
-          RemoteReplica named = network.connect(group.group(), address);
-          RemoteReplica any = network.connect(null, address);
+          RemoteReplica named = resources.call(() -> network.connect(group.group(), address));
+          RemoteReplica any = resources.call(() -> network.connect(null, address));
           asked.addAll(List.of(named, any));
           // Several groups may share the port. Ask which one runs there only if ours does not.
           long deadlineNanos = System.nanoTime() + GROUP_CHECK_TIMEOUT.toNanos();

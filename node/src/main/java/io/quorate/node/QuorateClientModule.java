@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import com.google.inject.Injector;
 import com.google.inject.Key;
 import com.google.inject.PrivateModule;
 import com.google.inject.Provider;
@@ -63,9 +64,16 @@ public final class QuorateClientModule extends PrivateModule {
     keys.expose(binder(), Clock.class).toInstance(new SystemClock());
 
     Provider<Network> network = getProvider(keys.of(Network.class));
+    Provider<Injector> injector = getProvider(Injector.class);
     Provider<Clock> clock = getProvider(keys.of(Clock.class));
     keys.expose(binder(), QuorateClient.class)
-        .toProvider(() -> new QuorateClient(group, network.get(), clock.get(), settings.options()))
+        .toProvider(() ->
+            new QuorateClient(
+                group,
+                network.get(),
+                clock.get(),
+                QuorateRuntime.boundIn(injector.get()),
+                settings.options()))
         .in(Scopes.SINGLETON);
 
     Provider<QuorateClient> client = getProvider(keys.of(QuorateClient.class));

@@ -3,30 +3,29 @@
 package io.quorate.node;
 
 import com.google.inject.Inject;
+import com.google.inject.Injector;
 import com.google.inject.Singleton;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.runtime.WorkerPool;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 public final class QuorateHost implements AutoCloseable {
-  private static final int CLOSING_THREADS = 32;
 
   private sealed interface State {}
 
@@ -61,10 +59,26 @@ public final class QuorateHost implements AutoCloseable {
   private final Map<GroupId, State> groups = new ConcurrentHashMap<>();
   private final Set<GroupId> locked = new HashSet<>(); // Guarded by itself.
   private volatile boolean closed;
+  private volatile QuorateRuntime runtime;
 
-  /** Creates a host without groups. */
+  /** Creates a host without groups, in the shared runtime. */
   @Inject
-  public QuorateHost() {}
+  public QuorateHost() {
+    this(QuorateRuntime.shared());
+  }
+
+  /** Creates a host whose groups use the given runtime. Closing the host does not close that. */
+  public QuorateHost(QuorateRuntime runtime) {
+    this.runtime = Objects.requireNonNull(runtime, "runtime");
+  }
+
+  /** Lets Guice supply the runtime, without requiring one from other injectors. */
+  @com.google.inject.Inject
+  void useBoundRuntime(Injector injector) {
+    if (runtime.equals(QuorateRuntime.shared())) {
+      runtime = QuorateRuntime.boundIn(injector);
+    }
+  }
 
   /**
    * Starts a replica like {@link QuorateNode#start(QuorateConfig, StateMachine)}. If that fails,
@@ -93,7 +107,8 @@ public final class QuorateHost implements AutoCloseable {
       remove(group);
       groups.put(group, new Starting(config));
       try {
-        QuorateNode node = replica.start();
+        QuorateNode node =
+            replica.start(runtime, UnaryOperator.identity(), UnaryOperator.identity());
         var state = new Running(node);
         groups.put(group, state);
         node.destroyer().onDestroyed(() -> groups.remove(group, state));
@@ -210,6 +225,11 @@ public final class QuorateHost implements AutoCloseable {
    *     damaged
    */
   public SortedMap<NodeId, String> destroy(QuorateConfig config) {
+    runtime.requireOpen();
+    return runtime.resources().call(() -> destroyGroup(config));
+  }
+
+  private SortedMap<NodeId, String> destroyGroup(QuorateConfig config) {
     GroupId group = config.group();
     lock(group);
     try {
@@ -277,13 +297,7 @@ public final class QuorateHost implements AutoCloseable {
       all = new HashSet<>(locked);
       all.addAll(groups.keySet());
     }
-    // Groups on a hung disk must not use up their timeouts one after another.
-    Executor pool = new WorkerPool("quorate-close", CLOSING_THREADS, Duration.ofSeconds(10));
-    CompletableFuture.allOf(
-            all.stream()
-                .map(group -> CompletableFuture.runAsync(() -> stop(group), pool))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
+    runtime.closeAll(all, this::stop);
   }
 
   private void listAsFailed(

@@ -85,6 +85,7 @@ public final class QuorateNode implements AutoCloseable {
   private final ReplicaPlugins plugins;
   private final NodeShutdown shutdown;
   private final Clock clock;
+  private final QuorateRuntime runtime;
   private final Supplier<ApplicationComponents> application;
   private final BackupHealth backups = new BackupHealth();
   private final Set<Runnable> backendListeners = new CopyOnWriteArraySet<>();
@@ -120,11 +121,13 @@ public final class QuorateNode implements AutoCloseable {
       QuorateConfig config,
       ReplicaPlugins plugins,
       Clock clock,
+      QuorateRuntime runtime,
       Supplier<ApplicationComponents> application) {
     this.config = config;
     this.plugins = plugins;
     this.backend = config.backend();
     this.clock = clock;
+    this.runtime = runtime;
     this.application = application;
     this.context = ReplicaContext.of(config.group(), config.node());
     this.shutdown = new NodeShutdown(config, context);
@@ -168,7 +171,8 @@ public final class QuorateNode implements AutoCloseable {
       StateMachine stateMachine,
       UnaryOperator<StorageEngine> disk,
       UnaryOperator<Network> networkDecorator) {
-    return new NodeBuilder(config, stateMachine).start(disk, networkDecorator);
+    return new NodeBuilder(config, stateMachine)
+        .start(QuorateRuntime.shared(), disk, networkDecorator);
   }
 
   /**
@@ -181,7 +185,8 @@ public final class QuorateNode implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException(config.node() + " is already started");
     }
-    context.run(this::startReplica);
+    runtime.register(this);
+    runtime.resources().run(context.wrap(this::startReplica));
   }
 
   private void startReplica() {
@@ -259,7 +264,7 @@ public final class QuorateNode implements AutoCloseable {
     List<Lead.Duty> duties = new ArrayList<>(roles.leaderTasks());
     duties.add(
         new ScheduledBackupTask(
-            config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
+            runtime, config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
     return new RoleNotifier.Callbacks(roles.listeners(), duties);
   }
 
@@ -289,7 +294,7 @@ public final class QuorateNode implements AutoCloseable {
         MemberLocator.embedded(
             config.group(),
             NetworkConnector.toText(environment().addresses()),
-            new NetworkConnector(config.group(), plugins.network()),
+            new NetworkConnector(config.group(), plugins.network(), runtime.resources()),
             expected,
             config.node(),
             replica.gateway()),
@@ -529,8 +534,12 @@ public final class QuorateNode implements AutoCloseable {
   public synchronized void close() {
     RunningReplica stopping = running;
     if (stopping != null) {
-      FileDescriptors.withoutWaiting(config.dataDirectory(), () -> shutDown(stopping));
+      runToStop(() -> shutDown(stopping));
     }
+  }
+
+  private void runToStop(Runnable steps) {
+    runtime.resources().run(() -> FileDescriptors.withoutWaiting(config.dataDirectory(), steps));
   }
 
   private void shutDown(RunningReplica stopping) {
@@ -550,8 +559,10 @@ public final class QuorateNode implements AutoCloseable {
   public synchronized void abort() {
     RunningReplica stopping = running;
     if (stopping != null) {
-      stopping.network().close();
-      FileDescriptors.withoutWaiting(config.dataDirectory(), () -> stop(stopping));
+      runToStop(() -> {
+        stopping.network().close();
+        stop(stopping);
+      });
     }
   }
 
@@ -561,7 +572,7 @@ public final class QuorateNode implements AutoCloseable {
     if (!destroying) {
       destroying = true;
       stopping.replica().haltAsDestroyed();
-      stopReplica(stopping, stopping.environment()::closeFiles);
+      runToStop(() -> stopReplica(stopping, stopping.environment()::closeFiles));
     }
   }
 

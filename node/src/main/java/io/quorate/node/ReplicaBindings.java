@@ -78,8 +78,13 @@ final class ReplicaBindings extends PrivateModule {
     // The node resolves the application's components only when it starts, so handlers, listeners
     // and tasks can inject the node and its logs without a dependency cycle.
     keys.expose(binder(), QuorateNode.class)
-        .toProvider(
-            () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
+        .toProvider(() ->
+            new QuorateNode(
+                config.get(),
+                plugins.get(),
+                clock.get(),
+                QuorateRuntime.boundIn(injector.get()),
+                application::get))
         .asEagerSingleton();
 
     if (bindsLogsAndClock) {

@@ -9,6 +9,7 @@ import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.plugin.StartException;
+import io.quorate.node.replica.StateMachineNameFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -47,6 +48,21 @@ public record ResultAcceptance(boolean running, long index) {
         return acceptState(config);
       }
       throw e;
+    }
+  }
+
+  /** Corrects the name of the state machine that a stopped replica has recorded. */
+  public static void acceptName(QuorateConfig config, String name) throws IOException {
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
+    StoppedReplica.requireExists(config, plugins);
+    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+      SmallFile file = replica.files().stateMachineName();
+      if (file == null || !replica.files().snapshots().found().isEmpty()) {
+        throw new IOException(
+            "the name cannot be changed, because snapshots record it. Override StateMachine.name()"
+                + " instead");
+      }
+      file.replace(StateMachineNameFile.encode(name));
     }
   }
 

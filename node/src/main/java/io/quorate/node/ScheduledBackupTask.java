@@ -48,6 +48,7 @@ final class ScheduledBackupTask implements Lead.Duty {
    */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(2);
 
+  private final QuorateRuntime runtime;
   private final GroupConfig group;
   private final BackupSchedule schedule;
   private final BackupHealth health;
@@ -55,11 +56,13 @@ final class ScheduledBackupTask implements Lead.Duty {
   private int othersReported;
 
   ScheduledBackupTask(
+      QuorateRuntime runtime,
       GroupConfig group,
       BackupSchedule schedule,
       BackupHealth health,
       Supplier<GroupIdentity> groupId) {
     this.groupId = groupId;
+    this.runtime = runtime;
     this.group = group;
     this.schedule = schedule;
     this.health = health;
@@ -106,7 +109,7 @@ final class ScheduledBackupTask implements Lead.Duty {
         return left;
       }
       String name = group.group() + "-" + TIME.format(now) + SUFFIX;
-      try (QuorateClient client = QuorateClient.connect(group)) {
+      try (QuorateClient client = QuorateClient.connect(group, ClientSettings.DEFAULT, runtime)) {
         var manifest = Backups.take(client, groupId.get(), store, name, BackupProgress.NONE);
         LOG.info(
             "wrote backup {} (last slot: {}, size: {} bytes)",

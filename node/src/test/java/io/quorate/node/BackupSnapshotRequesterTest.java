@@ -98,7 +98,11 @@ class BackupSnapshotRequesterTest {
     var group = GroupConfig.load(file, Map.of());
     try (var client =
         new QuorateClient(
-            group, new SlowReplica(latency), new SystemClock(), ClientOptions.DEFAULT)) {
+            group,
+            new SlowReplica(latency),
+            new SystemClock(),
+            QuorateRuntime.shared(),
+            ClientOptions.DEFAULT)) {
       return BackupSnapshotRequester.of(client).candidates();
     }
   }

@@ -18,11 +18,15 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
+import io.quorate.core.sleep.CongestionDetector;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -30,9 +34,8 @@ import java.util.logging.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The I/O threads shared by all servers and clients in this process. They are daemon threads that
- * are created on first use and live until the process exits. This module's callbacks run on them
- * and must not block.
+ * The I/O threads shared by all servers and clients of a {@link ProcessResources}. They are daemon
+ * threads that are created on first use. This module's callbacks run on them and must not block.
  */
 public final class EventLoops {
   private static final int BATCH_SIZE = 64;
@@ -51,6 +54,10 @@ public final class EventLoops {
   private static final Logger STREAM_LOGGER =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
 
+  private static final ProcessResource<EventLoops> INSTANCE =
+      new ProcessResource<>(EventLoops::create, EventLoops::shutDown);
+
+  private final CongestionDetector congestion = new CongestionDetector();
   private final EventLoopGroup group;
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
@@ -59,7 +66,8 @@ public final class EventLoops {
   // only since version 1.83.
   @SuppressWarnings("deprecation")
   private EventLoops(int threads) {
-    DefaultThreadFactory factory = new DefaultThreadFactory("quorate-grpc", true);
+    ThreadFactory factory =
+        ProcessResources.current().own(new DefaultThreadFactory("quorate-grpc", true));
     if (Epoll.isAvailable()) {
       group = new EpollEventLoopGroup(threads, factory);
       channelType = EpollSocketChannel.class;
@@ -71,9 +79,9 @@ public final class EventLoops {
     }
   }
 
-  /** Returns the process-wide instance. */
-  public static EventLoops shared() {
-    return InstanceHolder.INSTANCE;
+  /** Returns the loops of the current owner. */
+  public static EventLoops get() {
+    return INSTANCE.get();
   }
 
   /**
@@ -84,6 +92,11 @@ public final class EventLoops {
     return channelType == EpollSocketChannel.class
         ? Map.of(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
         : Map.of();
+  }
+
+  /** Returns the detector for the connections that share these threads. */
+  public CongestionDetector congestion() {
+    return congestion;
   }
 
   /** Returns the event loop group, for gRPC's builders. */
@@ -145,7 +158,9 @@ public final class EventLoops {
 
   /** Runs a short task on the caller's event loop after a delay. */
   public void scheduleHere(Runnable task, long delayNanos) {
-    var unused = currentOrAll().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    if (!group.isShuttingDown()) {
+      var unused = currentOrAll().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
   }
 
   /**
@@ -186,35 +201,28 @@ public final class EventLoops {
     return group.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /**
-   * Lazily initializes the shared instance. It first sets Netty's native library properties,
-   * because Netty reads them only once.
-   */
-  private static final class InstanceHolder {
-    static final EventLoops INSTANCE;
-
-    static {
-      if (!canLoadNativeWithoutWarning()) {
-        // Keep Netty from loading its native libraries, which would trigger JVM warnings.
-        setIfAbsent(SHADED + "transport.noNative");
-        setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
-      }
-      if (CONNECTION_LOGGER.getLevel() == null) {
-        CONNECTION_LOGGER.setLevel(Level.WARNING);
-      }
-      if (STREAM_LOGGER.getFilter() == null) {
-        STREAM_LOGGER.setFilter(entry ->
-            !(entry.getThrown() instanceof Http2Exception e
-                && e.error() == Http2Error.STREAM_CLOSED));
-      }
-      int processors = Runtime.getRuntime().availableProcessors();
-      INSTANCE = new EventLoops(Math.clamp(processors / 2, 2, 4));
+  /** Sets Netty's native library properties first, because Netty reads them only once. */
+  private static EventLoops create() {
+    if (!canLoadNativeWithoutWarning()) {
+      // Keep Netty from loading its native libraries, which would trigger JVM warnings.
+      setIfAbsent(SHADED + "transport.noNative");
+      setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
     }
+    if (CONNECTION_LOGGER.getLevel() == null) {
+      CONNECTION_LOGGER.setLevel(Level.WARNING);
+    }
+    if (STREAM_LOGGER.getFilter() == null) {
+      STREAM_LOGGER.setFilter(entry ->
+          !(entry.getThrown() instanceof Http2Exception e
+              && e.error() == Http2Error.STREAM_CLOSED));
+    }
+    int processors = ProcessResources.current().processors();
+    return new EventLoops(Math.clamp(processors / 2, 2, 4));
+  }
 
-    private static void setIfAbsent(String property) {
-      if (System.getProperty(property) == null) {
-        System.setProperty(property, "true");
-      }
+  private static void setIfAbsent(String property) {
+    if (System.getProperty(property) == null) {
+      System.setProperty(property, "true");
     }
   }
 

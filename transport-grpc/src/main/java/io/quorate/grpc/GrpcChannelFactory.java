@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.core.runtime.ThreadPools;
 import java.net.IDN;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -58,7 +59,7 @@ public final class GrpcChannelFactory {
       int messageBytesMax,
       Consumer<ManagedChannel> onOpened,
       Consumer<Status> onFailure) {
-    EventLoopGroup loop = EventLoops.shared().currentOrAll();
+    EventLoopGroup loop = EventLoops.get().currentOrAll();
     Runnable work =
         () -> {
           ManagedChannel channel = null;
@@ -82,7 +83,7 @@ public final class GrpcChannelFactory {
       return;
     }
     try {
-      Thread.ofPlatform().daemon().name("quorate-connect").start(work);
+      ThreadPools.factory("quorate-connect").newThread(work).start();
     } catch (OutOfMemoryError e) {
       // The JVM throws this error if it cannot create another thread.
       onFailure.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
@@ -96,7 +97,7 @@ public final class GrpcChannelFactory {
       @Nullable TlsFiles tls,
       @Nullable BearerToken token,
       int messageBytesMax) {
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     ChannelCredentials credentials =
         tls == null ? InsecureChannelCredentials.create() : tls.channelCredentials();
     NettyChannelBuilder builder =

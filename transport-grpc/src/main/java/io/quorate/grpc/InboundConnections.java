@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ThreadPools;
 import java.net.SocketAddress;
 import java.util.HashSet;
@@ -47,7 +48,8 @@ public final class InboundConnections extends ServerTransportFilter {
   private static final long MEASURE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long WARN_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long ACCEPT_RETRY_MILLIS = 100;
-  private static final Executor WORKER = ThreadPools.bounded("quorate-connections", 1);
+  private static final ProcessResource<Executor> WORKER =
+      new ProcessResource<>(() -> ThreadPools.bounded("quorate-connections", 1));
   private static final InboundConnections PROCESS = new InboundConnections();
 
   private record Addresses(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
@@ -81,7 +83,7 @@ public final class InboundConnections extends ServerTransportFilter {
   /** Returns a factory of listening sockets whose connections count towards the limit. */
   public static ChannelFactory<ServerChannel> serverChannels() {
     var channels =
-        new ReflectiveChannelFactory<ServerChannel>(EventLoops.shared().serverChannelType());
+        new ReflectiveChannelFactory<ServerChannel>(EventLoops.get().serverChannelType());
     return () -> {
       ServerChannel channel = channels.newChannel();
       channel.pipeline().addFirst(PROCESS.new Acceptor());
@@ -193,7 +195,8 @@ public final class InboundConnections extends ServerTransportFilter {
       }
       measuredNanos = System.nanoTime();
       var unused =
-          CompletableFuture.runAsync(() -> limit = ConnectionBudget.measure(open.size()), WORKER)
+          CompletableFuture.runAsync(
+                  () -> limit = ConnectionBudget.measure(open.size()), WORKER.get())
               .whenCompleteAsync((measured, failure) -> evict(port), port.executor());
       port.channel().config().setAutoRead(false);
     }

@@ -12,7 +12,7 @@ final class EventLoopsTest {
   @Test
   void failureOfOneGroupDoesNotSkipTheOthers() {
     List<String> notified = new ArrayList<>();
-    EventLoops.shared()
+    EventLoops.get()
         .forEachInBatches(
             List.of("orders", "stock"),
             group -> {

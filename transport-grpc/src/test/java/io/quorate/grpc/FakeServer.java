@@ -44,7 +44,7 @@ public final class FakeServer implements AutoCloseable {
             }
           };
         });
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     try {
       server =
           NettyServerBuilder.forAddress(

@@ -51,7 +51,7 @@ final class ReloadingServerTlsContextTest {
   void start() throws Exception {
     files = TestCertificates.copy(earlier, directory);
     tls = new ReloadingServerTlsContext(files);
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

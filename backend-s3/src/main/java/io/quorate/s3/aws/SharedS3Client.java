@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ThreadPools;
 import java.net.URI;
 import java.time.Duration;
@@ -43,8 +44,10 @@ final class SharedS3Client {
    */
   private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Map<BucketConfig, SharedS3Client> OPEN = new ConcurrentHashMap<>();
+  private static final ProcessResource<Map<BucketConfig, SharedS3Client>> OPEN =
+      new ProcessResource<>(ConcurrentHashMap::new);
 
+  private final Map<BucketConfig, SharedS3Client> open = OPEN.get();
   private final BucketConfig bucketConfig;
   private final SdkEventLoopGroup eventLoopGroup;
   private final S3AsyncClient client;
@@ -58,7 +61,7 @@ final class SharedS3Client {
     eventLoopGroup =
         SdkEventLoopGroup.builder()
             .numberOfThreads(NETWORK_THREADS)
-            .threadFactory(Thread.ofPlatform().daemon().name("s3-network-", 0).factory())
+            .threadFactory(ThreadPools.factory("s3-network"))
             .build();
     try {
       client = buildClient(bucketConfig, eventLoopGroup);
@@ -70,18 +73,19 @@ final class SharedS3Client {
 
   /** Returns the client for a bucket. The caller must call {@link #release} exactly once. */
   static SharedS3Client acquire(BucketConfig bucketConfig) {
-    return OPEN.compute(
-        bucketConfig,
-        (key, known) -> {
-          SharedS3Client shared = known == null ? new SharedS3Client(key) : known;
-          shared.users++;
-          return shared;
-        });
+    return OPEN.get()
+        .compute(
+            bucketConfig,
+            (key, known) -> {
+              SharedS3Client shared = known == null ? new SharedS3Client(key) : known;
+              shared.users++;
+              return shared;
+            });
   }
 
   /** Closes the client if this was its last user. */
   void release() {
-    if (OPEN.compute(bucketConfig, (key, known) -> --users == 0 ? null : known) == null) {
+    if (open.compute(bucketConfig, (key, known) -> --users == 0 ? null : known) == null) {
       client.close();
       var unused = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }

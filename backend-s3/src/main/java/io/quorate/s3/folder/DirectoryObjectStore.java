@@ -6,6 +6,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.s3.request.InFlightRequests;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -49,7 +50,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     this.directory = directory;
     this.files = files;
     this.locks = locks;
-    ThreadFactory threads = Thread.ofPlatform().daemon().name("folder-", 0).factory();
+    ThreadFactory threads = ThreadPools.factory("folder");
     workers =
         new ThreadPoolExecutor(
             THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), threads);

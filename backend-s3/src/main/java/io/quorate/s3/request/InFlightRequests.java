@@ -6,7 +6,7 @@ import io.quorate.core.port.ObjectCounters;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.ProcessResource;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,10 +22,12 @@ public final class InFlightRequests {
   private static final ObjectResult CLOSED =
       new ObjectResult.Unclear("the store was closed before the request completed");
 
-  private static final ScheduledExecutorService TIMER = ThreadPools.timer("s3-timeout");
+  private static final ProcessResource<ScheduledExecutorService> TIMER =
+      ProcessResource.timer("s3-timeout");
 
   private final ConcurrentHashMap<Long, CompletableFuture<ObjectResult>> inFlight =
       new ConcurrentHashMap<>();
+  private final ScheduledExecutorService timer = TIMER.get();
   private final AtomicLong lastId = new AtomicLong();
   private final ObjectCounters counters = new ObjectCounters();
   private volatile boolean closed;
@@ -65,7 +67,7 @@ public final class InFlightRequests {
     return response;
   }
 
-  private static void scheduleTimeout(
+  private void scheduleTimeout(
       CompletableFuture<ObjectResult> response, TransferDeadline deadline) {
     Runnable check =
         () -> {
@@ -78,7 +80,7 @@ public final class InFlightRequests {
           }
         };
     var timeout =
-        TIMER.schedule(check, deadline.remainingNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
+        timer.schedule(check, deadline.remainingNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
     var unused = response.thenRun(() -> timeout.cancel(false));
   }
 

@@ -14,7 +14,7 @@ public final class LoopbackChannels {
 
   /** Returns a channel with its own socket, whose callbacks run on the event loop. */
   public static ManagedChannel open(int port) {
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     return NettyChannelBuilder.forAddress(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
         .usePlaintext()

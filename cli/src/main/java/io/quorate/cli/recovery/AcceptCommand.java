@@ -3,6 +3,7 @@
 package io.quorate.cli.recovery;
 
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -47,6 +49,14 @@ public final class AcceptCommand extends Subcommand {
       description = "Override a configuration setting. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
+  @Option(
+      names = "--machine-name",
+      paramLabel = "<name>",
+      description =
+          "Only correct the name of the state machine, if a stopped replica has recorded a wrong"
+              + " one and has no snapshot.")
+  private @Nullable String machineName;
+
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
@@ -56,6 +66,15 @@ public final class AcceptCommand extends Subcommand {
         QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
     effective.warnings().forEach(this::warn);
     PrintWriter out = out();
+    if (machineName != null) {
+      if (machineName.isBlank()) {
+        throw CommandException.usageError(
+            "--machine-name is empty. Pass the result of StateMachine.name()");
+      }
+      ResultAcceptance.acceptName(effective, machineName);
+      out.println(node + " now belongs to the state machine " + machineName + ".");
+      return 0;
+    }
     if (!yes) {
       out.println(
           node + " will serve its state, even if it contradicts results that clients received.");

@@ -399,7 +399,7 @@ public final class ServeCommand extends Subcommand {
       Runtime.getRuntime().halt(0);
     }
     if (replica != null) {
-      EventLoops.shared().shutDown();
+      EventLoops.get().shutDown();
     }
     NonBlockingOutputStream.drain();
   }

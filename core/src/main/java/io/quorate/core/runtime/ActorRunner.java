@@ -36,6 +36,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private final Clock clock;
   private final ThreadHost.Pools pools;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+  private final ProcessResources resources = ProcessResources.current();
   private final AtomicInteger state = new AtomicInteger(IDLE);
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -76,6 +77,10 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   @Override
   public void wakeHere() {
+    if (ProcessResources.current() != resources) {
+      resources.run(this::wakeHere);
+      return;
+    }
     if (!tryAcquire()) {
       return;
     }
@@ -160,7 +165,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private synchronized void advanceTimer(long atNanos) {
     if (atNanos < timerNanos && !closed) {
       cancelTimer();
-      timer = SharedTimer.schedule(atNanos - clock.now().monotonicNanos(), this::onTimer);
+      timer = SharedTimer.get().schedule(atNanos - clock.now().monotonicNanos(), this::onTimer);
       timerNanos = atNanos;
     }
   }

@@ -4,22 +4,29 @@ package io.quorate.core.runtime;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The timer thread that all replicas and clients of a process share. */
+/** The timer thread that all replicas and clients of a {@link ProcessResources} share. */
 public final class SharedTimer {
-  private static final ScheduledThreadPoolExecutor TIMER =
-      new ScheduledThreadPoolExecutor(
-          1, task -> ThreadPools.newSharedThread("quorate-timer", task));
+  private static final ProcessResource<SharedTimer> INSTANCE =
+      new ProcessResource<>(SharedTimer::new, each -> each.timer.shutdownNow());
 
-  static {
-    TIMER.setRemoveOnCancelPolicy(true);
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(
+          1, ThreadPools.sharedFactory("quorate-timer"), new ThreadPoolExecutor.DiscardPolicy());
+
+  private SharedTimer() {
+    timer.setRemoveOnCancelPolicy(true);
   }
 
-  private SharedTimer() {}
+  /** Returns the timer of the current owner. */
+  public static SharedTimer get() {
+    return INSTANCE.get();
+  }
 
   /** Runs a task after a delay. The task must not block, log or call application code. */
-  public static Future<?> schedule(long delayNanos, Runnable task) {
-    return TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+  public Future<?> schedule(long delayNanos, Runnable task) {
+    return timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 }

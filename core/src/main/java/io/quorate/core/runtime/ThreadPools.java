@@ -50,7 +50,8 @@ public final class ThreadPools {
 
   /** Returns a single-threaded scheduler for tasks that do not block. */
   public static ScheduledExecutorService timer(String name) {
-    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, factory(name));
+    ScheduledThreadPoolExecutor timer =
+        new ScheduledThreadPoolExecutor(1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     timer.allowCoreThreadTimeOut(true);
@@ -69,8 +70,12 @@ public final class ThreadPools {
     thread.setContextClassLoader(loader);
   }
 
-  /** Creates a thread that keeps no state of the thread that happens to create it. */
-  static Thread newSharedThread(String name, Runnable task) {
+  /** Like {@link #factory}, for threads that keep no state of the thread that creates them. */
+  static ThreadFactory sharedFactory(String name) {
+    return ProcessResources.current().own(task -> newSharedThread(name, task));
+  }
+
+  private static Thread newSharedThread(String name, Runnable task) {
     Thread thread =
         Thread.ofPlatform()
             .daemon()
@@ -81,7 +86,9 @@ public final class ThreadPools {
     return thread;
   }
 
-  private static ThreadFactory factory(String name) {
-    return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
+  /** Returns a factory of daemon threads that belong to the current {@link ProcessResources}. */
+  public static ThreadFactory factory(String name) {
+    return ProcessResources.current()
+        .own(Thread.ofPlatform().daemon().name(name + "-", 0).factory());
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +30,11 @@ public final class WorkerPool implements Executor {
    */
   private static final int WAKING_MAX = 2;
 
-  private final String name;
+  private final ThreadFactory threads;
+  private final SharedTimer timer = SharedTimer.get();
   private final int parallelism;
   private final long sampleNanos;
-  private final long keepAliveNanos;
+  private volatile long keepAliveNanos;
 
   // All mutable state, including that of the workers, is written under this object's lock.
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -57,7 +59,7 @@ public final class WorkerPool implements Executor {
   }
 
   WorkerPool(String name, int parallelism, Duration stuckAfter, Duration keepAlive) {
-    this.name = name;
+    this.threads = ThreadPools.sharedFactory(name);
     this.parallelism = parallelism;
     this.sampleNanos = stuckAfter.toNanos() / SAMPLES_UNTIL_STUCK;
     this.keepAliveNanos = keepAlive.toNanos();
@@ -71,6 +73,12 @@ public final class WorkerPool implements Executor {
       worker = reserveWorker();
     }
     wake(worker);
+  }
+
+  /** Makes threads exit as soon as they are idle. The pool still accepts tasks. */
+  public synchronized void releaseThreads() {
+    keepAliveNanos = 0;
+    idle.forEach(worker -> LockSupport.unpark(worker.thread));
   }
 
   /** Returns true if tasks are waiting because all threads are busy. */
@@ -115,7 +123,7 @@ public final class WorkerPool implements Executor {
       return;
     }
     try {
-      ThreadPools.newSharedThread(name, worker).start();
+      threads.newThread(worker).start();
     } catch (OutOfMemoryError e) {
       // The system cannot create more threads, which the JVM logs. The next sample tries again.
       synchronized (this) {
@@ -128,7 +136,7 @@ public final class WorkerPool implements Executor {
 
   private void scheduleSample() {
     if (!sampling) {
-      Future<?> unused = SharedTimer.schedule(sampleNanos, this::sample);
+      Future<?> unused = timer.schedule(sampleNanos, this::sample);
       sampling = true;
     }
   }
@@ -202,9 +210,9 @@ public final class WorkerPool implements Executor {
 
     /** Returns false if the worker has been idle for too long, and has left the pool. */
     private boolean awaitWakeup() {
-      long deadlineNanos = System.nanoTime() + keepAliveNanos;
+      long idleSinceNanos = System.nanoTime();
       while (!woken) {
-        long leftNanos = deadlineNanos - System.nanoTime();
+        long leftNanos = keepAliveNanos - (System.nanoTime() - idleSinceNanos);
         if (leftNanos <= 0 && tryExit()) {
           return false;
         }

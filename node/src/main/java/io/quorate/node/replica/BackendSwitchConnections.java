@@ -4,7 +4,7 @@ package io.quorate.node.replica;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.RemoteReplica;
@@ -29,7 +29,8 @@ public final class BackendSwitchConnections implements AutoCloseable {
    */
   private static final long IDLE_SECONDS = 15;
 
-  private static final ScheduledExecutorService TIMER = ThreadPools.timer("quorate-peer-idle");
+  private static final ProcessResource<ScheduledExecutorService> TIMER =
+      ProcessResource.timer("quorate-peer-idle");
 
   private final GroupId group;
   private final Network network;
@@ -47,7 +48,7 @@ public final class BackendSwitchConnections implements AutoCloseable {
       throw new IllegalStateException("the replica is closed");
     }
     cancelTimeout();
-    idleTimeout = TIMER.schedule(this::disconnect, IDLE_SECONDS, TimeUnit.SECONDS);
+    idleTimeout = TIMER.get().schedule(this::disconnect, IDLE_SECONDS, TimeUnit.SECONDS);
     try {
       return connections
           .computeIfAbsent(address, to -> network.connectAsReplica(group, to))

@@ -33,8 +33,8 @@ public final class StateMachineNameFile {
           directory
               + " "
               + mismatch
-              + ". If the recorded name is wrong, delete the file 'state-machine' in that"
-              + " directory");
+              + ". If the recorded name is wrong, correct it with 'quorate admin accept"
+              + " --machine-name'");
     }
   }
 
@@ -43,7 +43,7 @@ public final class StateMachineNameFile {
     SmallFile file = files.stateMachineName();
     try {
       if (file != null && !decode(file.read()).equals(name)) {
-        file.replace((name + "\n").getBytes(StandardCharsets.UTF_8));
+        file.replace(encode(name));
       }
     } catch (StorageFault e) {
       // The replica must be able to start on a full disk.
@@ -62,6 +62,10 @@ public final class StateMachineNameFile {
             + name
             + ". "
             + StateMachineNames.mismatchAdvice(stored);
+  }
+
+  public static byte[] encode(String name) {
+    return (name + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   private static String decode(byte @Nullable [] content) {

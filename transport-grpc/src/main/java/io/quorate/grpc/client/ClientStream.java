@@ -122,7 +122,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   private void startTimeout() {
     timeout =
-        EventLoops.shared()
+        EventLoops.get()
             .schedule(
                 () ->
                     abort(
@@ -386,7 +386,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           return;
         }
         CallbackExecutor.INSTANCE.collect(
-            () -> deliver(traffic.records()), EventLoops.shared().serial());
+            () -> deliver(traffic.records()), EventLoops.get().serial());
         wire.request();
       }
       case CallFrame.Malformed malformed -> fail(malformed.reason());
@@ -447,7 +447,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             hello.getCommandBytesMax(),
             GroupHistory.of(new GroupIdentity(hello.getGroupId())),
             new TreeMap<>()));
-    sender.open(EventLoops.shared().current());
+    sender.open(EventLoops.get().current());
     wire.request();
   }
 

@@ -55,6 +55,7 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
   private final @Nullable ExpectedHistory expected;
   private final ConnectionTarget target;
   private final Backoff backoff;
+  private final ChannelPool channels = ChannelPool.clients();
   private volatile @Nullable ClientStream stream;
   private volatile @Nullable ConnectionFailureReason problem;
   private volatile boolean dialed;
@@ -86,15 +87,14 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
 
   private synchronized SharedConnector.Member member() {
     if (member == null) {
-      member =
-          ChannelPool.clients().join(target, Optional.ofNullable(config.group()), this::newBackoff);
+      member = channels.join(target, Optional.ofNullable(config.group()), this::newBackoff);
     }
     return member;
   }
 
   /** Returns a connection to the same process that several groups already share, or null. */
   public @Nullable Channel sharedConnection() {
-    return ChannelPool.clients().borrow(target);
+    return channels.borrow(target);
   }
 
   /** Returns the connection that carries this gateway's calls, or null if there is none. */
@@ -137,7 +137,7 @@ public final class GrpcGateway implements SessionGateway, AutoCloseable {
    */
   void release(ManagedChannel channel) {
     if (config.replica()) {
-      ChannelPool.clients().keepAsSpare(target, channel);
+      channels.keepAsSpare(target, channel);
     } else {
       channel.shutdownNow();
     }

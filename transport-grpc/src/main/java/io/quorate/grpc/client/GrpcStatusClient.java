@@ -21,6 +21,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
+  private final ProcessResources resources = ProcessResources.current();
   private final @Nullable TlsFiles tls;
   private final @Nullable GroupId group;
   private final @Nullable BearerToken token;
@@ -148,7 +150,8 @@ public final class GrpcStatusClient {
     CompletableFuture<T> future = new CompletableFuture<>();
     // One timeout covers the DNS lookup, reading certificates, connecting and the response.
     ScheduledFuture<?> end =
-        EventLoops.shared()
+        resources
+            .call(EventLoops::get)
             .schedule(
                 () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     CompletableFuture<T> unused = future.whenComplete((value, failure) -> end.cancel(false));
@@ -157,25 +160,27 @@ public final class GrpcStatusClient {
       call(endpoint, shared, () -> {}, timeout, method, request, decode, future);
       return future;
     }
-    GrpcChannelFactory.open(
-        endpoint,
-        0,
-        tls,
-        token,
-        MESSAGE_BYTES_MAX,
-        channel ->
-            call(
-                endpoint,
-                channel,
-                () -> release(channel),
-                timeout,
-                method,
-                request,
-                decode,
-                future),
-        status ->
-            future.completeExceptionally(
-                new ConnectionFailedException(ConnectionFailureReason.of(endpoint, status, tls))));
+    resources.run(() ->
+        GrpcChannelFactory.open(
+            endpoint,
+            0,
+            tls,
+            token,
+            MESSAGE_BYTES_MAX,
+            channel ->
+                call(
+                    endpoint,
+                    channel,
+                    () -> release(channel),
+                    timeout,
+                    method,
+                    request,
+                    decode,
+                    future),
+            status ->
+                future.completeExceptionally(
+                    new ConnectionFailedException(
+                        ConnectionFailureReason.of(endpoint, status, tls)))));
     return future;
   }
 

@@ -5,6 +5,7 @@ package io.quorate.grpc.mux;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.sleep.WakeUpPacer;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.EventLoops;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class ChannelPool {
-  private static final ChannelPool CLIENTS = new ChannelPool();
+  private static final ProcessResource<ChannelPool> CLIENTS =
+      new ProcessResource<>(ChannelPool::new);
   private static final long SPARE_NANOS = 1_000_000_000;
 
   /** A connector, and the keys of the members that use it. */
@@ -33,11 +35,12 @@ public final class ChannelPool {
 
   private final Map<ConnectionTarget, List<Slot>> slots = new HashMap<>(); // guarded by this
   private final Map<ConnectionTarget, ManagedChannel> spares = new ConcurrentHashMap<>();
+  private final EventLoops loops = EventLoops.get();
   private final WakeUpPacer wakeUps = new WakeUpPacer();
 
-  /** Returns the pool for all clients in this process. */
+  /** Returns the pool for all clients of the current owner. */
   public static ChannelPool clients() {
-    return CLIENTS;
+    return CLIENTS.get();
   }
 
   /** Returns the schedule in which the groups of this pool react to a change in a peer process. */
@@ -58,7 +61,8 @@ public final class ChannelPool {
         known.stream()
             .filter(each -> !each.keys().contains(key))
             .findFirst()
-            .orElseGet(() -> new Slot(new SharedConnector(target, backoff.get()), new HashSet<>()));
+            .orElseGet(
+                () -> new Slot(new SharedConnector(target, backoff.get(), loops), new HashSet<>()));
     if (slot.keys().isEmpty()) {
       known.add(slot);
     }
@@ -90,14 +94,13 @@ public final class ChannelPool {
       channel.shutdownNow();
       return;
     }
-    EventLoops.shared()
-        .scheduleHere(
-            () -> {
-              spares.remove(target);
-              // The last borrower may not have started its call yet.
-              EventLoops.shared().scheduleHere(channel::shutdown, SPARE_NANOS);
-            },
-            SPARE_NANOS);
+    loops.scheduleHere(
+        () -> {
+          spares.remove(target);
+          // The last borrower may not have started its call yet.
+          loops.scheduleHere(channel::shutdown, SPARE_NANOS);
+        },
+        SPARE_NANOS);
   }
 
   private static boolean isConnected(ManagedChannel channel) {

@@ -96,7 +96,7 @@ final class PooledConnection extends Channel {
 
   /** gRPC would silently reconnect, possibly to an upgraded server that must be asked again. */
   private void endWithSocket(Consumer<Status> onBroken) {
-    Executor loop = EventLoops.shared().serial();
+    Executor loop = EventLoops.get().serial();
     Runnable end =
         () -> {
           onBroken.accept(Status.UNAVAILABLE.withDescription("the connection was closed"));
@@ -167,7 +167,7 @@ final class PooledConnection extends Channel {
     if (forClients && mode == Mode.SHARED) {
       // Let the short calls that have borrowed this connection start and finish.
       streams.forEach(stream -> stream.end(Status.CANCELLED.withDescription("closing")));
-      EventLoops.shared().scheduleHere(channel::shutdown, BORROW_GRACE_NANOS);
+      EventLoops.get().scheduleHere(channel::shutdown, BORROW_GRACE_NANOS);
     } else {
       channel.shutdownNow();
     }

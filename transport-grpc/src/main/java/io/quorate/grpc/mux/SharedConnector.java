@@ -49,7 +49,8 @@ public final class SharedConnector {
 
   private final ConnectionTarget target;
   private final Backoff backoff;
-  private final Executor loop = EventLoops.shared().next();
+  private final EventLoops loops;
+  private final Executor loop;
   private final AtomicInteger members = new AtomicInteger();
   private final Queue<Request> requests = new ArrayDeque<>();
 
@@ -70,7 +71,9 @@ public final class SharedConnector {
   private int dials;
   private int handshakes;
 
-  SharedConnector(ConnectionTarget target, Backoff backoff) {
+  SharedConnector(ConnectionTarget target, Backoff backoff, EventLoops loops) {
+    this.loops = loops;
+    this.loop = loops.next();
     this.target = target;
     this.backoff = backoff;
   }
@@ -142,9 +145,8 @@ public final class SharedConnector {
     String text = "the handshake did not complete within " + timeout.toMillis() + " ms";
     // Start the timer in a later task, so that it excludes the class loading in a new JVM.
     loop.execute(() ->
-        EventLoops.shared()
-            .scheduleHere(
-                () -> onFailure(own, Status.CANCELLED.withDescription(text)), timeout.toNanos()));
+        loops.scheduleHere(
+            () -> onFailure(own, Status.CANCELLED.withDescription(text)), timeout.toNanos()));
     return own;
   }
 
@@ -185,7 +187,7 @@ public final class SharedConnector {
     problem = reason;
     List<Request> failed = List.copyOf(requests);
     requests.clear();
-    EventLoops.shared().forEachInBatches(failed, request -> request.onFailure().accept(reason));
+    loops.forEachInBatches(failed, request -> request.onFailure().accept(reason));
     // A new text counts once it repeats, or texts that vary would wake all groups on each attempt.
     if (before != null && (reason.equals(before) || reason.kind() != before.kind())) {
       resumeParked(member -> !reason.equals(member.knownProblem)); // Each group must report it.
@@ -202,21 +204,20 @@ public final class SharedConnector {
       return;
     }
     redialScheduled = true;
-    EventLoops.shared()
-        .scheduleHere(
-            () -> {
-              redialScheduled = false;
-              if (attempt.isDone() && !parked.isEmpty()) {
-                connect();
-              }
-            },
-            backoff.afterDisconnect(0));
+    loops.scheduleHere(
+        () -> {
+          redialScheduled = false;
+          if (attempt.isDone() && !parked.isEmpty()) {
+            connect();
+          }
+        },
+        backoff.afterDisconnect(0));
   }
 
   private void resumeParked(Predicate<Member> which) {
     List<Member> resumed = parked.keySet().stream().filter(which).toList();
     List<Runnable> retries = resumed.stream().map(parked::remove).toList();
-    EventLoops.shared().forEachInBatches(retries, Runnable::run);
+    loops.forEachInBatches(retries, Runnable::run);
   }
 
   /** Stops giving out a connection. It closes when its last user has released it. */
@@ -243,14 +244,13 @@ public final class SharedConnector {
 
   private void closeLaterIfUnused(PooledConnection current) {
     if (current.isUnused()) {
-      EventLoops.shared()
-          .scheduleHere(
-              () -> {
-                if (current.isUnused() && attempt.isDone()) {
-                  retire(current);
-                }
-              },
-              LINGER_NANOS);
+      loops.scheduleHere(
+          () -> {
+            if (current.isUnused() && attempt.isDone()) {
+              retire(current);
+            }
+          },
+          LINGER_NANOS);
     }
   }
 
@@ -279,7 +279,7 @@ public final class SharedConnector {
         if (!isDownForAll()) {
           advance();
         } else if (requests.size() == 1) {
-          EventLoops.shared().scheduleHere(SharedConnector.this::advance, COLLECT_NANOS);
+          loops.scheduleHere(SharedConnector.this::advance, COLLECT_NANOS);
         }
       });
     }
@@ -312,13 +312,12 @@ public final class SharedConnector {
         if (failed) {
           rejected.add(this);
         }
-        EventLoops.shared()
-            .scheduleHere(
-                () -> {
-                  rejected.remove(this);
-                  task.run();
-                },
-                delayNanos + spacingNanos);
+        loops.scheduleHere(
+            () -> {
+              rejected.remove(this);
+              task.run();
+            },
+            delayNanos + spacingNanos);
       });
       return started;
     }

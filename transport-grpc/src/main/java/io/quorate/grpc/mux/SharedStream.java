@@ -7,6 +7,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.ProcessFailureDetector;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.FrameStream;
@@ -107,9 +108,9 @@ final class SharedStream<T> {
     if (endStatus != null) {
       return;
     }
-    EventLoops.shared().scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
+    EventLoops.get().scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
     long nowNanos = System.nanoTime();
-    CongestionDetector congestion = CongestionDetector.process();
+    CongestionDetector congestion = EventLoops.get().congestion();
     if (responsive || side.isReady()) {
       writer.write(
           PacketCodec.HEARTBEAT, 0, PacketCodec.encodeLong(congestion.ownDelayNanos(nowNanos)));
@@ -125,9 +126,9 @@ final class SharedStream<T> {
 
   private void onHeartbeat(long congestionNanos) {
     long nowNanos = System.nanoTime();
-    CongestionDetector.process().onPeerDelay(congestionNanos, nowNanos);
-    CongestionDetector.process()
-        .onHeartbeat(detector.silentNanos(nowNanos), streams.size(), nowNanos);
+    CongestionDetector congestion = EventLoops.get().congestion();
+    congestion.onPeerDelay(congestionNanos, nowNanos);
+    congestion.onHeartbeat(detector.silentNanos(nowNanos), streams.size(), nowNanos);
     if (detector.onHeartbeat(nowNanos)) {
       responsive = true;
       streams.values().forEach(stream -> stream.notifyObserver(ProcessMonitor.Observer::onResumed));
@@ -246,7 +247,7 @@ final class SharedStream<T> {
     try {
       side.close(status);
     } finally {
-      EventLoops.shared()
+      EventLoops.get()
           .forEachInBatches(
               List.copyOf(streams.values()), stream -> stream.onEnd(status, new Metadata()));
     }

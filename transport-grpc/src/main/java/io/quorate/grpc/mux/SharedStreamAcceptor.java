@@ -79,7 +79,7 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
       this.headers = headers;
       shared =
           new SharedStream<>(
-              method, this, call.getAttributes(), headers, EventLoops.shared().serial());
+              method, this, call.getAttributes(), headers, EventLoops.get().serial());
     }
 
     InboundCall<T> start() {

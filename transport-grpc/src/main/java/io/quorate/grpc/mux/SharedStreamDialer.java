@@ -72,8 +72,7 @@ final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>>
   @Override
   public void onHeaders(Metadata headers) {
     SharedStream<T> stream =
-        new SharedStream<>(
-            method, this, call.getAttributes(), headers, EventLoops.shared().serial());
+        new SharedStream<>(method, this, call.getAttributes(), headers, EventLoops.get().serial());
     shared = stream;
     stream.start();
     onAccepted.run();

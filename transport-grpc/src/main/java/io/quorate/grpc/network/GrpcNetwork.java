@@ -11,9 +11,11 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
 import io.quorate.core.runtime.ReplicaLogger;
+import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessRules;
@@ -22,7 +24,6 @@ import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.ServerInfo;
-import io.quorate.grpc.mux.CongestionDetector;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.peer.PeerConfig;
 import io.quorate.grpc.server.GrpcServer;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,9 @@ public final class GrpcNetwork implements Network {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration RESOLVE_INTERVAL = Duration.ofMillis(500);
+
+  private static final long CONGESTION_WAIT_NANOS = 5_000_000_000L;
+  private static final long CONGESTION_POLL_NANOS = 100_000_000;
 
   private final GrpcSettings settings;
 
@@ -94,7 +99,7 @@ public final class GrpcNetwork implements Network {
                 defaults.callsMax(),
                 defaults.repliesBytesMax(),
                 defaults.frameBytes()));
-    CongestionDetector.process().awaitEnd();
+    awaitEndOfCongestion();
     GrpcServer server = null;
     try {
       server = bind(serverConfig);
@@ -120,6 +125,15 @@ public final class GrpcNetwork implements Network {
       throw e.getCause() instanceof UnknownHostException
           ? StartException.retryable(message, e)
           : new StartException(message, e);
+    }
+  }
+
+  private static void awaitEndOfCongestion() {
+    CongestionDetector congestion = EventLoops.get().congestion();
+    for (long left = CONGESTION_WAIT_NANOS;
+        left > 0 && congestion.hadGap(System.nanoTime());
+        left -= CONGESTION_POLL_NANOS) {
+      LockSupport.parkNanos(CONGESTION_POLL_NANOS);
     }
   }
 

@@ -8,13 +8,14 @@ import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.WakeUpPacer;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
-import io.quorate.grpc.mux.CongestionDetector;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,7 +46,8 @@ public final class GrpcTransport implements Transport {
   private final TransportStats stats;
   private final InboundMessageHandler inbox;
   private final PeerRegistry peers;
-  private final CongestionDetector.Registration load = CongestionDetector.process().register();
+  private final CongestionDetector congestion = EventLoops.get().congestion();
+  private final CongestionDetector.Registration load = congestion.register();
   private final ServerServiceDefinition service;
 
   /**
@@ -143,12 +145,12 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public boolean isOverloaded() {
-    return CongestionDetector.process().hadGap(System.nanoTime());
+    return congestion.hadGap(System.nanoTime());
   }
 
   @Override
   public long congestionNanos() {
-    return CongestionDetector.process().delayNanos(System.nanoTime());
+    return congestion.delayNanos(System.nanoTime());
   }
 
   /** Returns true if the peer is connected. */

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.peer;
 
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.WorkerPool;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,8 +14,8 @@ import java.util.concurrent.Executor;
  * group's disk hangs, its repeated handshakes occupy only a few threads, which the pool replaces.
  */
 final class HandshakeExecutor implements Executor {
-  private static final Executor THREADS =
-      new WorkerPool("quorate-handshake", 8, Duration.ofSeconds(1));
+  private static final ProcessResource<WorkerPool> THREADS =
+      ProcessResource.workers("quorate-handshake", 8, Duration.ofSeconds(1));
   private static final int RUNNING_MAX = 4;
 
   private final Queue<Runnable> waiting = new ArrayDeque<>(1); // guarded by this
@@ -27,13 +28,15 @@ final class HandshakeExecutor implements Executor {
       return;
     }
     running++;
-    THREADS.execute(() -> {
-      try {
-        task.run();
-      } finally {
-        onFinished();
-      }
-    });
+    THREADS
+        .get()
+        .execute(() -> {
+          try {
+            task.run();
+          } finally {
+            onFinished();
+          }
+        });
   }
 
   private synchronized void onFinished() {

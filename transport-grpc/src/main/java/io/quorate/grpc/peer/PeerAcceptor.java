@@ -151,7 +151,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         reject(peer, mismatch);
         return;
       }
-      Executor loop = EventLoops.shared().current();
+      Executor loop = EventLoops.get().current();
       var unused =
           authenticator
               .check(peer, CertificateNames.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))

@@ -114,7 +114,7 @@ final class PeerDialer {
     if (initiator) {
       dial();
     } else if (!closed) {
-      retry = EventLoops.shared().schedule(this::dial, delayNanos);
+      retry = EventLoops.get().schedule(this::dial, delayNanos);
     }
   }
 
@@ -261,7 +261,7 @@ final class PeerDialer {
 
     void start() {
       timeout =
-          EventLoops.shared()
+          EventLoops.get()
               .schedule(
                   () ->
                       stream.close(
@@ -331,7 +331,7 @@ final class PeerDialer {
           theirs,
           dialed,
           mismatch,
-          EventLoops.shared().current(),
+          EventLoops.get().current(),
           rejection -> {
             if (explainingMismatch && rejection != null) {
               link.onFailure(rejection);
@@ -367,7 +367,7 @@ final class PeerDialer {
       if (tls != null) {
         tls.recordPeerCertificate(endpoint, call.getAttributes());
       }
-      stream.open(EventLoops.shared().current());
+      stream.open(EventLoops.get().current());
       lease.onEstablished();
       priorityCall = PriorityStream.open(lease.channel(), config.group(), stream, peer, inbox);
       link.onEstablished(stream, Objects.requireNonNull(runId));

@@ -38,7 +38,7 @@ final class DeferredCall<Q> extends ForwardingServerCallListener<Q> {
       CompletableFuture<? extends ServerCallHandler<Q, R>> handler,
       ServerCall<Q, R> call,
       Metadata headers) {
-    Executor loop = Context.current().fixedContextExecutor(EventLoops.shared().serial());
+    Executor loop = Context.current().fixedContextExecutor(EventLoops.get().serial());
     var forwarding =
         new SimpleForwardingServerCall<Q, R>(call) {
           @Override

@@ -60,7 +60,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   private final CallerIdentity caller;
   private final boolean unary;
   private final ByteBudget memory;
-  private final Executor loop = EventLoops.shared().serial();
+  private final Executor loop = EventLoops.get().serial();
   private final @Nullable Deadline deadline = Context.current().getDeadline();
 
   private Function<Throwable, Optional<R>> recovery = failure -> Optional.empty();
@@ -201,7 +201,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   }
 
   private Future<?> schedule(long delayNanos, Runnable step) {
-    return SharedTimer.schedule(delayNanos, () -> loop.execute(() -> run(step)));
+    return SharedTimer.get().schedule(delayNanos, () -> loop.execute(() -> run(step)));
   }
 
   private void await(

@@ -201,7 +201,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       }
     }
     // Let the event loop read its other connections first, so that their calls share a batch.
-    EventLoops.shared().serial().execute(handler::flushHere);
+    EventLoops.get().serial().execute(handler::flushHere);
     sender.flush(); // Send any error responses that were queued above.
     onCallCompleted();
   }
@@ -277,7 +277,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     if (hello.hasExpectedGroupId()) {
       expectedHistory = GroupHistory.of(new GroupIdentity(hello.getExpectedGroupId()));
     }
-    sender.open(EventLoops.shared().current());
+    sender.open(EventLoops.get().current());
     call.request(1);
   }
 

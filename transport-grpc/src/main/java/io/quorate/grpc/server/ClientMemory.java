@@ -2,6 +2,8 @@
 
 package io.quorate.grpc.server;
 
+import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.ByteBudget;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,7 +24,8 @@ record ClientMemory(
     ByteBudget unread,
     LongAdder refusals) {
   /** The budgets that all servers in this process share. */
-  static final ClientMemory PROCESS = forHeap(Runtime.getRuntime().maxMemory());
+  static final ProcessResource<ClientMemory> PROCESS =
+      new ProcessResource<>(() -> forHeap(ProcessResources.current().heapBytes()));
 
   /** Shared streams keep unread data in the heap, where it takes 5/8 of its budget at most. */
   static ClientMemory forHeap(long bytes) {

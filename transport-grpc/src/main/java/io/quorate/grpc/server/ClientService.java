@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private final ServerConfig config;
   private final BackendSwitchAccessPolicy switchAccess;
-  private final ClientMemory memory = ClientMemory.PROCESS.forGroup();
+  private final ClientMemory memory = ClientMemory.PROCESS.get().forGroup();
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ReplicaDoor handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;

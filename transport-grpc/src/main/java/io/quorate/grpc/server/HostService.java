@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.access.AccessControl;
@@ -27,7 +28,8 @@ import java.util.function.Supplier;
 /** Lists the groups of a port. Each group's own rules decide whether the caller sees it. */
 public final class HostService {
   /** Collecting thousands of reports on an event loop would delay heartbeats. */
-  private static final Executor WORKER = ThreadPools.bounded("quorate-list", 1);
+  private static final ProcessResource<Executor> WORKER =
+      new ProcessResource<>(() -> ThreadPools.bounded("quorate-list", 1));
 
   private static final Set<Listing> LISTINGS = ConcurrentHashMap.newKeySet();
 
@@ -62,7 +64,7 @@ public final class HostService {
               return new ServerCall.Listener<GroupsRequest>() {
                 @Override
                 public void onHalfClose() {
-                  WORKER.execute(() -> respond(listen, call, headers));
+                  WORKER.get().execute(() -> respond(listen, call, headers));
                 }
               };
             })

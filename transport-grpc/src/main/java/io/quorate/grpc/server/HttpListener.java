@@ -63,7 +63,7 @@ public final class HttpListener implements AutoCloseable {
   /** A page with its status code and content type. */
   public record Response(int status, String type, String text) {}
 
-  private final EventLoop loop = EventLoops.shared().group().next();
+  private final EventLoop loop = EventLoops.get().group().next();
   private final ChannelGroup channels = new DefaultChannelGroup(loop, true);
   private final ExecutorService threads = ThreadPools.bounded("quorate-http", PAGES_MAX);
   private final SequencedSet<Channel> writing = new LinkedHashSet<>(); // Confined to the loop.
@@ -180,7 +180,7 @@ public final class HttpListener implements AutoCloseable {
   public void close() {
     if (!loop.isShuttingDown()) {
       channels.close().awaitUninterruptibly(CLOSE_MILLIS);
-      EventLoops.shared().awaitClosedSockets(CLOSE_MILLIS);
+      EventLoops.get().awaitClosedSockets(CLOSE_MILLIS);
     }
     threads.shutdownNow();
   }

@@ -2,16 +2,16 @@
 
 package io.quorate.grpc.server;
 
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.WorkerPool;
 import io.quorate.grpc.EventLoops;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 
 /** Periodically runs a file reload task, off the event loops, until closed. */
 final class PeriodicReloader implements AutoCloseable {
-  private static final Executor THREADS =
-      new WorkerPool("quorate-reload", 2, Duration.ofSeconds(1));
+  private static final ProcessResource<WorkerPool> THREADS =
+      ProcessResource.workers("quorate-reload", 2, Duration.ofSeconds(1));
 
   private final Runnable reload;
   private final Duration interval;
@@ -30,7 +30,7 @@ final class PeriodicReloader implements AutoCloseable {
 
   private void scheduleNext() {
     ScheduledFuture<?> unused =
-        EventLoops.shared().schedule(() -> THREADS.execute(this::reload), interval.toNanos());
+        EventLoops.get().schedule(() -> THREADS.get().execute(this::reload), interval.toNanos());
   }
 
   private void reload() {

@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.quorate.api.GroupId;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.GrpcChannelFactory;
@@ -52,8 +53,10 @@ final class SharedServerPort {
    * The ports that this process has bound, so that other groups can share them. Guarded by the
    * map's monitor.
    */
-  private static final Map<Endpoint, SharedServerPort> OPEN = new HashMap<>();
+  private static final ProcessResource<Map<Endpoint, SharedServerPort>> PORTS =
+      new ProcessResource<>(HashMap::new);
 
+  private final Map<Endpoint, SharedServerPort> open = PORTS.get();
   private final Endpoint listen;
   private final @Nullable TlsFiles files;
   private final int messageBytesMax;
@@ -66,7 +69,7 @@ final class SharedServerPort {
   private final ChannelPool channels;
   private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
   private final @Nullable PeriodicReloader reloader;
-  private boolean closed; // guarded by OPEN
+  private boolean closed; // guarded by open
 
   private SharedServerPort(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
@@ -94,14 +97,15 @@ final class SharedServerPort {
    */
   static SharedServerPort open(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
-    synchronized (OPEN) {
-      SharedServerPort known = OPEN.get(config.listen());
+    Map<Endpoint, SharedServerPort> open = PORTS.get();
+    synchronized (open) {
+      SharedServerPort known = open.get(config.listen());
       if (known != null && !known.groups.containsKey(config.group().value())) {
         known.join(config, services);
         return known;
       }
       SharedServerPort port = new SharedServerPort(config, services, tlsReloadInterval);
-      OPEN.put(port.endpoint(), port);
+      open.put(port.endpoint(), port);
       return port;
     }
   }
@@ -130,17 +134,17 @@ final class SharedServerPort {
    * second.
    */
   void leave(GroupId group) {
-    synchronized (OPEN) {
+    synchronized (open) {
       groups.remove(group.value());
       expected.onStartEnded(group);
       if (!groups.isEmpty() || closed) {
         return;
       }
       closed = true;
-      OPEN.remove(endpoint(), this);
+      open.remove(endpoint(), this);
       // Unbind under the lock, or a group that is starting would find the address in use.
       server.shutdown();
-      EventLoops.shared().awaitClosedSockets(CLOSE_GRACE_MILLIS);
+      EventLoops.get().awaitClosedSockets(CLOSE_GRACE_MILLIS);
     }
     if (reloader != null) {
       reloader.close();
@@ -195,7 +199,7 @@ final class SharedServerPort {
       @Nullable ReloadingServerTlsContext tls,
       HandlerRegistry services,
       RequestSizeLimiter sizes) {
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 address,

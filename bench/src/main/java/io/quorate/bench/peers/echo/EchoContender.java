@@ -51,7 +51,7 @@ public final class EchoContender implements Contender {
 
   @Override
   public Replica start(ClusterUnderTestConfig setup, int node) {
-    EventLoops loops = EventLoops.shared();
+    EventLoops loops = EventLoops.get();
     Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(

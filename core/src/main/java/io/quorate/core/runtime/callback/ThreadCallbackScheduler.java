@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.callback;
 
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.ThreadPools;
@@ -10,22 +11,26 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
-/** Runs callbacks on threads that the whole process shares. */
+/** Runs callbacks on threads that all groups share. */
 final class ThreadCallbackScheduler implements CallbackScheduler {
   // A role change ends the tasks of a deposed leader, so it must not queue behind such tasks.
-  private static final WorkerPool ROLE_CHANGES =
-      new WorkerPool("quorate-role", 8, Duration.ofMillis(100));
-  private static final WorkerPool LEADER_TASKS =
-      new WorkerPool("quorate-lead", 8, Duration.ofMillis(100));
+  private static final ProcessResource<WorkerPool> ROLE_CHANGES =
+      ProcessResource.workers("quorate-role", 8, Duration.ofMillis(100));
+  private static final ProcessResource<WorkerPool> LEADER_TASKS =
+      ProcessResource.workers("quorate-lead", 8, Duration.ofMillis(100));
+
+  private final WorkerPool roleChanges = ROLE_CHANGES.get();
+  private final WorkerPool leaderTasks = LEADER_TASKS.get();
+  private final SharedTimer timer = SharedTimer.get();
 
   @Override
   public Executor forRoleChanges() {
-    return withCallerContext(ROLE_CHANGES, "quorate-role");
+    return withCallerContext(roleChanges, "quorate-role");
   }
 
   @Override
   public Executor forLeaderTasks() {
-    return withCallerContext(LEADER_TASKS, "quorate-lead");
+    return withCallerContext(leaderTasks, "quorate-lead");
   }
 
   private static Executor withCallerContext(WorkerPool threads, String threadName) {
@@ -40,7 +45,7 @@ final class ThreadCallbackScheduler implements CallbackScheduler {
 
   @Override
   public Future<?> schedule(long delayNanos, Runnable task) {
-    return SharedTimer.schedule(delayNanos, task);
+    return timer.schedule(delayNanos, task);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.quorate.api.effect.EffectOptions;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.effect.RetryLaterException;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ThreadPools;
@@ -16,7 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,9 +32,10 @@ import org.slf4j.Logger;
  */
 public final class ThreadPoolEffectExecutor implements EffectHost {
   private static final Logger LOG = ReplicaLogger.of(ThreadPoolEffectExecutor.class);
-  private static final Executor THREADS = ThreadPools.cached("quorate-effect");
-  private static final ScheduledExecutorService TIMEOUTS =
-      ThreadPools.timer("quorate-effect-timeout");
+  private static final ProcessResource<ExecutorService> THREADS =
+      ProcessResource.cached("quorate-effect");
+  private static final ProcessResource<ScheduledExecutorService> TIMEOUTS =
+      ProcessResource.timer("quorate-effect-timeout");
 
   /**
    * The number of extra threads per effect type, which compensate for handler calls that keep
@@ -131,8 +133,10 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
         ReplicaContext context = ReplicaContext.current();
         long timeoutNanos = TimeUnit.NANOSECONDS.convert(attempt.timeout());
         timeout =
-            TIMEOUTS.schedule(context.wrap(this::timeOut), timeoutNanos, TimeUnit.NANOSECONDS);
-        THREADS.execute(context.wrap(task));
+            TIMEOUTS
+                .get()
+                .schedule(context.wrap(this::timeOut), timeoutNanos, TimeUnit.NANOSECONDS);
+        THREADS.get().execute(context.wrap(task));
       } catch (OutOfMemoryError e) {
         fail("cannot start a thread for the effect handler: " + e.getMessage(), false);
       }
@@ -169,7 +173,7 @@ public final class ThreadPoolEffectExecutor implements EffectHost {
     private void timeOut() {
       fail("the handler timed out after " + attempt.timeout().toMillis() + " ms", false);
       // An interrupt waits for the handler's file I/O, which must not delay the other timeouts.
-      THREADS.execute(() -> task.cancel(true));
+      THREADS.get().execute(() -> task.cancel(true));
     }
 
     /** Cancels the attempt's timeout. Returns false if the attempt had already finished. */

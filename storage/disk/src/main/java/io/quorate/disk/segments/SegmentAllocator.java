@@ -4,6 +4,7 @@ package io.quorate.disk.segments;
 
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.WorkerPool;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
@@ -21,7 +22,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,8 +74,8 @@ final class SegmentAllocator {
    * The executor for background allocation. It uses platform threads, because application code
    * could occupy all carrier threads and starve virtual threads.
    */
-  private static final Executor THREADS =
-      new WorkerPool("quorate-preallocate", 4, Duration.ofSeconds(1));
+  private static final ProcessResource<WorkerPool> THREADS =
+      ProcessResource.workers("quorate-preallocate", 4, Duration.ofSeconds(1));
 
   /** A preallocated file that can be used for a new segment. */
   private record SpareFile(Path path, long bytes) {}
@@ -331,7 +331,7 @@ final class SegmentAllocator {
     long due = Math.min(next.bytes(), 2 * used * next.bytes() / capacity);
     if (next.written() < due) {
       PreallocatedFile stepping = next;
-      step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS);
+      step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS.get());
     }
   }
 

@@ -18,6 +18,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
@@ -53,6 +54,32 @@ final class StopReasonsTest {
     for (StopReason reason : StopReason.values()) {
       assertThat(page)
           .containsIgnoringCase("| `" + reason.label() + "` | " + reason.action() + " |");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void wrongStateMachineNameCanBeCorrected() {
+    try (LocalCluster group = counters(1)) {
+      group.start("n1", new KvStateMachine());
+      group.killAll();
+      assertThatCode(group::startAll).hasMessageContaining("admin accept --machine-name");
+
+      String name = new PausableCounter(tempDir, "n1").name();
+      assertThat(
+              CliResult.run(
+                      "admin",
+                      "accept",
+                      "--config",
+                      group.config(),
+                      "--node",
+                      "n1",
+                      "--machine-name",
+                      name)
+                  .code())
+          .isZero();
+
+      awaitServing(group.startAll());
     }
   }
 

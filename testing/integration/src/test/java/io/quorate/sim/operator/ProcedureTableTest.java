@@ -6,16 +6,20 @@ import static io.quorate.sim.operator.Procedure.ALL;
 import static io.quorate.sim.operator.Procedure.DISKS;
 import static io.quorate.sim.operator.Procedure.otherDiskBackend;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.core.apply.ControlState;
 import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs every procedure on every kind of group, with every backend to which both apply. */
+@Tag("full")
 final class ProcedureTableTest {
   private static final long SEED = Long.getLong("quorate.seed", 1);
 
@@ -114,6 +118,19 @@ final class ProcedureTableTest {
   @MethodSource("cells")
   void procedureWorks(Procedure procedure, Kind kind, String backend, long seed) {
     assertThatCode(() -> run(procedure, kind, backend, seed)).doesNotThrowAnyException();
+  }
+
+  /** Runs the cells of one procedure on one kind of group, for the mutants. */
+  static @Nullable String firstFailure(Procedure procedure, Kind kind, long seed) {
+    for (String backend : procedure.backends()) {
+      if (kind.backends().contains(backend)) {
+        Throwable failure = catchThrowable(() -> run(procedure, kind, backend, seed));
+        if (failure != null) {
+          return failure.getMessage();
+        }
+      }
+    }
+    return null;
   }
 
   private static void run(Procedure procedure, Kind kind, String backend, long seed)

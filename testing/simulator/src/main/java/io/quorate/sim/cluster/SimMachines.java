@@ -112,12 +112,12 @@ public final class SimMachines {
       ProcessFailureDetector detector = process.detector(peer);
       if (!unmonitored.contains(peer)
           && groups.stream().anyMatch(group -> carriesHeartbeat(group, peer, machine))) {
-        if (detector.onHeartbeat(world.now())) {
+        if (process.onHeartbeat(peer, processes.get(peer))) {
           report(machine, peer, Transport.Listener::resumed);
         }
         groups.forEach(group -> reconnect(group, machine, peer));
       }
-      if (detector.check(world.now())) {
+      if (process.checkOverdue(peer)) {
         report(
             machine,
             peer,

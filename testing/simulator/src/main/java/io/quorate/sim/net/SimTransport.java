@@ -243,7 +243,7 @@ public final class SimTransport implements Transport {
 
   @Override
   public boolean isOverloaded() {
-    return congestionNanos() > 0;
+    return process != null && process.isOverloaded();
   }
 
   @Override

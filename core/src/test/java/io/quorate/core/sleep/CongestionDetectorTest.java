@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.mux;
+package io.quorate.core.sleep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

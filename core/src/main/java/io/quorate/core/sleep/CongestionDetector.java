@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.mux;
+package io.quorate.core.sleep;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Detects that this process or a peer cannot keep up with its groups. Starting or waking more
@@ -11,12 +10,9 @@ import java.util.concurrent.locks.LockSupport;
  * Thread-safe.
  */
 public final class CongestionDetector {
-  private static final CongestionDetector PROCESS = new CongestionDetector();
   private static final int GROUPS_MIN = 32;
   private static final long GAP_MIN_NANOS = 250_000_000;
   private static final long HOLD_NANOS = 1_000_000_000;
-  private static final long WAIT_MAX_NANOS = 5_000_000_000L;
-  private static final long POLL_NANOS = 100_000_000;
 
   private static final int AWAKE_MIN = 128;
   private static final long DELAY_MIN_NANOS = 2_000_000_000;
@@ -30,15 +26,8 @@ public final class CongestionDetector {
   private volatile long peerUntilNanos = Long.MIN_VALUE;
   private volatile long untilNanos = Long.MIN_VALUE;
 
-  CongestionDetector() {}
-
-  /** Returns the detector of this process, whose connections share their threads. */
-  public static CongestionDetector process() {
-    return PROCESS;
-  }
-
   /** Records the time between two heartbeats on a stream that the given number of groups share. */
-  void onHeartbeat(long gapNanos, int groups, long nowNanos) {
+  public void onHeartbeat(long gapNanos, int groups, long nowNanos) {
     if (groups >= GROUPS_MIN && gapNanos >= GAP_MIN_NANOS) {
       untilNanos = nowNanos + HOLD_NANOS + Math.min(gapNanos, HOLD_NANOS);
     }
@@ -58,11 +47,11 @@ public final class CongestionDetector {
     int awake = awakeReplicas.get();
     return awake < AWAKE_MIN && !hadGap(nowNanos)
         ? 0
-        : Math.clamp(awake * DELAY_PER_REPLICA_NANOS, DELAY_MIN_NANOS, DELAY_MAX_NANOS);
+        : Math.min(Math.max(awake * DELAY_PER_REPLICA_NANOS, DELAY_MIN_NANOS), DELAY_MAX_NANOS);
   }
 
   /** Records the {@link #ownDelayNanos} of a peer, whose leaders may pause their heartbeats. */
-  synchronized void onPeerDelay(long delayNanos, long nowNanos) {
+  public synchronized void onPeerDelay(long delayNanos, long nowNanos) {
     if (delayNanos > 0
         && (delayNanos >= peerDelayNanos || nowNanos >= peerUntilNanos - DELAY_MIN_NANOS)) {
       peerDelayNanos = Math.min(delayNanos, DELAY_MAX_NANOS);
@@ -81,7 +70,7 @@ public final class CongestionDetector {
    * Returns the least silence after which a process is overdue. The cost of a false alarm grows
    * with the number of groups that it wakes.
    */
-  long processTimeoutNanos(int groups, long nowNanos) {
+  public long processTimeoutNanos(int groups, long nowNanos) {
     return Math.min(
         Math.max(groups * TIMEOUT_PER_GROUP_NANOS, delayNanos(nowNanos)), TIMEOUT_MAX_NANOS);
   }
@@ -89,13 +78,6 @@ public final class CongestionDetector {
   /** Registers a replica, which does not count as awake yet. */
   public Registration register() {
     return new Registration();
-  }
-
-  /** Waits until the congestion ends or the thread is interrupted, but at most five seconds. */
-  public void awaitEnd() {
-    for (long left = WAIT_MAX_NANOS; left > 0 && hadGap(System.nanoTime()); left -= POLL_NANOS) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
   }
 
   /** One replica's share of the load. */
