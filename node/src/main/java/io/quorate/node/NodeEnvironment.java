@@ -180,6 +180,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     } else if (!members().directory().usesObjectStore()) {
       warnIfMembersDiffer();
       warnIfAddressDiffers();
+      warnIfAddressesAreMissing();
     }
     StateMachineNameFile.record(files, stateMachine.name());
     network().serve(replica.gateway());
@@ -192,6 +193,20 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     List<NodeId> configured = List.copyOf(config.members().keySet());
     if (!config.joins() && !group.isEmpty() && !group.equals(configured)) {
       LOG.warn(Membership.mismatchMessage("its own log", group, configured));
+    }
+  }
+
+  private void warnIfAddressesAreMissing() {
+    SortedMap<NodeId, Endpoint> dialed = addresses();
+    for (Member member : members().directory().members().configuration().members()) {
+      if (!member.address().isEmpty() && !dialed.containsKey(member.node())) {
+        LOG.warn(
+            "ignoring the address {} of {}, because an edit of quorate.members has moved or copied"
+                + " the whole group. Add {} to quorate.members, or remove it from the group",
+            member.address(),
+            member.node(),
+            member.node());
+      }
     }
   }
 

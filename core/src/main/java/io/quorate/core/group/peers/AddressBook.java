@@ -52,7 +52,7 @@ record AddressBook(List<Address> listed, Retired retired) {
    * The old addresses. Handshakes pass them on, because a new or lagging replica finds them in the
    * log later.
    *
-   * @param sinceSlot the first slot that was written after the move, as far as is known
+   * @param sinceSlot a slot from which on all entries were written after the move
    */
   record Retired(List<Address> addresses, long sinceSlot) {
     static final Retired NONE = new Retired(List.of(), 0);
@@ -66,22 +66,26 @@ record AddressBook(List<Address> listed, Retired retired) {
   record Listing(NodeId self, List<Address> addresses, boolean joins) {}
 
   /**
-   * Retires the known addresses if the file has replaced some of them and kept none.
+   * Returns true if an edit of the file has left no member at its current address.
    *
-   * @param known the addresses in the log, and those that peers have announced
+   * @param current the addresses in the latest configurations, and those that peers have announced
    */
-  AddressBook retireIfMoved(Listing file, List<Address> known, long nextSlot) {
-    List<Address> before = Stream.concat(listed.stream(), known.stream()).toList();
+  boolean isMove(Listing file, List<Address> current) {
     boolean keepsAny =
         file.addresses.stream()
-            .anyMatch(each -> listed.contains(each) || (known.contains(each) && !isRetired(each)));
+            .anyMatch(each ->
+                (current.contains(each) && !isRetired(each))
+                    || (listed.contains(each)
+                        && (each.node.equals(file.self) || !hasAddressOf(each.node, current))));
+    // If the other entries are unchanged, a new address for the replica itself moves only that.
+    boolean ownCounts = !file.joins && file.addresses.stream().noneMatch(listed::contains);
     boolean replacesAny =
         file.addresses.stream()
-            .filter(each -> !(file.joins && each.node.equals(file.self)))
-            .anyMatch(each -> hasAddressOf(each.node, before));
+            .filter(each -> !listed.contains(each) && (ownCounts || !each.node.equals(file.self)))
+            .anyMatch(each -> hasAddressOf(each.node, listed) || hasAddressOf(each.node, current));
     // Earlier releases did not record the file. One that omits the replica is probably only old.
     boolean mayBeEdited = !listed.isEmpty() || hasAddressOf(file.self, file.addresses);
-    return !keepsAny && replacesAny && mayBeEdited ? retire(known.stream(), nextSlot) : this;
+    return !keepsAny && replacesAny && mayBeEdited;
   }
 
   private static boolean hasAddressOf(NodeId node, List<Address> addresses) {
@@ -93,11 +97,9 @@ record AddressBook(List<Address> listed, Retired retired) {
     return new AddressBook(file.addresses, retired).reinstate(file.addresses);
   }
 
-  /** Adds the retired addresses of a peer that had a longer log, except those that are in use. */
+  /** Adds the retired addresses of a peer, except those that are in use. */
   AddressBook adopt(Retired theirs, List<Address> announced) {
-    if (theirs.sinceSlot <= retired.sinceSlot) {
-      return this;
-    }
+
     return retire(
         theirs.addresses.stream()
             .filter(each -> !listed.contains(each) && !announced.contains(each)),
@@ -117,7 +119,7 @@ record AddressBook(List<Address> listed, Retired retired) {
     return new AddressBook(listed, new Retired(rest, retired.sinceSlot));
   }
 
-  private AddressBook retire(Stream<Address> more, long sinceSlot) {
+  AddressBook retire(Stream<Address> more, long sinceSlot) {
     List<Address> all = Stream.concat(retired.addresses.stream(), more).distinct().toList();
     return new AddressBook(listed, new Retired(all, Math.max(sinceSlot, retired.sinceSlot)));
   }

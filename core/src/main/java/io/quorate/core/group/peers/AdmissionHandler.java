@@ -102,6 +102,9 @@ final class AdmissionHandler {
       moved.onCall(from, theirs.address());
     }
     if (verdict == null) {
+      if (ours.hasMet(theirs)) { // This replica may take its next members from the peer's snapshot.
+        store.persist(store.record().withRetiredAddressesOf(theirs));
+      }
       // A removed machine may be connected under this name. The log would displace it, but this
       // replica may get no log without the successor.
       MemberDirectory claimed = theirs.asMember();

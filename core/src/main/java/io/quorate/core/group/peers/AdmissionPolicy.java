@@ -390,8 +390,8 @@ record AdmissionPolicy(
     changed =
         changed.with(
             stored
+                .withRetiredAddressesOf(theirs)
                 .addresses()
-                .adopt(theirs.retired(), stored.announcedAddresses())
                 .reinstate(List.of(LegacyPeers.addressOf(peer, theirs, latest))));
     return theirs.greeting().starts().isEmpty() ? changed : changed.with(peer, updatedPeer());
   }

@@ -169,7 +169,7 @@ public final class Membership {
    * Compares the configuration file with the stored addresses, to detect that the whole group has
    * moved. See {@link AddressBook}.
    *
-   * @param logged the configurations that are known before the log is opened
+   * @param logged the configurations that are known before the log is opened, oldest first
    */
   public synchronized void setListedAddresses(
       SortedMap<NodeId, String> listed, boolean joins, List<Configuration> logged) {

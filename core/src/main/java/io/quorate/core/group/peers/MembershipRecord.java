@@ -121,12 +121,22 @@ record MembershipRecord(
         .toList();
   }
 
-  /** See {@link AddressBook#retireIfMoved}. */
+  /** Returns the address book, with all known addresses retired if the group has moved. */
   AddressBook addressesFor(AddressBook.Listing file, List<Configuration> logged, long nextSlot) {
     List<Address> known = new ArrayList<>(announcedAddresses());
     known.addAll(Address.of(memberState.committed()));
+    if (!logged.isEmpty()) {
+      known.addAll(Address.of(logged.getLast()));
+    }
+    if (!addresses.isMove(file, known)) {
+      return addresses;
+    }
     logged.forEach(members -> known.addAll(Address.of(members)));
-    return addresses.retireIfMoved(file, known, nextSlot);
+    return addresses.retire(known.stream(), nextSlot);
+  }
+
+  MembershipRecord withRetiredAddressesOf(PeerState peer) {
+    return with(addresses.adopt(peer.retired(), announcedAddresses()));
   }
 
   MembershipRecord withoutPeers() {

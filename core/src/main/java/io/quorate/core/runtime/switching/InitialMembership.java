@@ -54,8 +54,12 @@ public record InitialMembership(
       stored.markSwitched();
     }
     if (!remote) {
-      stored.setListedAddresses(
-          environment.listedAddresses(), config.joins(), List.of(membersOf(snapshot)));
+      boolean snapshotIsLater = snapshot != null && snapshot.slot() > stored.configurationSlot();
+      List<Configuration> logged =
+          snapshotIsLater
+              ? List.of(membersOf(snapshot))
+              : List.of(membersOf(snapshot), stored.configuration());
+      stored.setListedAddresses(environment.listedAddresses(), config.joins(), logged);
     }
     Kind kind;
     if (remote) {

@@ -8,6 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.peers.AddressBook.Address;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +21,7 @@ final class AddressBookTest {
     "move with --join, n1=a, n2=b, n1=x, true, ''",
     "file catches up, n1=a n2=b, n2=c, n1=x n2=c, false, ''",
     "copy, n1=a n2=b, n2=b n4=d, n1=x n2=y, false, n2=b n4=d",
+    "copy to a former address, n1=a n2=b n3=c, n2=e n3=c, n1=x n2=b n3=z, false, n2=e n3=c",
     "copy of one replica, n1=a, n2=b, n1=x, false, n2=b",
     "copy with --join, n1=a n2=b, n4=d, n1=x n2=y, true, n4=d",
     "upgrade, '', n2=b n3=d, n1=a n2=b n3=c, false, ''",
@@ -31,14 +33,23 @@ final class AddressBookTest {
       String name, String last, String known, String file, boolean joins, String retired) {
     var listing = new AddressBook.Listing(NodeId.of("n1"), parse(file), joins);
 
+    var before = new AddressBook(parse(last), AddressBook.Retired.NONE);
     AddressBook book =
-        new AddressBook(parse(last), AddressBook.Retired.NONE)
-            .retireIfMoved(listing, parse(known), 7)
+        (before.isMove(listing, parse(known)) ? before.retire(parse(known).stream(), 7) : before)
             .list(listing);
 
     assertThat(book.retired().addresses()).as(name).isEqualTo(parse(retired));
     MembershipRecord stored = MembershipRecord.initial(List.of()).with(book);
     assertThat(MembersFileCodec.decode(stored.encode()).addresses()).isEqualTo(book);
+  }
+
+  @Test
+  void replicaWithALongUncommittedTailAdoptsTheAddressesOfItsPeers() {
+    AddressBook own = AddressBook.EMPTY.retire(parse("n2=b").stream(), 40);
+
+    AddressBook merged = own.adopt(new AddressBook.Retired(parse("n4=d n5=e"), 20), parse("n5=e"));
+
+    assertThat(merged.retired()).isEqualTo(new AddressBook.Retired(parse("n2=b n4=d"), 40));
   }
 
   private static List<Address> parse(String text) {

@@ -54,7 +54,7 @@ final class ProcedureMutantsTest implements MutantSuite {
             "sends clients to its original"),
         detected(
             SourceMutant.named("do not pass retired addresses to a new directory")
-                .replace(ADDRESSES, "theirs.sinceSlot <= retired.sinceSlot", "true"),
+                .replace(ADDRESSES, "!announced.contains(each)", "false"),
             CopyLosesADisk.class,
             "its original"),
         detected(
