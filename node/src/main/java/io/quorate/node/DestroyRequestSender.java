@@ -5,6 +5,7 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.port.Gateway;
@@ -44,9 +45,9 @@ final class DestroyRequestSender implements AutoCloseable {
   private final Network network;
   private final @Nullable NodeId self;
   private final Map<Endpoint, RemoteReplica> connections = new HashMap<>();
-  private final SortedMap<Endpoint, NodeId> names = new TreeMap<>();
-  private final SortedMap<Endpoint, Identification> running = new TreeMap<>();
-  private final SortedMap<Endpoint, Throwable> failures = new TreeMap<>();
+  private final Map<Endpoint, NodeId> names = new TreeMap<>();
+  private final Map<Endpoint, Identification> running = new TreeMap<>();
+  private final Map<Endpoint, Throwable> failures = new TreeMap<>();
 
   /** Creates a sender that skips {@code self}, which the caller deletes. */
   DestroyRequestSender(GroupConfig group, Network network, @Nullable NodeId self) {
@@ -69,11 +70,7 @@ final class DestroyRequestSender implements AutoCloseable {
         Waits.pause(ID_POLL_INTERVAL);
       }
       running.keySet().removeAll(pending);
-      running.putAll(
-          send(
-              pending,
-              PROBE_TIMEOUT.multipliedBy(2),
-              replica -> replica.identify(PROBE_TIMEOUT.toNanos())));
+      running.putAll(identify(pending));
       running
           .entrySet()
           .removeIf(
@@ -87,11 +84,12 @@ final class DestroyRequestSender implements AutoCloseable {
   }
 
   /**
-   * Destroys the running members with a group id.
+   * Destroys the running members of a history.
    *
    * @throws IOException if one of them refuses the dry run, in which case nothing was deleted
    */
-  GroupDestruction destroy(GroupIdentity id) throws IOException {
+  GroupDestruction destroy(GroupHistory history) throws IOException {
+    GroupIdentity id = history.id();
     List<Endpoint> targets = List.of();
     if (id.isKnown()) {
       for (Identification member : List.copyOf(running.values())) {
@@ -112,7 +110,10 @@ final class DestroyRequestSender implements AutoCloseable {
     }
     Set<Endpoint> deleted =
         ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
-    List<NodeId> destroyed = deleted.stream().map(names::get).sorted().toList();
+    return outcome(history, deleted.stream().map(names::get).sorted().toList());
+  }
+
+  private GroupDestruction outcome(GroupHistory history, List<NodeId> destroyed) {
     SortedMap<NodeId, String> remaining = new TreeMap<>();
     names.forEach((address, node) -> {
       Identification found = running.get(address);
@@ -123,6 +124,8 @@ final class DestroyRequestSender implements AutoCloseable {
         remaining.put(node, "another replica has its address " + address);
       } else if (!found.history().id().isKnown()) {
         remaining.put(node, "it does not know the group id");
+      } else if (history.ancestors().contains(found.history().id())) {
+        remaining.put(node, "it has the history from before a recovery");
       }
     });
     destroyed.forEach(remaining::remove);
@@ -146,6 +149,23 @@ final class DestroyRequestSender implements AutoCloseable {
         .filter(GroupIdentity::isKnown)
         .findFirst()
         .orElse(GroupIdentity.UNKNOWN);
+  }
+
+  /** Returns true if the group has a running replica at the skipped member's address. */
+  boolean isSelfRunning(GroupIdentity id) throws InterruptedIOException {
+    Endpoint address = self == null ? null : group.members().get(self);
+    return id.isKnown()
+        && address != null
+        && identify(List.of(address)).values().stream()
+            .anyMatch(found -> found.history().id().equals(id));
+  }
+
+  private Map<Endpoint, Identification> identify(List<Endpoint> targets)
+      throws InterruptedIOException {
+    return send(
+        targets,
+        PROBE_TIMEOUT.multipliedBy(2),
+        replica -> replica.identify(PROBE_TIMEOUT.toNanos()));
   }
 
   private List<Endpoint> membersOf(GroupIdentity id) {

@@ -3,6 +3,7 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
@@ -36,7 +37,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     try (var sender = new DestroyRequestSender(group, plugins.network(), null)) {
       Set<GroupIdentity> ids = sender.probe(group.members());
       if (!ids.isEmpty()) {
-        GroupDestruction result = sender.destroy(onlyOne(ids));
+        GroupDestruction result = sender.destroy(GroupHistory.of(onlyOne(ids)));
         if (result.destroyed.isEmpty()) {
           throw new IOException(
               "no member has confirmed the deletion: "
@@ -45,7 +46,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         }
         return result;
       }
-      GroupDestruction result = sender.destroy(GroupIdentity.UNKNOWN);
+      GroupDestruction result = sender.destroy(GroupHistory.UNKNOWN);
       RemoteLogManager location = plugins.remoteLog(config);
       LogState log = location == null ? null : location.state();
       if (location == null
@@ -78,20 +79,22 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         new DestroyRequestSender(config.groupConfig(), plugins.network(), config.node())) {
       Set<GroupIdentity> ids = sender.probe(config.members());
       ReplicaEraser.Owner owner = eraser.findOwner();
-      GroupIdentity id = owner.id();
+      GroupIdentity id = owner.history().id();
       if (!id.isKnown() && owner.isLogLive()) {
         id = sender.findUserOf(BackendSpecs.of(config));
       } else if (!id.isKnown() && !owner.hasLog()) {
         RemoteLogManager location = plugins.remoteLog(config);
         if (!ids.isEmpty() || (location != null && location.id() != null)) {
-          throw new IOException(
-              "nothing was deleted, because "
-                  + config.node()
+          throw ReplicaEraser.refusal(
+              config.node()
                   + " has never been part of the existing group. Use another member, or start this"
                   + " one and wait until it is ready");
         }
       }
-      GroupDestruction result = sender.destroy(id);
+      if (sender.isSelfRunning(id)) {
+        throw ReplicaEraser.refusal(config.node() + " is running with another data directory");
+      }
+      GroupDestruction result = sender.destroy(new GroupHistory(id, owner.history().ancestors()));
       eraser.erase(id);
       return result;
     }
@@ -121,7 +124,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         new DestroyRequestSender(
             config.groupConfig(), local.eraser().plugins().network(), config.node())) {
       sender.probe(node.peerAddresses());
-      GroupDestruction result = sender.destroy(node.groupId());
+      GroupDestruction result = sender.destroy(node.history());
       local.destroy(node.groupId());
       return result;
     }

@@ -161,6 +161,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
       ReplicaLifecycle replica =
           ReplicaLifecycle.load(config.startup(), this, shared.host(), shared.observer());
       members = replica.members();
+      forgetOwnTombstone();
       return replica.start();
     } catch (StartRefusedException e) {
       // If the store could not be opened, the cause determines whether a retry can help.
@@ -168,6 +169,15 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         throw StartException.retryable(String.valueOf(e.getMessage()), e);
       }
       throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** The next directory here would otherwise stop a destroyed group that was brought back. */
+  private void forgetOwnTombstone() {
+    SmallFile file = plugins.storage().tombstoneFile(config.dataDirectory());
+    Tombstone others = members().membership().tombstone();
+    if (file != null && !others.equals(Tombstone.read(file))) {
+      file.replace(others.encode());
     }
   }
 

@@ -58,24 +58,27 @@ public final class QuorateHost implements AutoCloseable {
 
   private final Map<GroupId, State> groups = new ConcurrentHashMap<>();
   private final Set<GroupId> locked = new HashSet<>(); // Guarded by itself.
+  private final boolean hasDefaultRuntime;
   private volatile boolean closed;
   private volatile QuorateRuntime runtime;
 
   /** Creates a host without groups, in the shared runtime. */
   @Inject
   public QuorateHost() {
-    this(QuorateRuntime.shared());
+    runtime = QuorateRuntime.shared();
+    hasDefaultRuntime = true;
   }
 
   /** Creates a host whose groups use the given runtime. Closing the host does not close that. */
   public QuorateHost(QuorateRuntime runtime) {
     this.runtime = Objects.requireNonNull(runtime, "runtime");
+    hasDefaultRuntime = false;
   }
 
   /** Lets Guice supply the runtime, without requiring one from other injectors. */
   @com.google.inject.Inject
   void useBoundRuntime(Injector injector) {
-    if (runtime.equals(QuorateRuntime.shared())) {
+    if (hasDefaultRuntime) {
       runtime = QuorateRuntime.boundIn(injector);
     }
   }
@@ -217,7 +220,8 @@ public final class QuorateHost implements AutoCloseable {
    * host has, so call it also on a host that was down, even if the name has been reused meanwhile.
    * This call blocks.
    *
-   * @return the members that may still have their files, each with the reason
+   * @return the members that may still have their files, each with the reason. If this host's
+   *     replica was already destroyed, the call contacts no member and returns an empty map
    * @throws UncheckedIOException if a member refuses, or if the object store fails. The call can be
    *     repeated
    * @throws IllegalArgumentException if the group runs here with another data directory
@@ -307,7 +311,11 @@ public final class QuorateHost implements AutoCloseable {
     try {
       if (members.containsKey(config.node())) {
         unlist =
-            QuorateClient.network(config.groupConfig().transport()).listStopped(status, members);
+            runtime
+                .resources()
+                .call(() ->
+                    QuorateClient.network(config.groupConfig().transport())
+                        .listStopped(status, members));
       }
     } catch (ConfigurationException ignored) {
       // The access rules cannot be read any more, so only local callers may see the group.

@@ -12,6 +12,7 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
@@ -281,7 +282,11 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   GroupIdentity groupId() {
-    return environment().members().membership().identity();
+    return history().id();
+  }
+
+  GroupHistory history() {
+    return environment().members().membership().history();
   }
 
   private LogClient client(ReplicaLifecycle replica, ActorHost host, ClientOptions options) {

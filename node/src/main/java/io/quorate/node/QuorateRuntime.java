@@ -137,13 +137,17 @@ public final class QuorateRuntime implements AutoCloseable {
     }
     try {
       closeAll(openClients, ReplicatedLog::close);
-      closeAll(openNodes, QuorateNode::close);
     } finally {
-      stopThreads();
+      try {
+        closeAll(openNodes, QuorateNode::close);
+      } finally {
+        stopThreads();
+      }
     }
   }
 
   private void stopThreads() {
+    boolean interrupted = Thread.interrupted(); // Closing a replica interrupts its leader tasks.
     try {
       List<String> hung = resources.close(THREADS_TIMEOUT);
       if (!hung.isEmpty()) {
@@ -151,6 +155,9 @@ public final class QuorateRuntime implements AutoCloseable {
             .warn("these threads are still busy, and exit when their calls return: {}", hung);
       }
     } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }

@@ -3,9 +3,11 @@
 package io.quorate.node;
 
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
@@ -32,7 +34,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
    * @param hasLog whether it has read a log in an object store
    * @param isLogLive whether that log still exists
    */
-  record Owner(GroupIdentity id, boolean hasLog, boolean isLogLive) {}
+  record Owner(GroupHistory history, boolean hasLog, boolean isLogLive) {}
 
   SmallFile tombstoneFile() {
     SmallFile file = plugins.storage().tombstoneFile(config.dataDirectory());
@@ -44,14 +46,42 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
 
   Owner findOwner() throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
-      GroupIdentity id = replica.membership().identity();
+      GroupHistory history = replica.membership().history();
       StoredLog log = currentLog(replica);
-      LogState state = log == null ? null : log.location.state();
-      if (log == null || state == null || !state.id().equals(log.id)) {
-        return new Owner(id, log != null, false);
+      if (log == null) {
+        return new Owner(history, false, false);
       }
-      return new Owner(id.isKnown() ? id : state.retiredBy(), true, !state.retired());
+      requireOwnStore(replica);
+      LogState state = log.location.state();
+      if (state == null) {
+        throw refusal("the object store has no log of the group. Check the bucket and prefix");
+      }
+      if (!state.id().equals(log.id)) {
+        return new Owner(history, true, false);
+      }
+      return new Owner(
+          history.id().isKnown() ? history : GroupHistory.of(state.retiredBy()),
+          true,
+          !state.retired());
     }
+  }
+
+  /** The copy of a switched directory still names the bucket of its original. */
+  private void requireOwnStore(StoppedReplica replica) throws IOException {
+    if (new PeerProbe(config, plugins).locate(replica.stored().spec())
+        != StartupProbe.Location.SAME) {
+      throw refusal(
+          "the group was switched to an object store that the configuration does not name. Update"
+              + " the configuration");
+    }
+  }
+
+  static IOException refusal(String problem) {
+    return new IOException(
+        "nothing was deleted, because "
+            + problem
+            + ". To delete only this replica, remove its data directory or call"
+            + " QuorateHost.forceDelete");
   }
 
   /** Deletes the files last, because a repeated call needs them to find the objects. */

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import io.quorate.core.runtime.ThreadPools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -77,7 +78,8 @@ final class TlsIdentity {
 
   /** Reloads the files and logs any expiry warning that is due. May block briefly. */
   void refresh() {
-    Thread reader = Thread.ofPlatform().daemon().name("quorate-tls-files").start(this::reload);
+    Thread reader = ThreadPools.factory("quorate-tls-files").newThread(this::reload);
+    reader.start();
     try {
       boolean unused = reader.join(RELOAD_TIMEOUT);
     } catch (InterruptedException e) {

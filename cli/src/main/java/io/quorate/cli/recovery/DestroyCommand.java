@@ -76,19 +76,26 @@ public final class DestroyCommand extends Subcommand {
     result
         .destroyed()
         .forEach(member -> out.println(member + " has deleted its files and stopped"));
-    out.println(
-        node == null
-            ? "group " + group + " is destroyed"
-            : "the group of " + node + " is destroyed, and its files are deleted");
+    if (node != null) {
+      out.println("the files of " + node + " are deleted");
+    }
     result
         .remaining()
         .forEach((member, reason) ->
             warn(
                 member
-                    + " may still have its files ("
+                    + " may still have the group's files ("
                     + reason
-                    + "). If so, stop it and run this command on its machine with --node "
+                    + "). Unless it has joined a new group, stop it and run this command on its"
+                    + " machine with --node "
                     + member));
+    if (node == null) {
+      out.println(
+          "group "
+              + group
+              + " is destroyed"
+              + (result.remaining().isEmpty() ? "" : ", except on " + result.remaining().keySet()));
+    }
     return 0;
   }
 }

@@ -38,6 +38,7 @@ import io.quorate.grpc.proto.HostGrpc;
 import io.quorate.grpc.proto.MembersRequest;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.StatusRequest;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -148,12 +149,14 @@ public final class GrpcStatusClient {
       Q request,
       Function<R, T> decode) {
     CompletableFuture<T> future = new CompletableFuture<>();
+    EventLoops loops = resources.call(EventLoops::get);
+    if (loops.group().isShuttingDown()) {
+      return CompletableFuture.failedFuture(new IOException("the runtime is closed"));
+    }
     // One timeout covers the DNS lookup, reading certificates, connecting and the response.
     ScheduledFuture<?> end =
-        resources
-            .call(EventLoops::get)
-            .schedule(
-                () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
+        loops.schedule(
+            () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     CompletableFuture<T> unused = future.whenComplete((value, failure) -> end.cancel(false));
     Channel shared = open != null || gateway == null ? open : gateway.sharedConnection();
     if (shared != null) {

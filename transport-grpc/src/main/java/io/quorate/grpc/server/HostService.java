@@ -31,7 +31,8 @@ public final class HostService {
   private static final ProcessResource<Executor> WORKER =
       new ProcessResource<>(() -> ThreadPools.bounded("quorate-list", 1));
 
-  private static final Set<Listing> LISTINGS = ConcurrentHashMap.newKeySet();
+  private static final ProcessResource<Set<Listing>> LISTINGS =
+      new ProcessResource<>(ConcurrentHashMap::newKeySet);
 
   /** A replica in this process, which need not be running. */
   public record Listing(
@@ -45,13 +46,14 @@ public final class HostService {
 
   /** Lists a replica until the returned action is run. */
   public static Runnable add(Listing listing) {
-    LISTINGS.add(listing);
-    return () -> LISTINGS.remove(listing);
+    Set<Listing> listings = LISTINGS.get();
+    listings.add(listing);
+    return () -> listings.remove(listing);
   }
 
   /** Returns true if this process lists a replica of the group, which need not be running. */
   static boolean lists(Endpoint listen, String group) {
-    return LISTINGS.stream()
+    return LISTINGS.get().stream()
         .anyMatch(each -> each.group().value().equals(group) && each.listen().equals(listen));
   }
 
@@ -74,7 +76,7 @@ public final class HostService {
   private static void respond(
       Endpoint listen, ServerCall<GroupsRequest, GroupsReply> call, Metadata headers) {
     GroupsReply.Builder reply = GroupsReply.newBuilder();
-    for (Listing each : LISTINGS) {
+    for (Listing each : LISTINGS.get()) {
       if (call.isCancelled()) {
         return;
       }

@@ -56,8 +56,9 @@ record HistoryCheck(
     }
     String message = "the group was destroyed, according to " + peer + ". " + Tombstone.ADVICE;
     // Only a member's address counts, because a destroyed copy of the group has the same id.
+    // A replica on an object store learns of it from the bucket.
     long id = ours.history().id().value();
-    return dialed && !stored.ignored().contains(id)
+    return dialed && !ours.usesObjectStore() && !stored.ignored().contains(id)
         ? exclude(Exclusion.Kind.DESTROYED, message, id)
         : new Rejected(message);
   }

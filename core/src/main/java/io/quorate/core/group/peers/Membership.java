@@ -428,9 +428,9 @@ public final class Membership {
     handshakes.setTombstone(tombstone);
   }
 
-  /** Returns true if a group was destroyed before this one was created in its directory. */
-  public boolean isDestroyedPredecessor(GroupIdentity group) {
-    return handshakes.tombstone().contains(group);
+  /** Returns the groups that were destroyed before this one was created in its directory. */
+  public Tombstone tombstone() {
+    return handshakes.tombstone();
   }
 
   /** Returns the random id of this startup. */

@@ -106,7 +106,7 @@ final class BackendSwitchDriver implements Actor {
     this.wake = wake;
     this.peers =
         new SwitchStatusPoller(
-            environment, id -> owner.members().membership().isDestroyedPredecessor(id), wake);
+            environment, id -> owner.members().membership().tombstone().contains(id), wake);
     this.cleaner = new OldLogCleaner(environment, worker, wake);
   }
 

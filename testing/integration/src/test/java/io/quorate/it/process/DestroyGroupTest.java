@@ -181,6 +181,65 @@ final class DestroyGroupTest {
     assertThat(increment("n1")).isEqualTo(2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "raft -> s3"})
+  void copyOfADirectoryDoesNotDestroyItsOriginal(String backend) throws IOException {
+    create(backend, "");
+    host("n1").stop(GROUP);
+    Path copy = directory.resolve("copy");
+    Directories.copy(group.data("n1"), copy.resolve("orders/n1"));
+    group.start("n1");
+
+    CliResult result =
+        run(
+            "destroy",
+            "--node",
+            "n1",
+            "--yes",
+            "--set",
+            "data-dir=" + copy,
+            "--set",
+            "s3.prefix=copy");
+
+    assertThat(result.err())
+        .contains("nothing was deleted", backend.equals("raft") ? "is running" : "does not name");
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void groupWhoseFilesWereCopiedBackIsNoLongerDestroyed() throws IOException {
+    create("raft", "");
+    group.names().forEach(group::stop);
+    Directories.copy(directory.resolve("data"), directory.resolve("copy"));
+    List.of("n1", "n2", "n3").forEach(this::destroy);
+    Directories.copy(directory.resolve("copy"), directory.resolve("data"));
+    group.startAll();
+    awaitReady();
+
+    host("n3").forceDelete(group.config("n3"));
+    QuorateNode empty = group.start("n3");
+
+    Await.untilAsserted(() -> assertThat(empty.failure()).contains(StopReason.DATA_LOST));
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void otherGroupsOnThePortsKeepServing() {
+    create("raft", "");
+    List<QuorateNode> others =
+        group.names().stream()
+            .map(name ->
+                host(name)
+                    .start(group.config(name, Map.of("group", "stock")), new KvStateMachine()))
+            .toList();
+
+    assertThat(destroy("n1")).isEmpty();
+    group.startAll();
+
+    assertThat(increment("n1")).isEqualTo(1);
+    Await.until("the other group is ready", () -> others.stream().allMatch(QuorateNode::isReady));
+  }
+
   @Test
   void hostWithoutTheGroupRefuses() {
     create("raft", "");
