@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -114,7 +113,7 @@ final class DestroyRequestSender implements AutoCloseable {
   }
 
   private GroupDestruction outcome(GroupHistory history, List<NodeId> destroyed) {
-    SortedMap<NodeId, String> remaining = new TreeMap<>();
+    var remaining = new TreeMap<NodeId, String>();
     names.forEach((address, node) -> {
       Identification found = running.get(address);
       Throwable failure = failures.get(address);
