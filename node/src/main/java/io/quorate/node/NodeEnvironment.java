@@ -175,7 +175,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   /** The next directory here would otherwise stop a destroyed group that was brought back. */
   private void forgetOwnTombstone() {
     SmallFile file = plugins.storage().tombstoneFile(config.dataDirectory());
-    Tombstone others = members().membership().tombstone();
+    Tombstone others = Tombstone.of(members().membership());
     if (file != null && !others.equals(Tombstone.read(file))) {
       file.replace(others.encode());
     }
@@ -471,14 +471,13 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
 
   @Override
   public List<NodeId> peers() {
-    SortedMap<NodeId, Endpoint> known = possiblePeers();
+    SortedMap<NodeId, Endpoint> known = possiblePeers(files.snapshots().found());
     peerAddresses.putAll(known);
     return List.copyOf(known.keySet());
   }
 
   /** Returns the other members, and the nodes in the file. */
-  SortedMap<NodeId, Endpoint> possiblePeers() {
-    List<SnapshotRef> snapshots = files.snapshots().found();
+  SortedMap<NodeId, Endpoint> possiblePeers(List<SnapshotRef> snapshots) {
     return memberAddresses().ofPossiblePeers(config.node(), members().possiblePeers(snapshots));
   }
 

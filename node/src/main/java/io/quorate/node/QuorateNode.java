@@ -278,7 +278,7 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   SortedMap<NodeId, Endpoint> peerAddresses() {
-    return environment().possiblePeers();
+    return environment().possiblePeers(List.of()); // The files may be closed already.
   }
 
   GroupIdentity groupId() {

@@ -33,6 +33,7 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class GrpcServer implements AutoCloseable {
   private final BackendSwitchAccessPolicy switchAccess = new BackendSwitchAccessPolicy();
   private final ServiceRegistry services;
   private final SharedServerPort port;
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final Endpoint endpoint;
   private final Runnable unlist;
   private final @Nullable PeriodicReloader reloader;
@@ -263,6 +265,9 @@ public final class GrpcServer implements AutoCloseable {
    */
   @Override
   public void close() {
+    if (closed.getAndSet(true)) {
+      return; // The port may serve a new replica of the group by now.
+    }
     unlist.run();
     if (reloader != null) {
       reloader.close();

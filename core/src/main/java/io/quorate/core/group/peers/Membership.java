@@ -417,20 +417,12 @@ public final class Membership {
     return admissions.isWitnessed(history, needsLeader);
   }
 
+  HandshakeBuilder handshakes() {
+    return handshakes;
+  }
+
   long directoryId() {
     return record().directory().id();
-  }
-
-  /**
-   * Sets the destroyed groups that have used this directory. Call this before the replica starts.
-   */
-  public void setTombstone(Tombstone tombstone) {
-    handshakes.setTombstone(tombstone);
-  }
-
-  /** Returns the groups that were destroyed before this one was created in its directory. */
-  public Tombstone tombstone() {
-    return handshakes.tombstone();
   }
 
   /** Returns the random id of this startup. */

@@ -54,6 +54,16 @@ public record Tombstone(List<Long> ids) {
             .toList());
   }
 
+  /** Makes a replica announce and ignore these groups. Call this before it starts. */
+  public void attachTo(Membership replica) {
+    replica.handshakes().setTombstone(this);
+  }
+
+  /** Returns the groups that a replica treats as destroyed, which never include its own. */
+  public static Tombstone of(Membership replica) {
+    return replica.handshakes().tombstone();
+  }
+
   public byte[] encode() {
     return ids.stream()
         .map(id -> HexFormat.of().toHexDigits(id) + "\n")

@@ -8,6 +8,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
@@ -106,7 +107,7 @@ final class BackendSwitchDriver implements Actor {
     this.wake = wake;
     this.peers =
         new SwitchStatusPoller(
-            environment, id -> owner.members().membership().tombstone().contains(id), wake);
+            environment, id -> Tombstone.of(owner.members().membership()).contains(id), wake);
     this.cleaner = new OldLogCleaner(environment, worker, wake);
   }
 

@@ -74,6 +74,7 @@ final class DestroyGroupTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "s3", "raft -> vsr"})
+  @Tag("essential")
   void hostThatWasDownNeitherStopsNorDestroysTheSuccessor(String backend) {
     create(backend, "");
     host("n3").stop(GROUP);
@@ -233,10 +234,14 @@ final class DestroyGroupTest {
                     .start(group.config(name, Map.of("group", "stock")), new KvStateMachine()))
             .toList();
 
+    QuorateNode old = group.node("n2");
     assertThat(destroy("n1")).isEmpty();
     group.startAll();
+    old.close();
 
     assertThat(increment("n1")).isEqualTo(1);
+    Await.untilAsserted(
+        () -> assertThat(CliResult.run("status", "--config", group.config()).code()).isZero());
     Await.until("the other group is ready", () -> others.stream().allMatch(QuorateNode::isReady));
   }
 

@@ -43,6 +43,7 @@ final class QuorateRuntimeTest {
 
   @Test
   @ResourceLock(MultiProcessCluster.CPU)
+  @Tag("essential")
   void runtimesAreIndependentAndLeaveNoThreads() throws IOException {
     try (S3ServerProcess s3 = S3ServerProcess.start(directory)) {
       assertThat(TestProcess.java(Program.class, directory.toString(), s3.url()).run())
