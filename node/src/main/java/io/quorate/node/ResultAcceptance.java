@@ -51,8 +51,11 @@ public record ResultAcceptance(boolean running, long index) {
     }
   }
 
-  /** Corrects the name of the state machine that a stopped replica has recorded. */
-  public static void acceptName(QuorateConfig config, String name) throws IOException {
+  /**
+   * Corrects the name of the state machine that a stopped replica has recorded, and returns the old
+   * one.
+   */
+  public static String acceptName(QuorateConfig config, String name) throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     StoppedReplica.requireExists(config, plugins);
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
@@ -62,7 +65,9 @@ public record ResultAcceptance(boolean running, long index) {
             "the name cannot be changed, because snapshots record it. Override StateMachine.name()"
                 + " instead");
       }
+      String old = StateMachineNameFile.decode(file.read());
       file.replace(StateMachineNameFile.encode(name));
+      return old;
     }
   }
 

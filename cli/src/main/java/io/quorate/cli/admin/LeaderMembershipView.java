@@ -17,6 +17,7 @@ import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ record LeaderMembershipView(
 
   String address(Member member) {
     return member.address().isEmpty()
-        ? String.valueOf(addresses.get(member.node()))
+        ? Objects.toString(addresses.get(member.node()), "unknown")
         : member.address();
   }
 

@@ -71,8 +71,17 @@ public final class AcceptCommand extends Subcommand {
         throw CommandException.usageError(
             "--machine-name is empty. Pass the result of StateMachine.name()");
       }
-      ResultAcceptance.acceptName(effective, machineName);
-      out.println(node + " now belongs to the state machine " + machineName + ".");
+      if (!yes) {
+        out.println(
+            node
+                + " will apply its log with "
+                + machineName
+                + ", whichever state machine wrote it.");
+        ConfirmationPrompt.require("Type yes to continue: ", out);
+      }
+      String old = ResultAcceptance.acceptName(effective, machineName);
+      out.println(
+          "Changed the state machine of " + node + " from '" + old + "' to '" + machineName + "'.");
       return 0;
     }
     if (!yes) {

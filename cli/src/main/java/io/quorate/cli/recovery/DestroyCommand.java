@@ -66,7 +66,11 @@ public final class DestroyCommand extends Subcommand {
           "All data of group "
               + group
               + " will be permanently deleted, on every member"
-              + (node == null ? "." : " that has the same group id as " + node + "."));
+              + (node == null
+                  ? "."
+                  : " of the group whose files "
+                      + node
+                      + " has. A later group with the same name is kept."));
       ConfirmationPrompt.require("Type yes to continue: ", out);
     }
     GroupDestruction result =
@@ -94,7 +98,7 @@ public final class DestroyCommand extends Subcommand {
           "group "
               + group
               + " is destroyed"
-              + (result.remaining().isEmpty() ? "" : ", except on " + result.remaining().keySet()));
+              + (result.remaining().isEmpty() ? "" : ", but not all members have confirmed it"));
     }
     return 0;
   }

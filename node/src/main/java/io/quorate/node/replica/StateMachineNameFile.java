@@ -68,7 +68,7 @@ public final class StateMachineNameFile {
     return (name + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String decode(byte @Nullable [] content) {
+  public static String decode(byte @Nullable [] content) {
     return content == null
         ? ""
         : new String(content, StandardCharsets.UTF_8).replaceFirst("\r?\n\\z", "");

@@ -74,6 +74,7 @@ final class StopReasonsTest {
                       group.config(),
                       "--node",
                       "n1",
+                      "--yes",
                       "--machine-name",
                       name)
                   .code())
