@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each {@link Procedure} with real processes and the command line, one after another on the
- * same group. A client stays connected, and checks a counter after each one.
+ * same group. A client stays connected, and checks a counter after each one. The full disk needs
+ * unprivileged user namespaces.
  */
 @Tag("slow")
 @Timeout(900)
@@ -132,7 +133,7 @@ final class ProcessProceduresTest {
   }
 
   private void verify() throws IOException {
-    writeFile();
+    startAll();
     awaitHealthy();
     assertThat(increment(client)).isEqualTo(++count);
     awaitHealthy();
@@ -166,6 +167,8 @@ final class ProcessProceduresTest {
     TestProcess.command("sh", "-c", "cat /dev/zero > \"$0\"; true", filler.toString()).run();
     Await.untilAsserted(() -> {
       assertThat(increment(client)).isEqualTo(++count);
+      // An S3 replica writes little else to its disk.
+      CliResult.run("admin", "snapshot", "--node", node, "--config", file().toString());
       assertThat(CliResult.run("status", "--config", file().toString()).out()).contains("full");
     });
     Files.delete(filler);
