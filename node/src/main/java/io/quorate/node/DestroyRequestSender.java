@@ -99,7 +99,7 @@ final class DestroyRequestSender implements AutoCloseable {
       targets = List.copyOf(ask(membersOf(id), PROBE_TIMEOUT, new byte[0]));
     }
     for (Map.Entry<Endpoint, Throwable> failure : failures.entrySet()) {
-      if (failure.getValue() instanceof ReadRefused || failure.getValue() instanceof NotAllowed) {
+      if (isRefusal(failure.getValue())) {
         throw new IOException(
             "nothing was deleted, because "
                 + names.get(failure.getKey())
@@ -110,6 +110,13 @@ final class DestroyRequestSender implements AutoCloseable {
     Set<Endpoint> deleted =
         ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
     return outcome(history, deleted.stream().map(names::get).sorted().toList());
+  }
+
+  /** Returns false for a lost connection, as when another caller has destroyed the member. */
+  private static boolean isRefusal(Throwable failure) {
+    return failure instanceof NotAllowed
+        || (failure instanceof ReadRefused refused
+            && refused.reason() != ReadRefused.Reason.UNAVAILABLE);
   }
 
   private GroupDestruction outcome(GroupHistory history, List<NodeId> destroyed) {

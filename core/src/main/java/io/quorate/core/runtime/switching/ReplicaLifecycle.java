@@ -92,6 +92,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     this.policy = policy;
     this.directory = directory;
     this.members = members;
+    var worker = new BackendSwitchWorker(unused -> {});
     // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
     var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
     driver =
@@ -102,7 +103,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
             config.self(),
             this,
             new BackendSwitchValidator(environment, directory),
-            new BackendSwitchWorker(unused -> {}),
+            worker,
             new AtomicLong());
   }
 
