@@ -46,13 +46,13 @@ class BackendSwitchMutantsTest implements MutantSuite {
             SourceMutant.named("prefer logged addresses to an edited file")
                 .replace(ADDRESSES, "listed.getOrDefault(node, address)", "address"),
             BackendSwitchScenariosTest.class,
-            "stoppedGroupMovesAfterASwitchFromS3",
+            "movedMajorityConnectsThroughItsEditedFiles",
             "the moved group elects a leader"),
         MutantCase.story(
             SourceMutant.named("return to logged addresses once the core has started")
                 .replace(TRACKER, "beforeMove.put(member.node(), member.address())", "{}"),
             BackendSwitchScenariosTest.class,
-            "stoppedGroupMovesAfterASwitchFromS3",
+            "movedMajorityConnectsThroughItsEditedFiles",
             "the moved group elects a leader"),
         MutantCase.story(
             SourceMutant.named("prefer an edited file to an address that is logged again")
@@ -301,7 +301,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 .replace(StartupPolicy.class, "saved.isVoter(config.self())", "false"),
             BackendSwitchScenariosTest.class,
             "switchedGroupRestartsWithoutItsMembersFiles",
-            "the restored group elects a leader"),
+            "although it lost no data"),
         MutantCase.story(
             SourceMutant.named("wait for Raft's election timeout")
                 .replace("io.quorate.raft.protocol.RaftReplica", "elections.expedite(now);", ""),

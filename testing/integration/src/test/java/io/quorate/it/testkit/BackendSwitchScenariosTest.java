@@ -293,13 +293,32 @@ public class BackendSwitchScenariosTest {
     }
   }
 
+  @Test
+  public void movedMajorityConnectsThroughItsEditedFiles() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      group.switchTo("raft");
+      s.puts(1, 1, 0);
+      List<SimNode> moved = List.of(s.follower(1), s.follower(2));
+      s.crash(s.leader());
+
+      moveAndEditFiles(s, moved);
+
+      s.until(() -> s.cluster().leader() != null, TIMEOUT, "the moved group elects a leader");
+    }
+  }
+
   private static void moveAllAndEditFiles(Scenario s) {
-    for (SimNode node : s.cluster().nodes()) {
+    moveAndEditFiles(s, s.cluster().nodes());
+  }
+
+  private static void moveAndEditFiles(Scenario s, Iterable<SimNode> moved) {
+    for (SimNode node : moved) {
       String ip = SimAddresses.of(s.cluster()).newIp();
       NodeLocation.of(node).moveTo(ip + ":1", ip);
       s.cluster().nodes().forEach(other -> NodeLocation.of(other).relist(node.id(), ip + ":1"));
     }
-    s.cluster().nodes().forEach(s::restart);
+    moved.forEach(s::restart);
   }
 
   @Test
