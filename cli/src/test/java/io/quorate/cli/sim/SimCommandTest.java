@@ -39,6 +39,16 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("full")
+  void overlappingRemovalsLeaveAMajorityOfIntactDisks() {
+    CommandResult run =
+        CommandResult.of(
+            "sim", "--backend", "vsr", "--seed", "32606324", "--time", "60s", "--minimise", "none");
+
+    assertThat(run.out()).contains("seed 32606324: ok");
+  }
+
+  @Test
   void jsonListsFeaturesAndLevel() throws IOException {
     CommandResult run =
         CommandResult.of("sim", "--time", "1s", "--features", "watch", "--level", "0", "--json");

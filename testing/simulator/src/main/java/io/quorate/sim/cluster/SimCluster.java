@@ -68,6 +68,7 @@ public final class SimCluster {
   private Consumer<NodeId> responseDelayListener = node -> {};
   private CommandObserver commandObserver = (attempt, sink) -> sink;
   private final TreeMap<String, GatewayDirectory> clientDirectories = new TreeMap<>();
+  private boolean mayHaveTwoVoters;
   private @Nullable Receiver receiver;
   private @Nullable ClusterOperator operator;
   private boolean hasMembershipChanges;
@@ -389,8 +390,19 @@ public final class SimCluster {
    * this is at most one, because the group may shrink to three voters.
    */
   private int toleratedFailures() {
-    int ofFounders = (members.size() - 1) / 2;
+    int ofFounders = mayHaveTwoVoters ? 0 : (members.size() - 1) / 2;
     return hasMembershipChanges ? Math.min(1, ofFounders) : ofFounders;
+  }
+
+  /**
+   * Allows the group to shrink below three voters, and ends all disk damage.
+   *
+   * @return false if a disk may be damaged already, which would leave no intact majority
+   */
+  public boolean tryAllowTwoVoters() {
+    mayHaveTwoVoters |=
+        expended().isEmpty() && nodes().stream().allMatch(node -> node.disk().damaged().isEmpty());
+    return mayHaveTwoVoters;
   }
 
   /** Declares that the run includes membership changes. */

@@ -3,6 +3,7 @@
 package io.quorate.sim.fault;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
@@ -15,6 +16,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class MembershipChanger {
 
   private final World world;
   private final SimCluster cluster;
+
+  /** The requests that may take effect. A leader can accept one before it reports another. */
+  private final List<MemberChange> requested = new ArrayList<>();
 
   MembershipChanger(World world, SimCluster cluster) {
     this.world = world;
@@ -52,11 +57,12 @@ final class MembershipChanger {
         };
     if (change != null) {
       world.coverage().hit("members.asked");
+      requested.add(change);
       leader.ask(handler ->
           handler.admin(
               new AdminCommand.ChangeMembers(
                   new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
-              new CountingReplySink(),
+              new CountingReplySink(change),
               0));
     }
   }
@@ -82,7 +88,8 @@ final class MembershipChanger {
     } else {
       world.coverage().hit("members.stopped");
 
-      toStop.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
+      toStop.ask(
+          handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(null), 0));
       world.after(random.between(1, 1_000_000_000), toStop::retire);
     }
   }
@@ -98,8 +105,8 @@ final class MembershipChanger {
   }
 
   /**
-   * Picks a random membership change. Never reduces the number of voters below three, or below the
-   * initial group size if that is smaller.
+   * Picks a random membership change. Only a removal that overrides another one can reduce the
+   * number of voters below three, or below the initial group size if that is smaller.
    */
   private @Nullable MemberChange randomChange(Configuration current, SimRandom random) {
     int minVoters = Math.min(3, cluster.members().size());
@@ -115,7 +122,7 @@ final class MembershipChanger {
       return replace(voter, cluster.nextName());
     }
     if (roll < 7 && current.voters().size() > minVoters) {
-      return new MemberChange.Remove(voter);
+      return mayRemove(current, voter, minVoters) ? new MemberChange.Remove(voter) : null;
     }
     if (roll == 7) {
       return new MemberChange.Move(
@@ -124,7 +131,22 @@ final class MembershipChanger {
     return current.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
   }
 
+  private boolean mayRemove(Configuration current, NodeId voter, int minVoters) {
+    long remaining =
+        current.voters().stream()
+            .filter(
+                each -> !each.equals(voter) && !requested.contains(new MemberChange.Remove(each)))
+            .count();
+    return remaining >= minVoters || cluster.tryAllowTwoVoters();
+  }
+
   private final class CountingReplySink implements ReplySink {
+    private final @Nullable MemberChange change;
+
+    CountingReplySink(@Nullable MemberChange change) {
+      this.change = change;
+    }
+
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       world.coverage().hit("members.granted");
@@ -133,6 +155,9 @@ final class MembershipChanger {
     @Override
     public void refused(long tag, Refusal refusal) {
       world.coverage().hit("members.refused " + refusal.code());
+      if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
+        requested.remove(change);
+      }
     }
 
     @Override
