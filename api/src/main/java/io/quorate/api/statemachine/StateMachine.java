@@ -66,12 +66,13 @@ public interface StateMachine {
   }
 
   /**
-   * Returns true if any thread may call {@link #requiredVersion} at any time. It must then never
-   * block, because the network threads of all groups call it. Otherwise new commands are validated
-   * on the thread that applies commands. This method is called once, at startup.
+   * Returns true if any thread may call {@link #requiredVersion} and {@link #frees} at any time.
+   * They must then never block, because the network threads of all groups call them. Otherwise new
+   * commands are validated on the thread that applies commands, which adds latency. The default is
+   * true unless this class overrides one of them. This method is called once, at startup.
    */
   default boolean validatesConcurrently() {
-    return true;
+    return !Overrides.validation(getClass());
   }
 
   /**
@@ -92,8 +93,7 @@ public interface StateMachine {
   /**
    * Returns true if the command shrinks the state, as a deletion does. When disks are nearly full,
    * only such commands are accepted, because only a smaller snapshot can free space. This method
-   * must depend only on the command, and may be called by any thread at any time. It must not
-   * block, or take a lock that {@link #apply} holds.
+   * must depend only on the command. See {@link #validatesConcurrently} for the calling thread.
    *
    * @param command the submitted bytes, possibly malformed; owned by the callee
    */

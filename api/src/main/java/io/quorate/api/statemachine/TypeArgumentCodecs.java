@@ -20,7 +20,7 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
         protected Boolean computeValue(Class<?> machine) {
           // Inspect the user's class, because a framework-generated subclass also overrides every
           // intercepted method.
-          return overrides(StateMachineNames.userClass(machine), "query", byte[].class);
+          return Overrides.method(StateMachineNames.userClass(machine), "query", byte[].class);
         }
       };
 
@@ -34,8 +34,8 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
         @Override
         protected Boolean computeValue(Class<?> machine) {
           Class<?> written = StateMachineNames.userClass(machine);
-          return overrides(written, "apply", byte[].class, ApplyContext.class)
-              && !overrides(written, "requiredVersionTyped", Object.class);
+          return Overrides.method(written, "apply", byte[].class, ApplyContext.class)
+              && !Overrides.method(written, "requiredVersionTyped", Object.class);
         }
       };
 
@@ -55,19 +55,7 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
 
   /** Returns whether a class replaces the default codec for this type argument. */
   boolean isOverriddenIn(Class<?> machine) {
-    return overrides(machine, method);
-  }
-
-  private static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
-    try {
-      return !machine
-          .getMethod(method, parameters)
-          .getDeclaringClass()
-          .equals(TypedStateMachine.class);
-    } catch (NoSuchMethodException e) {
-      // Unreachable, because TypedStateMachine declares the method.
-      throw new IllegalStateException(e);
-    }
+    return Overrides.method(machine, method);
   }
 
   /** Returns the cached codec for a state machine class. */

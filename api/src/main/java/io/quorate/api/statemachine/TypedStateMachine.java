@@ -70,12 +70,16 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
   }
 
   /**
-   * Returns false if this class overrides {@link #commands}, because a custom codec need not be
-   * thread-safe. Override this method to return true if the custom codec is thread-safe.
+   * Returns false if this class overrides {@link #commands}, {@link #requiredVersionTyped}, {@link
+   * #requiredVersion} or {@link #frees}. Override this method to return true if that code is
+   * thread-safe and never blocks.
    */
   @Override
   default boolean validatesConcurrently() {
-    return !TypeArgumentCodecs.COMMANDS.isOverriddenIn(StateMachineNames.userClass(getClass()));
+    Class<?> type = StateMachineNames.userClass(getClass());
+    return StateMachine.super.validatesConcurrently()
+        && !Overrides.method(type, "commands")
+        && !Overrides.method(type, "requiredVersionTyped", Object.class);
   }
 
   @Override

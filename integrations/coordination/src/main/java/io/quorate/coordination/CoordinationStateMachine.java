@@ -44,6 +44,11 @@ public final class CoordinationStateMachine implements StateMachine {
   }
 
   @Override
+  public boolean validatesConcurrently() {
+    return true;
+  }
+
+  @Override
   public boolean frees(byte[] command) {
     try {
       return switch (Command.CODEC.decode(command)) {

@@ -178,6 +178,34 @@ class TypedClientApiTest {
   }
 
   @Test
+  void overriddenValidationDoesNotRunOnTheThreadThatReceivesCommands() {
+    Set<String> threads = ConcurrentHashMap.newKeySet();
+    node.close();
+    start(
+        new Accounts() {
+          @Override
+          public synchronized int requiredVersionTyped(Command command) {
+            threads.add(Thread.currentThread().getName());
+            return 1;
+          }
+        },
+        tempDir.resolve("locking"));
+
+    log.openSession().join().submit(new Pay("ann", 1)).join();
+
+    assertThat(threads).singleElement().asString().endsWith("apply");
+    assertThat(machine.validatesConcurrently()).isTrue();
+    assertThat(
+            new Accounts() {
+              @Override
+              public boolean frees(byte[] command) {
+                return true;
+              }
+            }.validatesConcurrently())
+        .isFalse();
+  }
+
+  @Test
   void typedCommandsAndQueriesRoundTrip() {
     try (TypedSession<Command, Balance> session = log.openSession().join()) {
       TypedReceipt<Balance> first = session.submit(new Pay("ann", 5)).join();
