@@ -101,7 +101,7 @@ public final class QuorateClient implements AutoCloseable {
             resources.call(() -> new ThreadHost(clock)),
             options,
             new SecureRandom(),
-            new JvmClientPlatform());
+            new JvmClientPlatform(resources));
     runtime.register(log);
   }
 

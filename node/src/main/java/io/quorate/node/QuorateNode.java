@@ -307,7 +307,7 @@ public final class QuorateNode implements AutoCloseable {
         host,
         options,
         new SecureRandom(),
-        new JvmClientPlatform());
+        new JvmClientPlatform(runtime.resources()));
   }
 
   private NodeEnvironment environment() {

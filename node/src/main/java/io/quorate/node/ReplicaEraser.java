@@ -29,7 +29,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   private record StoredLog(RemoteLogManager location, UUID id) {}
 
   /**
-   * What a directory knows of its group. With an object store, it has no group id.
+   * The group to which a directory belongs. With an object store, the directory has no group id.
    *
    * @param hasLog whether it has read a log in an object store
    * @param isLogLive whether that log still exists

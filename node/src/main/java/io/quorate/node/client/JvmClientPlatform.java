@@ -5,7 +5,7 @@ package io.quorate.node.client;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.core.client.ClientPlatform;
-import java.lang.ref.Cleaner;
+import io.quorate.core.runtime.ProcessResources;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +19,16 @@ import java.util.function.Consumer;
 public final class JvmClientPlatform implements ClientPlatform {
   private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
+  private final ProcessResources resources;
+
+  public JvmClientPlatform(ProcessResources resources) {
+    this.resources = resources;
+  }
+
   @Override
   public Session track(Session session, Runnable onUnreachable) {
     Session handle = new Handle(session);
-    Handle.CLEANER.register(handle, onUnreachable);
+    resources.get(DroppedSessions.RESOURCE).register(handle, onUnreachable);
     return handle;
   }
 
@@ -40,7 +46,6 @@ public final class JvmClientPlatform implements ClientPlatform {
 
   /** The fences prevent the session from being closed while it is accepting its last command. */
   private record Handle(Session session) implements Session {
-    static final Cleaner CLEANER = Cleaner.create();
 
     @Override
     public long id() {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 final class QuorateRuntimeTest {
   /** The threads of the JDK and of Netty that serve the whole JVM. */
   private static final String FOREIGN_THREADS =
-      "(ForkJoinPool|VirtualThread|Cleaner|globalEventExecutor|CompletableFutureDelay|Attach).*";
+      "(ForkJoinPool|VirtualThread|globalEventExecutor|CompletableFutureDelay|Attach).*";
 
   @TempDir private Path directory;
 
