@@ -296,7 +296,9 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             SourceMutant.named("multiply the backoff after late heartbeats")
                 .replace(
-                    "io.quorate.core.quorum.AdaptiveTimeout", "2 * limitNanos", "16 * limitNanos"),
+                    "io.quorate.core.quorum.AdaptiveTimeout",
+                    "2.0 * limitNanos",
+                    "16 * limitNanos"),
             ViewChangeTest.class,
             "lateHeartbeatsDoNotMultiplyTheBackoff",
             "the vote for the next view"),

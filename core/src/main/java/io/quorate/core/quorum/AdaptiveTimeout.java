@@ -110,7 +110,7 @@ public final class AdaptiveTimeout {
    * multiply the longest backoff.
    */
   public long backOff(long timeoutNanos, int doublings, Now now) {
-    double capNanos = Math.max((double) (minNanos << doublings), 2 * limitNanos / spread);
+    double capNanos = Math.max((double) (minNanos << doublings), 2.0 * limitNanos / spread);
     return Math.min(timeoutNanos << doublings, (long) (timeoutNanos * (capNanos / minNanos(now))));
   }
 
