@@ -63,7 +63,7 @@ public final class PaxosBackend implements Backend {
               + members
               + " has only "
               + (members - 1)
-              + ". Restore the data directories of all members from a copy");
+              + ". See 'Lost majority' in docs/operating/recovery.md");
     }
     return HardState.LOST.encode();
   }

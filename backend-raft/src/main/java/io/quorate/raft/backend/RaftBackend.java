@@ -53,7 +53,7 @@ public final class RaftBackend implements Backend {
           "recovering a lost disk requires the other replicas to form a majority, which"
               + " is impossible in a group of size "
               + members
-              + ". Restore the data directories of all members from a copy");
+              + ". See 'Lost majority' in docs/operating/recovery.md");
     }
     return HardState.LOST.encode();
   }

@@ -61,7 +61,7 @@ public final class VsrBackend implements Backend {
               + members
               + " has only "
               + (members - 1)
-              + ". Restore the data directories of all members from a copy");
+              + ". See 'Lost majority' in docs/operating/recovery.md");
     }
     return Superblock.LOST.encode();
   }
