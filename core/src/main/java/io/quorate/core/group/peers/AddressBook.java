@@ -99,7 +99,6 @@ record AddressBook(List<Address> listed, Retired retired) {
 
   /** Adds the retired addresses of a peer, except those that are in use. */
   AddressBook adopt(Retired theirs, List<Address> announced) {
-
     return retire(
         theirs.addresses.stream()
             .filter(each -> !listed.contains(each) && !announced.contains(each)),

@@ -146,6 +146,9 @@ final class HandshakeBuilder {
         switched ? List.of() : known.initialVoters(latest),
         status == null ? 0 : replicaStatus().commitSlot(),
         known.addresses().retired(),
+        known.addresses().retired().sinceSlot() == 0
+            ? List.of()
+            : AddressBook.Address.of(peers.announcedAddresses("")),
         tombstone());
   }
 

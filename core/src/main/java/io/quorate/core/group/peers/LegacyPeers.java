@@ -36,6 +36,7 @@ final class LegacyPeers {
         List.of(),
         0,
         AddressBook.Retired.NONE,
+        List.of(),
         Tombstone.NONE);
   }
 

@@ -136,7 +136,7 @@ record MembershipRecord(
   }
 
   MembershipRecord withRetiredAddressesOf(PeerState peer) {
-    return with(addresses.adopt(peer.retired(), announcedAddresses()));
+    return with(addresses.adopt(peer.retired(), announcedAddresses()).reinstate(peer.inUse()));
   }
 
   MembershipRecord withoutPeers() {

@@ -32,6 +32,8 @@ import java.util.function.Function;
  * @param initialVoters the voters that the sender took from its configuration file, or an empty
  *     list if it has joined or knows of a change
  * @param commitSlot the sender's commit slot, or 0 for earlier releases
+ * @param inUse the addresses of the sender's connected peers, if the group has ever moved. After a
+ *     move back, they reconnect two members that do not list each other
  */
 record PeerState(
     Greeting greeting,
@@ -48,6 +50,7 @@ record PeerState(
     List<NodeId> initialVoters,
     long commitSlot,
     AddressBook.Retired retired,
+    List<Address> inUse,
     Tombstone tombstone) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
@@ -158,6 +161,7 @@ record PeerState(
         initialVoters,
         commitSlot,
         retired,
+        inUse,
         tombstone);
   }
 
@@ -200,6 +204,7 @@ record PeerState(
     out.putLong(commitSlot);
     writeTexts(out, retired.addresses());
     out.putLong(retired.sinceSlot());
+    writeTexts(out, inUse);
     writeTexts(out, tombstone.ids());
     return new Handshake(greeting, out.toBytes());
   }
@@ -250,6 +255,7 @@ record PeerState(
         hasMore
             ? new AddressBook.Retired(readTexts(in, Address::parse), in.getLong())
             : AddressBook.Retired.NONE,
+        hasMore ? readTexts(in, Address::parse) : List.of(),
         hasMore ? new Tombstone(readTexts(in, Long::valueOf)) : Tombstone.NONE);
   }
 

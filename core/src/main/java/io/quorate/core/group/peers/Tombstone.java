@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a destroyed group leaves in a data directory. Without it, a member that was down would take
- * the next group of that name for a lost disk. The file has one hexadecimal id per line.
+ * The record of the destroyed groups that have used a data directory. Without it, a member that was
+ * down would take the next group of that name for a lost disk. The file has one hexadecimal id per
+ * line.
  *
  * @param ids the ids of the destroyed groups and of their directories here, newest first
  */
