@@ -5,9 +5,12 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.api.GroupId;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
@@ -47,6 +50,7 @@ final class ProcessProceduresTest {
   private Path site;
   private String backend;
   private QuorateClient client;
+  private String settings = "";
   private int names;
   private int prefixes;
   private long count;
@@ -61,13 +65,7 @@ final class ProcessProceduresTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void everyProcedureWorks(String tested) throws IOException {
-    backend = tested;
-    site = Files.createTempDirectory(directory, "site");
-    while (members.size() < 3) {
-      members.put("n" + ++names, FreePorts.address());
-    }
-    startAll();
-    client = connect();
+    create(tested);
     for (Procedure procedure : Procedure.values()) {
       if (procedure.backends().contains(tested)) {
         assertThatCode(
@@ -81,6 +79,97 @@ final class ProcessProceduresTest {
     }
   }
 
+  /** The simulator has no TLS, so this procedure is not in its table. */
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void certificatesCanMoveToAnotherAuthority(String tested) throws IOException {
+    shell(
+        """
+        for ca in old new; do
+          openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$ca -keyout ca.key -out $ca-ca.pem
+          openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node -keyout $ca.key -out $ca.pem \\
+            -CA $ca-ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1,DNS:localhost
+        done
+        cp old.key live.key; cp old.pem live.pem; cp old-ca.pem live-ca.pem
+        """);
+    settings =
+        "tls { key = \"%1$s.key\", certificate = \"%1$s.pem\", authority = \"%1$s-ca.pem\" }"
+            .formatted(directory.resolve("live"));
+    create(tested);
+    replace(members.firstKey());
+    switchAndBack(Procedure.otherDiskBackend(tested));
+
+    shell("cat new-ca.pem >> live-ca.pem");
+    Await.untilAsserted(() -> assertThat(statusWith("new", "old").code()).isZero());
+    verify();
+    shell("cp new.key live.key; cp new.pem live.pem");
+    Await.untilAsserted(() -> assertThat(statusWith("new", "new").code()).isZero());
+    verify();
+    shell("cp new-ca.pem live-ca.pem");
+    Await.untilAsserted(() -> assertThat(statusWith("old", "new").code()).isNotZero());
+
+    restartInTurn(); // Only new connections use the new files.
+    verify();
+  }
+
+  /** The simulated store has no address, so this procedure is not in the table either. */
+  @ParameterizedTest
+  @ValueSource(strings = {"s3", "raft"})
+  void storeCanMoveToAnotherEndpoint(String first) throws IOException {
+    var store =
+        S3Endpoint.Options.DIRECTORY_BUCKETS
+            .withBucket("orders")
+            .withFolder(Files.createDirectory(directory.resolve("store")));
+    String bucket =
+        "s3 { store = bucket, bucket = orders, region = us-east-1, credentials = none, probe ="
+            + " false, endpoint = \"%s\" }";
+    try (S3Endpoint original = S3Endpoint.start(store)) {
+      settings = bucket.formatted(original.uri());
+      create(first);
+      if (usesDisks()) {
+        switchTo("s3");
+      }
+      replace(members.firstKey());
+      verify();
+    }
+
+    try (S3Endpoint moved = S3Endpoint.start(store)) {
+      settings = bucket.formatted(moved.uri());
+      restartInTurn();
+      verify();
+    }
+  }
+
+  private void create(String first) throws IOException {
+    backend = first;
+    site = Files.createTempDirectory(directory, "site");
+    while (members.size() < 3) {
+      members.put("n" + ++names, FreePorts.address());
+    }
+    startAll();
+    client = connect();
+  }
+
+  private void shell(String script) {
+    TestProcess.command("sh", "-ec", "cd \"$0\"; " + script, directory.toString()).run();
+  }
+
+  private CliResult statusWith(String certificate, String authority) {
+    return CliResult.run(
+        "status",
+        "--config=" + file(),
+        "--set=tls.key=" + directory.resolve(certificate + ".key"),
+        "--set=tls.certificate=" + directory.resolve(certificate + ".pem"),
+        "--set=tls.authority=" + directory.resolve(authority + "-ca.pem"));
+  }
+
+  private void restartInTurn() throws IOException {
+    for (String node : members.keySet()) {
+      stop(node);
+      startAll();
+    }
+  }
+
   private void follow(Procedure procedure) throws IOException {
     String first = members.firstKey();
     switch (procedure) {
@@ -89,12 +178,7 @@ final class ProcessProceduresTest {
         startAll();
       }
       // RollingUpgradeTest repeats this with the jars of the releases.
-      case ROLLING_UPGRADE -> {
-        for (String node : members.keySet()) {
-          stop(node);
-          startAll();
-        }
-      }
+      case ROLLING_UPGRADE -> restartInTurn();
       case TRANSFER_LEADERSHIP -> run("admin", "transfer");
       case FULL_DISK -> freeFullDisk(first);
       case ADD_MEMBER -> add();
@@ -112,20 +196,25 @@ final class ProcessProceduresTest {
         startAtNewAddresses();
         members.keySet().forEach(this::announce);
       }
+      case MOVE_GROUP_BACK -> moveAndBack();
       case COPY_GROUP -> copyGroup(true);
       case COPY_GROUP_WITHOUT_MEMBERS_FILES -> copyGroup(false);
       case RESTORE_COPIES -> restoreCopies(true);
       case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> restoreCopies(false);
       case LOST_DISK -> recoverLostDisk(first);
-      case SECOND_GROUP -> mountOriginalDisks();
-      case LOST_MAJORITY -> {
-        force(first);
-        members.keySet().retainAll(List.of(first));
-        add("--force");
-        add();
+      case LOST_DISK_OF_TWO -> {
+        remove(members.lastKey());
+        verify();
+        moveAside(members.lastKey());
+        forceAndGrow(first);
       }
+      case OLD_MAJORITY_REPLACED -> recoverFromOldMajority(first, /* keepCopies= */ false);
+      case OLD_MAJORITY_KEPT -> recoverFromOldMajority(first, /* keepCopies= */ true);
+      case SECOND_GROUP -> mountOriginalDisks();
+      case LOST_MAJORITY -> forceAndGrow(first);
       case READMIT -> readmit(first);
       case RESTORE_BACKUP -> restoreBackup();
+      case REBUILD_LOG -> rebuildLog();
       case SWITCH_TO_DISKS -> switchAndBack(Procedure.otherDiskBackend(backend));
       case SWITCH_TO_S3 -> switchAndBack("s3");
       case DESTROY -> destroy(first);
@@ -229,6 +318,16 @@ final class ProcessProceduresTest {
     restartClient();
   }
 
+  private void moveAndBack() throws IOException {
+    Map<String, String> before = Map.copyOf(members);
+    stopAll();
+    startAtNewAddresses();
+    stopAll();
+    members.putAll(before);
+    startAll();
+    restartClient();
+  }
+
   private void copyGroup(boolean withMembersFiles) throws IOException {
     Path copy = takeCopies(withMembersFiles);
     List<TestProcess> originals = List.copyOf(running.values());
@@ -278,6 +377,27 @@ final class ProcessProceduresTest {
     startAll();
   }
 
+  private void recoverFromOldMajority(String intact, boolean keepCopies) throws IOException {
+    Path original = site;
+    Path copy = takeCopies(true);
+    increment(client);
+    restartWithout(intact, copy);
+    if (!keepCopies) {
+      restartWithout(intact, original);
+      count++;
+    }
+    recoverLostDisk(intact);
+    restartClient();
+  }
+
+  private void restartWithout(String absent, Path directories) throws IOException {
+    stopAll();
+    site = directories;
+    writeFile();
+    members.keySet().stream().filter(node -> !node.equals(absent)).forEach(this::start);
+    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
+  }
+
   private void mountOriginalDisks() throws IOException {
     Map<String, Path> originals = new TreeMap<>();
     for (String node : members.headMap(members.lastKey()).keySet()) {
@@ -301,6 +421,13 @@ final class ProcessProceduresTest {
     stopAll();
     run("recover", "--force-members", survivor, "--yes");
     start(survivor).awaitLine(QuorateJvm.READY);
+  }
+
+  private void forceAndGrow(String survivor) {
+    force(survivor);
+    members.keySet().retainAll(List.of(survivor));
+    add("--force");
+    add();
   }
 
   private void readmit(String survivor) throws IOException {
@@ -327,14 +454,26 @@ final class ProcessProceduresTest {
     startAll();
   }
 
+  private void rebuildLog() throws IOException {
+    stopAll();
+    String root = new ObjectKeys("p" + prefixes, GroupId.of("orders")).root();
+    Files.delete(directory.resolve("bucket").resolve(root));
+    run("admin", "rebuild", "--to-prefix", "p" + ++prefixes, "--yes");
+    site = Files.createTempDirectory(directory, "site");
+  }
+
   private void switchAndBack(String other) throws IOException {
     for (String target : List.of(other, backend)) {
-      prefixes++;
-      writeFile();
-      run("admin", "switch-backend", "--to", target, "--yes");
-      backend = target;
-      verify();
+      switchTo(target);
     }
+  }
+
+  private void switchTo(String target) throws IOException {
+    prefixes++;
+    writeFile();
+    run("admin", "switch-backend", "--to", target, "--yes");
+    backend = target;
+    verify();
   }
 
   private void destroy(String absent) throws IOException {
@@ -406,6 +545,7 @@ final class ProcessProceduresTest {
     text.append(
         "s3 { store = folder, folder = \"%s\", prefix = p%d }}"
             .formatted(directory.resolve("bucket"), prefixes));
+    text.append("\nquorate { ").append(settings).append(" }");
     // A process may be reading the file.
     Files.move(
         Files.writeString(site.resolve("draft"), text), file(), StandardCopyOption.ATOMIC_MOVE);

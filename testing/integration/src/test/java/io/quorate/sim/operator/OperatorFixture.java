@@ -46,7 +46,7 @@ abstract class OperatorFixture {
         .setOperator(new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)));
   }
 
-  private WriteList newStateMachine(NodeId machine) {
+  WriteList newStateMachine(NodeId machine) {
     return new WriteList(fleet.cluster(), machine, new LoadProfile(), false, 1);
   }
 

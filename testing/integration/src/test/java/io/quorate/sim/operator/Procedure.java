@@ -16,15 +16,20 @@ public enum Procedure {
   REPLACE_MACHINE,
   MOVE_MEMBER,
   MOVE_GROUP,
+  MOVE_GROUP_BACK,
   COPY_GROUP,
   COPY_GROUP_WITHOUT_MEMBERS_FILES,
   RESTORE_COPIES,
   RESTORE_COPIES_WITHOUT_MEMBERS_FILES,
   LOST_DISK,
+  LOST_DISK_OF_TWO,
+  OLD_MAJORITY_REPLACED,
+  OLD_MAJORITY_KEPT,
   SECOND_GROUP,
   LOST_MAJORITY,
   READMIT,
   RESTORE_BACKUP,
+  REBUILD_LOG,
   SWITCH_TO_DISKS,
   SWITCH_TO_S3,
   DESTROY;
@@ -35,7 +40,11 @@ public enum Procedure {
   /** Returns the backends to which this procedure applies. */
   public List<String> backends() {
     return switch (this) {
+      case REBUILD_LOG -> List.of("s3");
       case ADD_LEARNER,
+          LOST_DISK_OF_TWO,
+          OLD_MAJORITY_REPLACED,
+          OLD_MAJORITY_KEPT,
           COPY_GROUP,
           COPY_GROUP_WITHOUT_MEMBERS_FILES,
           RESTORE_COPIES,

@@ -29,6 +29,13 @@ final class ProcedureMutantsTest implements MutantSuite {
     }
   }
 
+  static final class MovedBack implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return ProcedureTableTest.firstFailure(Procedure.MOVE_GROUP_BACK, Kind.GROWN, seed);
+    }
+  }
+
   static final class Recreated implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -65,6 +72,12 @@ final class ProcedureMutantsTest implements MutantSuite {
                     "true"),
             CopySwitches.class,
             "its original"),
+        detected(
+            SourceMutant.named("keep addresses retired after a move back")
+                .replace(
+                    "io.quorate.core.group.peers.MembershipRecord", ".reinstate(peer.inUse())", ""),
+            MovedBack.class,
+            "no progress"),
         detected(
             SourceMutant.named("let a destroyed group exclude its successor")
                 .replace(

@@ -82,6 +82,7 @@ final class ProcedureTableTest {
       case REPLACE_MACHINE -> group.replaceMachine();
       case MOVE_MEMBER -> group.moveMember();
       case MOVE_GROUP -> group.moveGroup();
+      case MOVE_GROUP_BACK -> group.moveGroupAndBack();
       case COPY_GROUP -> group.copyGroup(disk -> {});
       case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(SimDisk::deleteMembers);
       case RESTORE_COPIES -> group.restoreCopies(disk -> {});
@@ -90,11 +91,15 @@ final class ProcedureTableTest {
         group.restoreCopies(SimDisk::deleteMembers);
       }
       case LOST_DISK -> group.recoverLostDisk();
+      case LOST_DISK_OF_TWO -> group.recoverLostDiskOfTwo();
+      case OLD_MAJORITY_REPLACED -> group.recoverFromOldMajority(/* keepCopies= */ false);
+      case OLD_MAJORITY_KEPT -> group.recoverFromOldMajority(/* keepCopies= */ true);
       case SECOND_GROUP -> group.mountOriginalDisks();
       case LOST_MAJORITY -> group.forceRecovery();
       case DESTROY -> group.destroyAndRecreate();
       case READMIT -> group.readmit();
       case RESTORE_BACKUP -> group.restoreBackup();
+      case REBUILD_LOG -> group.rebuildLog();
       case SWITCH_TO_DISKS -> group.switchTo(otherDiskBackend(backend));
       case SWITCH_TO_S3 -> group.switchTo("s3");
     }

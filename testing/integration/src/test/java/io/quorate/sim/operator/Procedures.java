@@ -152,6 +152,36 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     applications.restartRemotes();
   }
 
+  /** Undoes an unannounced move with the earlier files, which may omit members. */
+  void moveGroupAndBack() {
+    List<SimNode> members = members();
+    // The members that have joined use the first member's file.
+    ConfigFile first = fleet.file(members.getFirst());
+    List<String> oldAddresses = members.stream().map(Replicas::address).toList();
+    List<ConfigFile> oldFiles =
+        members.stream()
+            .map(member ->
+                fleet.file(member).joins()
+                    ? first.joining(member.id(), address(member))
+                    : fleet.file(member))
+            .toList();
+    moveGroup();
+    members.forEach(admin::shutDown);
+    for (int i = 0; i < members.size(); i++) {
+      fleet.relocate(members.get(i), oldAddresses.get(i));
+      fleet.setFile(members.get(i), oldFiles.get(i));
+    }
+    startAll();
+    applications.restartRemotes();
+    for (SimNode absent : members) {
+      inventory.inTransit = absent;
+      admin.shutDown(absent);
+      admin.awaitCaughtUp(members.stream().filter(member -> member != absent).toList());
+      inventory.inTransit = null;
+      startAll();
+    }
+  }
+
   /** Continues with a copy at other addresses, while the original keeps running. */
   void copyGroup(Consumer<SimDisk> edit) {
     List<SimNode> copied = members();
@@ -173,8 +203,11 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   void restoreCopies(Consumer<SimDisk> edit) {
+    restartFrom(takeCopies(), edit);
+  }
+
+  private void restartFrom(List<SimDisk.Copy> copies, Consumer<SimDisk> edit) {
     List<SimNode> members = members();
-    List<SimDisk.Copy> copies = takeCopies();
     members.forEach(fleet::stop);
     for (int i = 0; i < members.size(); i++) {
       members.get(i).disk().putBack(copies.get(i));
@@ -200,6 +233,33 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     } else {
       loseDisk(old);
     }
+  }
+
+  /** Shrinks the group to two voters, one of which then loses its disk. No write may be lost. */
+  void recoverLostDiskOfTwo() throws Exception {
+    removeMember();
+    verify();
+    String acknowledged = admin.checker().acknowledged();
+    forceRecovery();
+    assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+  }
+
+  /** Lets two voters serve from old copies, and continues with those or with their originals. */
+  void recoverFromOldMajority(boolean keepCopies) throws Exception {
+    List<SimNode> members = members();
+    List<SimDisk.Copy> old = takeCopies();
+    members.forEach(admin::shutDown);
+    String acknowledged = admin.checker().acknowledged();
+    List<SimDisk.Copy> current = members.stream().map(member -> member.disk().copy()).toList();
+    SimNode intact = inventory.members.remove(members.getLast().id());
+    restartFrom(old, disk -> {});
+    if (!keepCopies) {
+      restartFrom(current, disk -> {});
+      assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+    }
+    inventory.members.put(intact.id(), intact);
+    loseDisk(intact);
+    applications.restartRemotes();
   }
 
   /** Starts a majority on empty disks, and then mounts the original ones. */
@@ -241,7 +301,19 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   void restoreBackup() throws Exception {
-    RecoveryTools.Backup backup = admin.backUp(anyVoter());
+    restore(admin.backUp(anyVoter()));
+  }
+
+  /** Deletes the root manifest of the stopped group. The rebuilt log must have all writes. */
+  void rebuildLog() throws Exception {
+    members().forEach(fleet::stop);
+    admin.sleep(SECOND);
+    String acknowledged = admin.checker().acknowledged();
+    restore(new DamagedBucket(this).rebuild());
+    assertThat(admin.checker().acknowledged()).startsWith(acknowledged);
+  }
+
+  private void restore(RecoveryTools.Backup backup) throws Exception {
     List<SimNode> old = members();
     old.forEach(fleet::stop);
     admin.sleep(SECOND);
