@@ -395,7 +395,7 @@ public final class SimCluster {
   }
 
   /**
-   * Allows the group to shrink below three voters, and ends all disk damage.
+   * Allows the group to shrink below three voters, and suspends disk damage.
    *
    * @return false if a disk may be damaged already, which would leave no intact majority
    */
@@ -403,6 +403,11 @@ public final class SimCluster {
     mayHaveTwoVoters |=
         expended().isEmpty() && nodes().stream().allMatch(node -> node.disk().damaged().isEmpty());
     return mayHaveTwoVoters;
+  }
+
+  /** Undoes {@link #tryAllowTwoVoters}, because enough voters remain. */
+  public void resumeDiskDamage() {
+    mayHaveTwoVoters = false;
   }
 
   /** Declares that the run includes membership changes. */

@@ -18,6 +18,7 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates an operator who changes the membership at arbitrary times. */
@@ -46,6 +47,7 @@ final class MembershipChanger {
       return; // Skip the change, because there is no leader to submit it to.
     }
     SimRandom random = new SimRandom(fault.amount()).child("change");
+    resumeDamageIfSafe(current);
     boolean forced = fault.kind() != FaultKind.CHANGE_MEMBERS || random.chance(0.3);
     MemberChange change =
         switch (fault.kind()) {
@@ -62,7 +64,10 @@ final class MembershipChanger {
           handler.admin(
               new AdminCommand.ChangeMembers(
                   new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
-              new CountingReplySink(change),
+              new CountingReplySink(() -> {
+                requested.remove(change);
+                resumeDamageIfSafe(current);
+              }),
               0));
     }
   }
@@ -89,7 +94,7 @@ final class MembershipChanger {
       world.coverage().hit("members.stopped");
 
       toStop.ask(
-          handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(null), 0));
+          handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(() -> {}), 0));
       world.after(random.between(1, 1_000_000_000), toStop::retire);
     }
   }
@@ -109,7 +114,7 @@ final class MembershipChanger {
    * number of voters below three, or below the initial group size if that is smaller.
    */
   private @Nullable MemberChange randomChange(Configuration current, SimRandom random) {
-    int minVoters = Math.min(3, cluster.members().size());
+
     List<Member> learners =
         current.members().stream().filter(member -> member.part() == Part.LEARNER).toList();
     List<NodeId> broken = cluster.expended().stream().filter(current::isVoter).toList();
@@ -121,8 +126,8 @@ final class MembershipChanger {
     if (roll < 5) {
       return replace(voter, cluster.nextName());
     }
-    if (roll < 7 && current.voters().size() > minVoters) {
-      return mayRemove(current, voter, minVoters) ? new MemberChange.Remove(voter) : null;
+    if (roll < 7 && current.voters().size() > minVoters()) {
+      return mayRemove(current, voter) ? new MemberChange.Remove(voter) : null;
     }
     if (roll == 7) {
       return new MemberChange.Move(
@@ -131,20 +136,34 @@ final class MembershipChanger {
     return current.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
   }
 
-  private boolean mayRemove(Configuration current, NodeId voter, int minVoters) {
-    long remaining =
-        current.voters().stream()
-            .filter(
-                each -> !each.equals(voter) && !requested.contains(new MemberChange.Remove(each)))
-            .count();
-    return remaining >= minVoters || cluster.tryAllowTwoVoters();
+  private int minVoters() {
+    return Math.min(3, cluster.members().size());
+  }
+
+  private Stream<NodeId> remainingVoters(Configuration current) {
+    return current.voters().stream()
+        .filter(each -> !requested.contains(new MemberChange.Remove(each)));
+  }
+
+  private boolean mayRemove(Configuration current, NodeId voter) {
+    if (remainingVoters(current).filter(each -> !each.equals(voter)).count() >= minVoters()) {
+      return true;
+    }
+    world.coverage().hit("members.overlapping removals");
+    return cluster.tryAllowTwoVoters();
+  }
+
+  private void resumeDamageIfSafe(Configuration current) {
+    if (remainingVoters(current).filter(current::staysVoter).count() >= minVoters()) {
+      cluster.resumeDiskDamage();
+    }
   }
 
   private final class CountingReplySink implements ReplySink {
-    private final @Nullable MemberChange change;
+    private final Runnable onNotApplied;
 
-    CountingReplySink(@Nullable MemberChange change) {
-      this.change = change;
+    CountingReplySink(Runnable onNotApplied) {
+      this.onNotApplied = onNotApplied;
     }
 
     @Override
@@ -156,7 +175,7 @@ final class MembershipChanger {
     public void refused(long tag, Refusal refusal) {
       world.coverage().hit("members.refused " + refusal.code());
       if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
-        requested.remove(change);
+        onNotApplied.run();
       }
     }
 
