@@ -6,9 +6,8 @@ package io.quorate.api.statemachine;
 final class Overrides {
   private Overrides() {}
 
-  /** Returns true if the application's code may run before a command is logged. */
-  static boolean validation(Class<?> machine) {
-    Class<?> type = StateMachineNames.userClass(machine);
+  /** Returns true if the class overrides or intercepts a method that validates commands. */
+  static boolean validation(Class<?> type) {
     try {
       return method(type, "requiredVersion", byte[].class) || method(type, "frees", byte[].class);
     } catch (LinkageError e) {

@@ -76,10 +76,9 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
    */
   @Override
   default boolean validatesConcurrently() {
-    Class<?> type = StateMachineNames.userClass(getClass());
     return StateMachine.super.validatesConcurrently()
-        && !Overrides.method(type, "commands")
-        && !Overrides.method(type, "requiredVersionTyped", Object.class);
+        && !Overrides.method(getClass(), "commands")
+        && !Overrides.method(getClass(), "requiredVersionTyped", Object.class);
   }
 
   @Override

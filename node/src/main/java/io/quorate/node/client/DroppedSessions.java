@@ -34,6 +34,7 @@ final class DroppedSessions {
 
   private static DroppedSessions start() {
     var sessions = new DroppedSessions();
+    sessions.thread.setContextClassLoader(DroppedSessions.class.getClassLoader());
     sessions.thread.start();
     return sessions;
   }
@@ -52,7 +53,7 @@ final class DroppedSessions {
         Objects.requireNonNull(closers.remove(unreachable.remove())).run();
       } catch (InterruptedException e) {
         return;
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         LoggerFactory.getLogger(DroppedSessions.class).warn("cannot close a dropped session", e);
       }
     }
