@@ -63,7 +63,8 @@ public final class PaxosBackend implements Backend {
               + members
               + " has only "
               + (members - 1)
-              + ". See 'Lost majority' in docs/operating/recovery.md");
+              + ". If the group has more voters, list them in quorate.members. Otherwise see"
+              + " 'Lost majority' in docs/operating/recovery.md");
     }
     return HardState.LOST.encode();
   }

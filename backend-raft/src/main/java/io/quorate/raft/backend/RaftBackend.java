@@ -53,7 +53,8 @@ public final class RaftBackend implements Backend {
           "recovering a lost disk requires the other replicas to form a majority, which"
               + " is impossible in a group of size "
               + members
-              + ". See 'Lost majority' in docs/operating/recovery.md");
+              + ". If the group has more voters, list them in quorate.members. Otherwise see"
+              + " 'Lost majority' in docs/operating/recovery.md");
     }
     return HardState.LOST.encode();
   }

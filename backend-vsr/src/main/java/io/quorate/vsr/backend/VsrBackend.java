@@ -61,7 +61,8 @@ public final class VsrBackend implements Backend {
               + members
               + " has only "
               + (members - 1)
-              + ". See 'Lost majority' in docs/operating/recovery.md");
+              + ". If the group has more voters, list them in quorate.members. Otherwise see"
+              + " 'Lost majority' in docs/operating/recovery.md");
     }
     return Superblock.LOST.encode();
   }
