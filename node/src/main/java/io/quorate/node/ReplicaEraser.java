@@ -2,17 +2,23 @@
 
 package io.quorate.node;
 
+import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +53,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   Owner findOwner() throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       GroupHistory history = replica.membership().history();
+      requireOwnTarget(pendingSeal(replica));
       StoredLog log = currentLog(replica);
       if (log == null) {
         return new Owner(history, false, false);
@@ -70,10 +77,32 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   private void requireOwnStore(StoppedReplica replica) throws IOException {
     if (new PeerProbe(config, plugins).locate(replica.stored().spec())
         != StartupProbe.Location.SAME) {
-      throw refusal(
-          "the group was switched to an object store that the configuration does not name. Update"
-              + " the configuration");
+      throw otherStore(replica.stored().spec(), "Set quorate.backend and these settings");
     }
+  }
+
+  /** During a switch, the file still has the old backend, so only its settings are compared. */
+  private void requireOwnTarget(@Nullable LogSeal seal) throws IOException {
+    RemoteLogManager target = seal == null ? null : locate(seal.successor());
+    if (seal == null || target == null || locate(seal.predecessor()) != null) {
+      return;
+    }
+    try {
+      RemoteLogManager named =
+          locate(new PeerProbe(config, plugins).settingsOf(seal.successor().name()));
+      if (named != null && named.hasSameLocation(target)) {
+        return;
+      }
+    } catch (StartException | ConfigurationException e) {
+      // The file has no usable settings for that backend.
+    }
+    throw otherStore(seal.successor(), "Add these settings");
+  }
+
+  private static IOException otherStore(BackendSpec store, String fix) {
+    return refusal(
+        "the group was switched to an object store that the configuration does not name. %s, unless this directory is a copy: %s { %s }"
+            .formatted(fix, store.name(), store.settings().trim().replace("\n", ", ")));
   }
 
   static IOException refusal(String problem) {
@@ -84,11 +113,22 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
             + " QuorateHost.forceDelete");
   }
 
-  /** Deletes the files last, because a repeated call needs them to find the objects. */
-  void erase(GroupIdentity group) throws IOException {
+  /**
+   * Deletes the files last, because a repeated call needs them to find the objects.
+   *
+   * @param applied the last seal that the replica applied before it stopped, if that is known
+   */
+  void erase(GroupIdentity group, @Nullable LogSeal applied) throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       SmallFile file = tombstoneFile();
       file.replace(Tombstone.read(file).with(group, replica.membership()).encode());
+      LogSeal seal = isPending(applied, replica) ? applied : pendingSeal(replica);
+      StoredLog next = seal == null ? null : logAt(seal.successor(), seal.id());
+      if (next != null) {
+        // A member that is down would otherwise complete the switch, and upload the state.
+        next.location.preventCreation(next.id, group);
+        next.location.destroy(next.id, group);
+      }
       for (StoredLog log : allLogs(replica, group)) {
         log.location.destroy(log.id, group);
       }
@@ -98,6 +138,27 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
   }
 
+  private static boolean isPending(@Nullable LogSeal seal, StoppedReplica replica) {
+    return LogSeal.generationOf(seal) > replica.stored().generation();
+  }
+
+  /** Returns the seal of an unfinished switch, which may be in the log but in no snapshot yet. */
+  private @Nullable LogSeal pendingSeal(StoppedReplica replica) {
+    LogSeal seal = DataDirectoryBackendInfo.newestSeal(replica.files());
+    if (!isPending(seal, replica) && locate(replica.stored().spec()) == null) {
+      List<SnapshotRef> snapshots = replica.files().snapshots().found();
+      try {
+        LogStore log = replica.files().log();
+        seal =
+            ForcedRecovery.findSeal(
+                log, log.recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1));
+      } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {
+        return null; // A damaged replica must be deletable too.
+      }
+    }
+    return isPending(seal, replica) ? seal : null;
+  }
+
   private List<StoredLog> allLogs(StoppedReplica replica, GroupIdentity group) {
     List<@Nullable StoredLog> logs = new ArrayList<>();
     logs.add(currentLog(replica));
@@ -105,10 +166,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     if (last != null && !last.oldLogDeleted()) {
       logs.add(logAt(last.seal().predecessor(), last.seal().predecessorLog()));
     }
-    LogSeal next = DataDirectoryBackendInfo.newestSeal(replica.files());
-    if (next != null && next.generation() > replica.stored().generation()) {
-      logs.add(logAt(next.successor(), next.id()));
-    }
+
     if (last != null) {
       logs.add(retiredConfiguredLog(group, last.seal()));
     }

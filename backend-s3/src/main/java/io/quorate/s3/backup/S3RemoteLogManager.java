@@ -274,6 +274,36 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     retire(id, RootManifest.DESTROYED, group);
   }
 
+  @Override
+  public void preventCreation(UUID id, GroupIdentity group) throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient blockingStore =
+          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
+      StoredRoot previous = read(blockingStore, keys.root());
+      boolean occupied =
+          previous == null
+              ? !blockingStore.list(keys.log()).isEmpty()
+              : !previous.manifest.isRetired();
+      if (occupied || lastRootOf(id, previous, blockingStore) != null) {
+        return;
+      }
+      long epoch = 1;
+      if (previous != null) {
+        archive(previous.manifest, blockingStore);
+        epoch = previous.manifest.epoch() + 1;
+      }
+      // The tombstone must own its epoch before it is archived, or its cleanup could delete the
+      // entries of a new group. It therefore does not free the location yet.
+      var creator = new LeaderId(NodeId.of("none"), randomId());
+      RootManifest tombstone =
+          RootManifest.initial(name, id, randomId(), epoch, creator, 0, 0)
+              .toTombstone(randomId(), "unknown", group);
+      if (!compareAndSet(previous, tombstone, blockingStore)) {
+        readWinner(id, blockingStore);
+      }
+    }
+  }
+
   /**
    * Replaces the log's root manifest with a tombstone. Returns the tombstone, or null if the log
    * does not exist.

@@ -127,4 +127,10 @@ public interface RemoteLogManager {
   default void destroy(UUID id, GroupIdentity group) throws IOException {
     throw new IOException("this backend does not support destroying a group");
   }
+
+  /**
+   * Makes {@link #create} do nothing for a log that a switch has not created yet. Call {@link
+   * #destroy} afterwards to free the location.
+   */
+  default void preventCreation(UUID id, GroupIdentity group) throws IOException {}
 }

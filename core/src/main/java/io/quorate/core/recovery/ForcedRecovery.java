@@ -192,6 +192,18 @@ public final class ForcedRecovery {
 
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
   private List<Entry> withoutSeal(DurableState recovered, Predicate<LogSeal> cancelSwitch) {
+    SealedLogRewriter remover = scan(log, recovered);
+    LogSeal seal = remover.seal();
+    completesSwitch = seal != null && !cancelSwitch.test(seal);
+    return seal != null && !completesSwitch ? remover.replacements() : List.of();
+  }
+
+  /** Returns the seal that ends a stopped replica's log, committed or not, or null. */
+  public static @Nullable LogSeal findSeal(LogStore log, DurableState recovered) {
+    return supersedingSnapshot(recovered) == null ? scan(log, recovered).seal() : null;
+  }
+
+  private static SealedLogRewriter scan(LogStore log, DurableState recovered) {
     SnapshotRef snapshot = recovered.snapshot();
     SealedLogRewriter remover = new SealedLogRewriter(snapshot);
     long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
@@ -200,9 +212,7 @@ public final class ForcedRecovery {
       read.forEach(remover::accept);
       slot = read.getLast().slot();
     }
-    LogSeal seal = remover.seal();
-    completesSwitch = seal != null && !cancelSwitch.test(seal);
-    return seal != null && !completesSwitch ? remover.replacements() : List.of();
+    return remover;
   }
 
   private static NavigableMap<Long, Long> epochsFrom(long firstSlot, EpochRuns log) {

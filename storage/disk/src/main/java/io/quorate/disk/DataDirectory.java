@@ -410,7 +410,8 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageFault(
           "the deletion of "
               + path
-              + " was interrupted; call QuorateHost.forceDelete to complete it");
+              + " was interrupted; call QuorateHost.forceDelete to complete it, or"
+              + " 'quorate admin destroy' with --node if the group was being destroyed");
     }
     if (Files.exists(path.resolve(RECOVERING))) {
       throw new StorageFault(

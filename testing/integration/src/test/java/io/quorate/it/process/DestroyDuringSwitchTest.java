@@ -1,0 +1,158 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.protocol.StopReason;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Destroys a group whose switch to S3 only n3 could complete, while n3 is down. */
+@Tag("full")
+@Timeout(300)
+final class DestroyDuringSwitchTest {
+  private static final List<String> STUCK = List.of("n1", "n2");
+
+  private final Set<String> checked = ConcurrentHashMap.newKeySet();
+  private final Set<String> sealed = ConcurrentHashMap.newKeySet();
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+  @TempDir private Path directory;
+  private LocalCluster group;
+
+  @AfterEach
+  void stop() {
+    group.close();
+  }
+
+  @ParameterizedTest(name = "uploaded: {0}, stopped: {1}, n3 returns first: {2}")
+  @CsvSource({"true, false, true", "true, true, false", "false, false, false", "false, true, true"})
+  void oldStateDoesNotComeBack(boolean uploaded, boolean stopped, boolean returnsFirst)
+      throws IOException {
+    group =
+        new LocalCluster(directory, "raft", 3)
+            .set("s3.store", "folder")
+            .set("s3.folder", directory.resolve("bucket"));
+    group
+        .withStarter(
+            config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
+        .startAll();
+    assertThat(increment()).isEqualTo(1);
+    failing.addAll(group.names());
+    run("switch-backend", "--to=s3", "--timeout=8s");
+    Await.untilAsserted(() -> assertThat(sealed).hasSize(3));
+    stopThirdAfterItsSnapshot(uploaded);
+
+    if (stopped) {
+      STUCK.forEach(group::kill);
+      assertThat(run("destroy", "--node=n1", "--set=s3.prefix=copy").err())
+          .contains("nothing was deleted", "does not name");
+      STUCK.forEach(node -> assertThat(run("destroy", "--node", node).code()).isZero());
+    } else {
+      assertThat(run("destroy").out()).contains("n1 has deleted", "n2 has deleted");
+      STUCK.forEach(group::stop);
+    }
+
+    failing.clear();
+    group.set("backend", "s3");
+    if (returnsFirst) {
+      assertThirdIsExcluded();
+    }
+    STUCK.forEach(group::start);
+    assertThat(increment()).isEqualTo(1);
+    assertThirdIsExcluded();
+    assertThat(run("destroy", "--node=n3").code()).isZero();
+    assertThat(increment()).isEqualTo(2);
+  }
+
+  private void stopThirdAfterItsSnapshot(boolean uploaded) throws IOException {
+    Path bucket = directory.resolve("bucket");
+    if (!uploaded) {
+      Files.move(bucket, directory.resolve("aside"));
+      Files.createFile(bucket);
+    }
+    failing.remove("n3");
+    QuorateNode third = group.node("n3");
+    Await.until(
+        "n3 has gone ahead",
+        () ->
+            uploaded
+                ? third.backend().equals("s3")
+                : LogSeal.of(third.status().snapshot()) != null);
+    group.kill("n3");
+    if (!uploaded) {
+      Files.delete(bucket);
+      Files.move(directory.resolve("aside"), bucket);
+    }
+  }
+
+  private void assertThirdIsExcluded() {
+    QuorateNode old = group.start("n3");
+    Await.until("n3 has stopped", () -> old.failure().isPresent());
+    assertThat(old.failure()).as("%s", old.status()).contains(StopReason.DESTROYED);
+    group.stop("n3");
+  }
+
+  private int increment() {
+    Await.until("all are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
+    return Await.value(group.node("n1").log().submit(new byte[1])).result()[0];
+  }
+
+  private CliResult run(String... arguments) {
+    List<String> all = new ArrayList<>(List.of("admin"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--yes", "--config", group.config()));
+    return CliResult.run(all.toArray(String[]::new));
+  }
+
+  /** Passes the check before a switch, and then fails to write its snapshot. */
+  private final class Counter implements StateMachine {
+    private final String node;
+    private byte count;
+
+    Counter(String node) {
+      this.node = node;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return new byte[] {++count};
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      byte captured = count;
+      return out -> {
+        if (failing.contains(node) && !checked.add(node)) {
+          sealed.add(node);
+          throw new IOException("injected");
+        }
+        out.write(captured);
+      };
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      count = (byte) in.read();
+    }
+  }
+}
