@@ -95,7 +95,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         throw ReplicaEraser.refusal(config.node() + " is running with another data directory");
       }
       GroupDestruction result = sender.destroy(new GroupHistory(id, owner.history().ancestors()));
-      eraser.erase(id, null);
+      eraser.erase(id);
       return result;
     }
   }

@@ -3,7 +3,6 @@
 package io.quorate.node;
 
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.SmallFile;
@@ -12,7 +11,6 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Stops a running replica whose group is being destroyed, and deletes it. Thread-safe. */
 final class NodeDestroyer {
@@ -21,7 +19,6 @@ final class NodeDestroyer {
   private final NodeShutdown shutdown;
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
   private volatile boolean done;
-  private @Nullable LogSeal appliedSeal; // Guarded by this.
 
   NodeDestroyer(QuorateNode node, ReplicaEraser eraser, NodeShutdown shutdown) {
     this.node = node;
@@ -73,8 +70,8 @@ final class NodeDestroyer {
    */
   synchronized void destroy(GroupIdentity group) throws IOException {
     if (!done) {
-      node.stopAsDestroyed(seal -> appliedSeal = seal);
-      eraser.erase(group, appliedSeal);
+      node.stopAsDestroyed();
+      eraser.erase(group);
       done = true;
     }
   }

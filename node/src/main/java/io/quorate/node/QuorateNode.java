@@ -14,7 +14,6 @@ import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -573,12 +572,11 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /** Stops the replica and unlocks its files. The port stays open for the caller's response. */
-  synchronized void stopAsDestroyed(Consumer<@Nullable LogSeal> lastSeal) {
+  synchronized void stopAsDestroyed() {
     RunningReplica stopping = requireRunning();
     if (!destroying) {
       destroying = true;
       stopping.replica().haltAsDestroyed();
-      lastSeal.accept(stopping.replica().status().seal());
       runToStop(() -> stopReplica(stopping, stopping.environment()::closeFiles));
     }
   }

@@ -66,7 +66,7 @@ final class MembershipChanger {
                   new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
               new CountingReplySink(() -> {
                 requested.remove(change);
-                resumeDamageIfSafe(current);
+                resumeDamageIfSafe(cluster.oracle().configurationOf(leader.id()));
               }),
               0));
     }
@@ -153,8 +153,9 @@ final class MembershipChanger {
     return cluster.tryAllowTwoVoters();
   }
 
-  private void resumeDamageIfSafe(Configuration current) {
-    if (remainingVoters(current).filter(current::staysVoter).count() >= minVoters()) {
+  private void resumeDamageIfSafe(@Nullable Configuration current) {
+    if (current != null
+        && remainingVoters(current).filter(current::staysVoter).count() >= minVoters()) {
       cluster.resumeDiskDamage();
     }
   }
