@@ -5,6 +5,7 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
@@ -59,6 +60,10 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
                 + " is running. To delete a stopped replica, run this command on its machine with"
                 + " --node");
       }
+      var switches = new PendingSwitches(config, plugins);
+      List<LogSeal> seals = location.findSeals(log.id());
+      switches.requireOwn(seals);
+      switches.destroyTargets(seals, GroupIdentity.UNKNOWN);
       location.destroy(log.id(), GroupIdentity.UNKNOWN);
       return result;
     }

@@ -17,8 +17,6 @@ import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.node.config.ConfigurationException;
-import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +51,8 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   Owner findOwner() throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       GroupHistory history = replica.membership().history();
-      requireOwnTarget(pendingSeal(replica));
       StoredLog log = currentLog(replica);
+      switches().requireOwn(pendingSeals(replica, log));
       if (log == null) {
         return new Owner(history, false, false);
       }
@@ -77,32 +75,9 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   private void requireOwnStore(StoppedReplica replica) throws IOException {
     if (new PeerProbe(config, plugins).locate(replica.stored().spec())
         != StartupProbe.Location.SAME) {
-      throw otherStore(replica.stored().spec(), "Set quorate.backend and these settings");
+      throw PendingSwitches.otherStore(
+          replica.stored().spec(), "Set quorate.backend and these settings");
     }
-  }
-
-  /** During a switch, the file still has the old backend, so only its settings are compared. */
-  private void requireOwnTarget(@Nullable LogSeal seal) throws IOException {
-    RemoteLogManager target = seal == null ? null : locate(seal.successor());
-    if (seal == null || target == null || locate(seal.predecessor()) != null) {
-      return;
-    }
-    try {
-      RemoteLogManager named =
-          locate(new PeerProbe(config, plugins).settingsOf(seal.successor().name()));
-      if (named != null && named.hasSameLocation(target)) {
-        return;
-      }
-    } catch (StartException | ConfigurationException e) {
-      // The file has no usable settings for that backend.
-    }
-    throw otherStore(seal.successor(), "Add these settings");
-  }
-
-  private static IOException otherStore(BackendSpec store, String fix) {
-    return refusal(
-        "the group was switched to an object store that the configuration does not name. %s, unless this directory is a copy: %s { %s }"
-            .formatted(fix, store.name(), store.settings().trim().replace("\n", ", ")));
   }
 
   static IOException refusal(String problem) {
@@ -113,23 +88,14 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
             + " QuorateHost.forceDelete");
   }
 
-  /**
-   * Deletes the files last, because a repeated call needs them to find the objects.
-   *
-   * @param applied the last seal that the replica applied before it stopped, if that is known
-   */
-  void erase(GroupIdentity group, @Nullable LogSeal applied) throws IOException {
+  /** Deletes the files last, because a repeated call needs them to find the objects. */
+  void erase(GroupIdentity group) throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       SmallFile file = tombstoneFile();
       file.replace(Tombstone.read(file).with(group, replica.membership()).encode());
-      LogSeal seal = isPending(applied, replica) ? applied : pendingSeal(replica);
-      StoredLog next = seal == null ? null : logAt(seal.successor(), seal.id());
-      if (next != null) {
-        // A member that is down would otherwise complete the switch, and upload the state.
-        next.location.preventCreation(next.id, group);
-        next.location.destroy(next.id, group);
-      }
-      for (StoredLog log : allLogs(replica, group)) {
+      StoredLog current = currentLog(replica);
+      switches().destroyTargets(pendingSeals(replica, current), group);
+      for (StoredLog log : allLogs(replica, current, group)) {
         log.location.destroy(log.id, group);
       }
     } catch (StorageFault e) {
@@ -138,30 +104,36 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
   }
 
-  private static boolean isPending(@Nullable LogSeal seal, StoppedReplica replica) {
-    return LogSeal.generationOf(seal) > replica.stored().generation();
+  private PendingSwitches switches() {
+    return new PendingSwitches(config, plugins);
   }
 
-  /** Returns the seal of an unfinished switch, which may be in the log but in no snapshot yet. */
-  private @Nullable LogSeal pendingSeal(StoppedReplica replica) {
-    LogSeal seal = DataDirectoryBackendInfo.newestSeal(replica.files());
-    if (!isPending(seal, replica) && locate(replica.stored().spec()) == null) {
-      List<SnapshotRef> snapshots = replica.files().snapshots().found();
-      try {
-        LogStore log = replica.files().log();
-        seal =
-            ForcedRecovery.findSeal(
-                log, log.recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1));
-      } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {
-        return null; // A damaged replica must be deletable too.
-      }
+  /** Returns the seals of unfinished switches, which may be in the log but in no snapshot yet. */
+  private List<LogSeal> pendingSeals(StoppedReplica replica, @Nullable StoredLog current)
+      throws IOException {
+    LogSeal saved = DataDirectoryBackendInfo.newestSeal(replica.files());
+    if (saved != null && saved.generation() > replica.stored().generation()) {
+      return List.of(saved);
     }
-    return isPending(seal, replica) ? seal : null;
+    if (switches().locate(replica.stored().spec()) != null) {
+      return current == null ? List.of() : current.location.findSeals(current.id);
+    }
+    List<SnapshotRef> snapshots = replica.files().snapshots().found();
+    try {
+      LogStore log = replica.files().log();
+      LogSeal logged =
+          ForcedRecovery.findSeal(
+              log, log.recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1));
+      return logged == null ? List.of() : List.of(logged);
+    } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {
+      return List.of(); // Damaged entries must not prevent the deletion.
+    }
   }
 
-  private List<StoredLog> allLogs(StoppedReplica replica, GroupIdentity group) {
+  private List<StoredLog> allLogs(
+      StoppedReplica replica, @Nullable StoredLog current, GroupIdentity group) {
     List<@Nullable StoredLog> logs = new ArrayList<>();
-    logs.add(currentLog(replica));
+    logs.add(current);
     BackendMetadata last = replica.stored().record();
     if (last != null && !last.oldLogDeleted()) {
       logs.add(logAt(last.seal().predecessor(), last.seal().predecessorLog()));
@@ -178,7 +150,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     if (last != null) {
       return logAt(replica.stored().spec(), last.seal().id());
     }
-    RemoteLogManager location = locate(replica.stored().spec());
+    RemoteLogManager location = switches().locate(replica.stored().spec());
     if (location == null) {
       return null;
     }
@@ -204,13 +176,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   }
 
   private @Nullable StoredLog logAt(BackendSpec backend, @Nullable UUID id) {
-    RemoteLogManager location = id == null ? null : locate(backend);
+    RemoteLogManager location = id == null ? null : switches().locate(backend);
     return location == null || id == null ? null : new StoredLog(location, id);
-  }
-
-  private @Nullable RemoteLogManager locate(BackendSpec backend) {
-    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
-    return (effective.equals(config) ? plugins : plugins.afterSwitch(effective))
-        .remoteLog(effective);
   }
 }

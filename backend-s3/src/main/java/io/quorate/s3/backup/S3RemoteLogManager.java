@@ -5,6 +5,7 @@ package io.quorate.s3.backup;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
@@ -275,11 +276,25 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   }
 
   @Override
+  public List<LogSeal> findSeals(UUID id) throws IOException {
+    if (!id.equals(id())) {
+      return List.of();
+    }
+    try (ObjectStore store = storeProvider.open()) {
+      return new SealFinder(
+              BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy()),
+              keys,
+              id)
+          .find();
+    }
+  }
+
+  @Override
   public void preventCreation(UUID id, GroupIdentity group) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
       BlockingObjectStoreClient blockingStore =
           BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
-      StoredRoot previous = read(blockingStore, keys.root());
+      StoredRoot previous = readExpectedRoot(blockingStore);
       boolean occupied =
           previous == null
               ? !blockingStore.list(keys.log()).isEmpty()

@@ -4,6 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import java.io.IOException;
 import java.util.List;
@@ -133,4 +134,9 @@ public interface RemoteLogManager {
    * #destroy} afterwards to free the location.
    */
   default void preventCreation(UUID id, GroupIdentity group) throws IOException {}
+
+  /** Reads a live log, and returns the switches that its entries propose, valid or not. */
+  default List<LogSeal> findSeals(UUID id) throws IOException {
+    return List.of();
+  }
 }

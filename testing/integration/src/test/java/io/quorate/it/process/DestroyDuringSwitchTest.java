@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -44,27 +45,35 @@ final class DestroyDuringSwitchTest {
     group.close();
   }
 
-  @ParameterizedTest(name = "uploaded: {0}, stopped: {1}, n3 returns first: {2}")
-  @CsvSource({"true, false, true", "true, true, false", "false, false, false", "false, true, true"})
-  void oldStateDoesNotComeBack(boolean uploaded, boolean stopped, boolean returnsFirst)
-      throws IOException {
+  @ParameterizedTest(name = "from {0}, uploaded: {1}, stopped: {2}, n3 returns first: {3}")
+  @CsvSource({
+    "raft, true, false, true",
+    "raft, true, true, false",
+    "raft, false, false, false",
+    "raft, false, true, true",
+    "s3, true, true, true",
+    "s3, false, false, false"
+  })
+  void oldStateDoesNotComeBack(
+      String backend, boolean uploaded, boolean stopped, boolean returnsFirst) throws IOException {
+    Path source = directory.resolve(backend.equals("s3") ? "source" : "bucket");
     group =
-        new LocalCluster(directory, "raft", 3)
-            .set("s3.store", "folder")
-            .set("s3.folder", directory.resolve("bucket"));
+        new LocalCluster(directory, backend, 3).set("s3.store", "folder").set("s3.folder", source);
     group
         .withStarter(
             config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
         .startAll();
     assertThat(increment()).isEqualTo(1);
     failing.addAll(group.names());
-    run("switch-backend", "--to=s3", "--timeout=8s");
-    Await.untilAsserted(() -> assertThat(sealed).hasSize(3));
+    group.set("s3.folder", directory.resolve("bucket"));
+    startSwitch();
+    group.set("s3.folder", source);
     stopThirdAfterItsSnapshot(uploaded);
 
     if (stopped) {
       STUCK.forEach(group::kill);
-      assertThat(run("destroy", "--node=n1", "--set=s3.prefix=copy").err())
+      Directories.copy(source, directory.resolve("copy"));
+      assertThat(run("destroy", "--node=n1", "--set=s3.folder=" + directory.resolve("copy")).err())
           .contains("nothing was deleted", "does not name");
       STUCK.forEach(node -> assertThat(run("destroy", "--node", node).code()).isZero());
     } else {
@@ -73,7 +82,7 @@ final class DestroyDuringSwitchTest {
     }
 
     failing.clear();
-    group.set("backend", "s3");
+    group.set("backend", "s3").set("s3.folder", directory.resolve("bucket"));
     if (returnsFirst) {
       assertThirdIsExcluded();
     }
@@ -82,6 +91,13 @@ final class DestroyDuringSwitchTest {
     assertThirdIsExcluded();
     assertThat(run("destroy", "--node=n3").code()).isZero();
     assertThat(increment()).isEqualTo(2);
+  }
+
+  private void startSwitch() {
+    var command = new FutureTask<>(() -> run("switch-backend", "--to=s3"));
+    Thread.startVirtualThread(command);
+    Await.until("the log is sealed", () -> sealed.size() == 3 || command.isDone());
+    assertThat(command.cancel(true)).as(() -> command.resultNow().toString()).isTrue();
   }
 
   private void stopThirdAfterItsSnapshot(boolean uploaded) throws IOException {
@@ -96,7 +112,7 @@ final class DestroyDuringSwitchTest {
         "n3 has gone ahead",
         () ->
             uploaded
-                ? third.backend().equals("s3")
+                ? Files.exists(group.data("n3").resolve("backend"))
                 : LogSeal.of(third.status().snapshot()) != null);
     group.kill("n3");
     if (!uploaded) {
