@@ -93,6 +93,36 @@ public final class S3RemoteLogManagerTest {
   }
 
   @Test
+  public void destroyedSwitchCreatesNoLog() throws IOException {
+    destroySwitch(log);
+    create(log, FIRST, 100);
+    assertThat(log.id()).as("the log of the destroyed group").isNull();
+
+    createAndUse(SECOND, 2);
+    destroySwitch(log);
+    create(log, FIRST, 100);
+    assertIntact(SECOND);
+  }
+
+  @ParameterizedTest
+  @MethodSource("createRequests")
+  void destroyDuringTheUploadLeavesNoState(int request) throws IOException {
+    create(pausedAt(request, () -> destroySwitch(log)), FIRST, 100);
+
+    assertThat(log.id()).isNull();
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("createRequests")
+  void uploadDuringTheDestroyLeavesNoState(int request) throws IOException {
+    destroySwitch(pausedAt(request, () -> create(log, FIRST, 100)));
+
+    assertThat(log.id()).isNull();
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @Test
   void tombstoneRecordsTheGroupId() throws IOException {
     create(log, FIRST, 100);
     assertThat(log.state().retiredBy()).isEqualTo(GroupIdentity.UNKNOWN);
@@ -301,6 +331,11 @@ public final class S3RemoteLogManagerTest {
   }
 
   /** Creates a log with two entries and a registration. */
+  private static void destroySwitch(RemoteLogManager target) throws IOException {
+    target.preventCreation(FIRST, GroupIdentity.UNKNOWN);
+    target.destroy(FIRST, GroupIdentity.UNKNOWN);
+  }
+
   private void createAndUse(UUID id, long epoch) throws IOException {
     create(log, id, epoch);
     ChainHash parent = SNAPSHOT.hash();

@@ -116,11 +116,18 @@ final class S3MutantsTest implements MutantSuite {
             SourceMutant.named("do not retire a log whose root is briefly missing")
                 .replace(
                     "io.quorate.s3.backup.S3RemoteLogManager",
-                    "readExpectedRoot(blockingStore)",
-                    "read(blockingStore, keys.root())"),
+                    "current = readExpectedRoot(blockingStore)",
+                    "current = read(blockingStore, keys.root())"),
             S3RemoteLogManagerTest.class,
             "retiresALogWhoseRootIsBrieflyMissing",
             "the old snapshots"),
+        story(
+            SourceMutant.named("let a late member create the log of a destroyed group")
+                .replace(
+                    "io.quorate.s3.backup.S3RemoteLogManager", "if (occupied ||", "if (true ||"),
+            S3RemoteLogManagerTest.class,
+            "destroyedSwitchCreatesNoLog",
+            "the log of the destroyed group"),
         story(
             OutboxMutants.effectsRunBeforeCatchUp(),
             S3ScenariosTest.class,
