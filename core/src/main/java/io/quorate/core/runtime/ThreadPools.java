@@ -71,7 +71,7 @@ public final class ThreadPools {
   }
 
   /** Like {@link #factory}, for threads that keep no state of the thread that creates them. */
-  static ThreadFactory sharedFactory(String name) {
+  public static ThreadFactory sharedFactory(String name) {
     return ProcessResources.current().own(task -> newSharedThread(name, task));
   }
 

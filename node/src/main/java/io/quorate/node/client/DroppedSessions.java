@@ -3,7 +3,7 @@
 package io.quorate.node.client;
 
 import io.quorate.core.runtime.ProcessResource;
-import io.quorate.core.runtime.ProcessResources;
+import io.quorate.core.runtime.ThreadPools;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -23,18 +23,10 @@ final class DroppedSessions {
   private final ReferenceQueue<Object> unreachable = new ReferenceQueue<>();
   private final Map<Reference<?>, Runnable> closers = new ConcurrentHashMap<>();
   private final Thread thread =
-      ProcessResources.current()
-          .own(
-              Thread.ofPlatform()
-                  .daemon()
-                  .inheritInheritableThreadLocals(false)
-                  .name("quorate-dropped-sessions")
-                  .factory())
-          .newThread(this::run);
+      ThreadPools.sharedFactory("quorate-dropped-sessions").newThread(this::run);
 
   private static DroppedSessions start() {
     var sessions = new DroppedSessions();
-    sessions.thread.setContextClassLoader(DroppedSessions.class.getClassLoader());
     sessions.thread.start();
     return sessions;
   }

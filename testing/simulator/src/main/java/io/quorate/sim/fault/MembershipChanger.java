@@ -114,7 +114,6 @@ final class MembershipChanger {
    * number of voters below three, or below the initial group size if that is smaller.
    */
   private @Nullable MemberChange randomChange(Configuration current, SimRandom random) {
-
     List<Member> learners =
         current.members().stream().filter(member -> member.part() == Part.LEARNER).toList();
     List<NodeId> broken = cluster.expended().stream().filter(current::isVoter).toList();
