@@ -126,6 +126,10 @@ final class HandshakeBuilder {
     MembershipState state = known.memberState();
     Configuration latest = Objects.requireNonNullElse(logged, state.committed());
     Member registered = usesRemoteRegistry ? latest.member(to) : null;
+    Member skipped =
+        switched && latest.isVoter(to) && known.peer(to).equals(PeerRecord.NONE)
+            ? latest.member(to)
+            : null;
     return new PeerState(
         greeting,
         known.history(),
@@ -149,6 +153,7 @@ final class HandshakeBuilder {
         known.addresses().retired().sinceSlot() == 0
             ? List.of()
             : AddressBook.Address.of(peers.announcedAddresses("")),
+        skipped == null ? "" : known.addresses().hide(skipped).address(),
         tombstone());
   }
 

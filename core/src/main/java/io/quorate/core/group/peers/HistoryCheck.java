@@ -111,6 +111,11 @@ record HistoryCheck(
       return atMemberAddress || (knewThisAddress && state.committed().members().size() == 1);
     }
     // A peer drops its records in a removal, a forced recovery and a switch from an object store.
+    if (theirs.leads()
+        && !ours.address().isEmpty()
+        && ours.address().equals(theirs.skippedAddress())) {
+      return true;
+    }
     Admission claim = theirs.greeting().admission();
     if (atMemberAddress
         && stored.identity().isKnown()

@@ -37,6 +37,7 @@ final class LegacyPeers {
         0,
         AddressBook.Retired.NONE,
         List.of(),
+        "",
         Tombstone.NONE);
   }
 

@@ -34,6 +34,8 @@ import java.util.function.Function;
  * @param commitSlot the sender's commit slot, or 0 for earlier releases
  * @param inUse the addresses of the sender's connected peers, if the group has ever moved. After a
  *     move back, they reconnect two members that do not list each other
+ * @param skippedAddress the receiver's logged address if it is a voter of which a switch has left
+ *     no record, otherwise empty
  */
 record PeerState(
     Greeting greeting,
@@ -51,6 +53,7 @@ record PeerState(
     long commitSlot,
     AddressBook.Retired retired,
     List<Address> inUse,
+    String skippedAddress,
     Tombstone tombstone) {
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the handshake", IllegalArgumentException::new);
@@ -162,6 +165,7 @@ record PeerState(
         commitSlot,
         retired,
         inUse,
+        skippedAddress,
         tombstone);
   }
 
@@ -205,6 +209,7 @@ record PeerState(
     writeTexts(out, retired.addresses());
     out.putLong(retired.sinceSlot());
     writeTexts(out, inUse);
+    out.putText(skippedAddress);
     writeTexts(out, tombstone.ids());
     return new Handshake(greeting, out.toBytes());
   }
@@ -256,6 +261,7 @@ record PeerState(
             ? new AddressBook.Retired(readTexts(in, Address::parse), in.getLong())
             : AddressBook.Retired.NONE,
         hasMore ? readTexts(in, Address::parse) : List.of(),
+        hasMore ? in.getText() : "",
         hasMore ? new Tombstone(readTexts(in, Long::valueOf)) : Tombstone.NONE);
   }
 

@@ -365,7 +365,7 @@ final class AdmissionPolicyTest {
     int released =
         length
             - 2 * Long.BYTES
-            - 5 * Integer.BYTES
+            - 6 * Integer.BYTES
             - (1 + ALL.size()) * (Integer.BYTES + N1.value().length());
     for (int cut = 1; cut < length + 8; cut++) {
       var received = new Handshake(sent.greeting(), Arrays.copyOf(sent.extension(), cut));

@@ -373,6 +373,12 @@ final class OperatorMutantsTest implements MutantSuite {
             "voterThatHasMetNoPeerSinceTheSwitchStopsASecondGroup",
             "the second group"),
         MutantCase.story(
+            SourceMutant.named("leave a second group in the place of a skipped voter")
+                .replace(HISTORY, "ours.address().equals(theirs.skippedAddress())", "false"),
+            SkippedVoterTest.class,
+            "leaderStopsAGroupOfOneAtTheAddressOfASkippedVoter",
+            "keeps serving a second group"),
+        MutantCase.story(
             SourceMutant.named("follow a switch before the group id is known")
                 .replace(
                     "io.quorate.core.runtime.switching.MissedSwitchPolicy",

@@ -57,6 +57,28 @@ final class SkippedVoterTest extends OperatorFixture {
   }
 
   @Test
+  void leaderStopsAGroupOfOneAtTheAddressOfASkippedVoter() {
+    SimNode skipped = create("raft");
+    List<SimNode> others = List.of(add("n2", "b"), add("n3", "c"));
+    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), inventory.intact());
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), others);
+    SimNode empty = fleet.provision(skipped.id(), "a", fleet.file(skipped));
+    fleet.setPartitioned(empty, true);
+    fleet.start(empty);
+    admin.sleep(Fleet.SECOND);
+    assertThat(empty.isLeader()).isTrue();
+
+    fleet.setPartitioned(empty, false);
+
+    assertThatCode(() -> admin.sleep(5 * Fleet.SECOND)).doesNotThrowAnyException();
+    assertThat(empty.haltReason()).contains("created a second group");
+    inventory.inTransit = null;
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
   void intactVoterThatMissedTheWholeTimeOnS3VotesAtOnce() {
     SimNode first = create("raft");
     SimNode second = add("n2", "b");
