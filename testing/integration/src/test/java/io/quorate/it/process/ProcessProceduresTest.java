@@ -92,21 +92,19 @@ final class ProcessProceduresTest {
         done
         cp old.key live.key; cp old.pem live.pem; cp old-ca.pem live-ca.pem
         """);
-    settings =
-        "tls { key = \"%1$s.key\", certificate = \"%1$s.pem\", authority = \"%1$s-ca.pem\" }"
-            .formatted(directory.resolve("live"));
+    settings = tlsSettings("live", "live");
     create(tested);
     replace(members.firstKey());
     switchAndBack(Procedure.otherDiskBackend(tested));
 
     shell("cat new-ca.pem >> live-ca.pem");
-    Await.untilAsserted(() -> assertThat(statusWith("new", "old").code()).isZero());
+    awaitStatus("new", "old", 0);
     verify();
     shell("cp new.key live.key; cp new.pem live.pem");
-    Await.untilAsserted(() -> assertThat(statusWith("new", "new").code()).isZero());
+    awaitStatus("new", "new", 0);
     verify();
     shell("cp new-ca.pem live-ca.pem");
-    Await.untilAsserted(() -> assertThat(statusWith("old", "new").code()).isNotZero());
+    awaitStatus("old", "new", 1);
 
     restartInTurn(); // Only new connections use the new files.
     verify();
@@ -154,13 +152,20 @@ final class ProcessProceduresTest {
     TestProcess.command("sh", "-ec", "cd \"$0\"; " + script, directory.toString()).run();
   }
 
-  private CliResult statusWith(String certificate, String authority) {
-    return CliResult.run(
-        "status",
-        "--config=" + file(),
-        "--set=tls.key=" + directory.resolve(certificate + ".key"),
-        "--set=tls.certificate=" + directory.resolve(certificate + ".pem"),
-        "--set=tls.authority=" + directory.resolve(authority + "-ca.pem"));
+  private String tlsSettings(String certificate, String authority) {
+    return "tls { key = \"%1$s.key\", certificate = \"%1$s.pem\", authority = \"%2$s-ca.pem\" }"
+        .formatted(directory.resolve(certificate), directory.resolve(authority));
+  }
+
+  private void awaitStatus(String certificate, String authority, int expected) throws IOException {
+    Path operator =
+        Files.writeString(
+            site.resolve("operator.conf"),
+            Files.readString(file()) + "\nquorate." + tlsSettings(certificate, authority));
+    Await.untilAsserted(() -> {
+      CliResult result = CliResult.run("status", "--config", operator.toString());
+      assertThat(result.code()).as("%s", result).isEqualTo(expected);
+    });
   }
 
   private void restartInTurn() throws IOException {
@@ -457,7 +462,7 @@ final class ProcessProceduresTest {
   private void rebuildLog() throws IOException {
     stopAll();
     String root = new ObjectKeys("p" + prefixes, GroupId.of("orders")).root();
-    Files.delete(directory.resolve("bucket").resolve(root));
+    Files.delete(directory.resolve("bucket/objects/" + root + ".object"));
     run("admin", "rebuild", "--to-prefix", "p" + ++prefixes, "--yes");
     site = Files.createTempDirectory(directory, "site");
   }
