@@ -8,6 +8,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.KeepAliveCommand;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides where each call of a client goes: to the presumed leader, or to the replica that the
  * client reads from. It reports failures to its directory, normally a {@link MemberLocator}, which
- * corrects the members, their addresses and the history. Thread-safe; only failures take a lock.
+ * corrects the members, their addresses and the history. Thread-safe; only failures and new watches
+ * take a lock.
  */
 final class ClientRouter {
   private final GatewayDirectory directory;
@@ -29,6 +31,7 @@ final class ClientRouter {
   private volatile NodeId leader;
   private final AtomicInteger readReplicaIndex = new AtomicInteger();
   private volatile @Nullable NodeId watchReplica;
+  private final ArrayDeque<NodeId> watchHints = new ArrayDeque<>(0);
   private @Nullable NodeId lastFailed;
 
   /** The replicas that have refused a call or timed out, the most recent one last. */
@@ -136,6 +139,21 @@ final class ClientRouter {
     NodeId next = after(contacted);
     watchReplica = next;
     return next;
+  }
+
+  /** Sets the replicas that new watches try first. */
+  synchronized void setWatchHints(List<NodeId> replicas) {
+    watchHints.clear();
+    watchHints.addAll(replicas);
+  }
+
+  synchronized @Nullable NodeId watchHint() {
+    watchHints.retainAll(nodes());
+    return watchHints.peek();
+  }
+
+  synchronized void dropWatchHint(NodeId failed) {
+    watchHints.remove(failed);
   }
 
   private NodeId after(NodeId contacted) {

@@ -22,8 +22,10 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * duplicates after lost messages or a change of replica.
  */
 final class EventWatch implements Watch {
-  /** Lets a watch try all replicas of a usual group in turn, which spreads the load. */
-  private static final int FAILURES_BEFORE_LEADER = 5;
+  private static final long UNSUPPORTED = Long.MAX_VALUE;
 
   private final LogClient client;
   private final GatewayDirectory directory;
@@ -60,20 +61,17 @@ final class EventWatch implements Watch {
   private GroupHistory history; // The history to which the position refers.
   private boolean positionPredatesRecovery;
   private long resumeIndex; // The index after the last fetched event.
-  private NodeId replica;
-  private int failures;
-  private boolean tryingLeader;
-  private @Nullable NodeId triedLeader;
+  private final WatchSearch search;
   private @Nullable PollRequest pending;
   private long pauseUntilNanos;
 
   /**
-   * The replicas that could not provide the requested events since the last successful response.
+   * The replicas that could not provide the requested events since the last successful response,
+   * each with its first index, or {@link #UNSUPPORTED}.
    */
-  private final Set<NodeId> replicasMissingEvents = new HashSet<>();
+  private final Map<NodeId, Long> replicasMissingEvents = new LinkedHashMap<>();
 
   private long missingSinceNanos;
-  private long firstIndex = Long.MAX_VALUE;
   private Refusal unsupportedReason = Refusal.of(RefusalCode.UNSUPPORTED, "");
 
   /** A single long-poll request for events, which also receives the replica's response. */
@@ -124,7 +122,7 @@ final class EventWatch implements Watch {
     this.next = from;
     this.resumeIndex = from.index();
     this.history = history;
-    this.replica = client.calls().router().watchReplica();
+    this.search = new WatchSearch(client.calls().router());
     this.pauseUntilNanos = clock.now().monotonicNanos();
   }
 
@@ -200,7 +198,7 @@ final class EventWatch implements Watch {
     } else {
       request.timedOut = true;
       pending = null;
-      directory.unreachable(replica);
+      directory.unreachable(search.replica());
       failOver(now);
     }
     return now;
@@ -226,7 +224,7 @@ final class EventWatch implements Watch {
     PollRequest request = new PollRequest(now + attemptNanos);
     pending = request;
     try {
-      Gateway gateway = directory.gateway(replica);
+      Gateway gateway = directory.gateway(search.replica());
       byte[] query = new EventPage.Query(next, attemptNanos / 2).encode();
       gateway.ask(Gateway.Subject.EVENTS, query, request, 0);
       gateway.flush();
@@ -250,13 +248,12 @@ final class EventWatch implements Watch {
   }
 
   private void onResponse(PollRequest request, byte[] response, long now) {
-    EventPage page = decode(response, replica.toString());
+    EventPage page = decode(response, search.replica().toString());
     if (page == null) {
       return;
     }
     if (page.gone()) {
-      firstIndex = Math.min(firstIndex, page.next().index());
-      onEventsMissing(now);
+      onEventsMissing(page.next().index(), now);
     } else if (mustRepeat(request, page)) {
       pauseUntilNanos = now + backoff.next();
     } else {
@@ -320,29 +317,30 @@ final class EventWatch implements Watch {
     next = page.next();
     buffered.addAll(page.events());
     backoff.reset();
-    failures = 0;
-    triedLeader = null;
+    search.onProgress();
     replicasMissingEvents.clear();
-    firstIndex = Long.MAX_VALUE;
   }
 
   private void refused(Refusal reason, long now) {
     if (RefusalAction.of(reason) == RefusalAction.REJECT) {
       unsupportedReason = reason;
-      onEventsMissing(now);
+      onEventsMissing(UNSUPPORTED, now);
       return;
     }
     if (RefusalAction.of(reason).failsOver()) {
-      directory.unreachable(replica);
+      directory.unreachable(search.replica());
     }
     failOver(now);
   }
 
-  private void onEventsMissing(long now) {
+  private void onEventsMissing(long firstIndex, long now) {
     if (replicasMissingEvents.isEmpty()) {
       missingSinceNanos = now;
     }
-    replicasMissingEvents.add(replica);
+    // A hint must not start the timeout, or the search could end before it finds the events.
+    if (!search.followsHint()) {
+      replicasMissingEvents.merge(search.replica(), firstIndex, Math::min);
+    }
     failOver(now);
   }
 
@@ -352,27 +350,33 @@ final class EventWatch implements Watch {
    * unreachable replicas for twice the attempt timeout.
    */
   private void failOver(long now) {
-    ClientRouter router = client.calls().router();
-    replica = tryingLeader ? router.watchReplica() : router.failOverWatch(replica);
-    // Other calls may have found the leader behind a long list of replicas that do not serve.
-    failures++;
-    tryingLeader =
-        !tryingLeader && failures > FAILURES_BEFORE_LEADER && !router.leader().equals(triedLeader);
-    if (tryingLeader) {
-      replica = router.leader();
-      triedLeader = replica;
-    }
+    search.failOver();
     pauseUntilNanos = now + backoff.next();
-    if (replicasMissingEvents.containsAll(directory.nodes())
+    if (replicasMissingEvents.keySet().containsAll(directory.nodes())
         || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {
-      terminate(
-          firstIndex == Long.MAX_VALUE
-              ? ClientErrorMapper.readRefused(unsupportedReason)
-              : eventsGoneError());
+      failWithoutEvents();
     }
   }
 
-  private EventsGone eventsGoneError() {
+  /** Ends the watch, and keeps the next one from waiting for the silent replicas again. */
+  private void failWithoutEvents() {
+    List<NodeId> responded =
+        replicasMissingEvents.entrySet().stream()
+            .filter(each -> each.getValue() != UNSUPPORTED)
+            .sorted(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .toList();
+    client
+        .calls()
+        .router()
+        .setWatchHints(responded.containsAll(directory.nodes()) ? List.of() : responded);
+    terminate(
+        responded.isEmpty()
+            ? ClientErrorMapper.readRefused(unsupportedReason)
+            : eventsGoneError(Collections.min(replicasMissingEvents.values())));
+  }
+
+  private EventsGone eventsGoneError(long firstIndex) {
     String what =
         RecoveryStartPosition.isRecoveryGap(next.index() - 1, firstIndex)
             ? "a restore or forced recovery truncated the history, and events before index "

@@ -119,6 +119,48 @@ class EventWatchTest {
   }
 
   @Test
+  void hintsDoNotShortenTheSearchForEvents() throws InterruptedException {
+    failWhileTheThirdReplicaIsUntried();
+
+    Watch retried = client.watch(5);
+    for (String hinted : List.of("n2", "n1")) {
+      assertThat(retried.next(Duration.ZERO)).isNull();
+      replicas
+          .at(hinted)
+          .takeOne()
+          .replyWithPage(new EventPage(true, new Origin(40, 0), List.of()));
+      assertThat(retried.next(Duration.ZERO)).isNull();
+      host.advance(5_000);
+    }
+
+    assertThat(retried.next(Duration.ZERO)).isNull();
+    assertThat(replicas.at("n3").takeOne().payload()).isEqualTo("EVENTS 5.0");
+  }
+
+  private void failWhileTheThirdReplicaIsUntried() throws InterruptedException {
+    assertThat(answer(watch, new EventPage(true, new Origin(40, 0), List.of()))).isNull();
+    pollFor(500);
+    host.advance(4_000);
+    replicas.at("n2").takeOne().replyWithPage(new EventPage(true, new Origin(30, 0), List.of()));
+    assertThatThrownBy(this::take).isInstanceOf(EventsGone.class);
+  }
+
+  @Test
+  void watchAfterEventsGoneTriesTheReplicasThatResponded() throws InterruptedException {
+    failWhileTheThirdReplicaIsUntried();
+
+    Watch reopened = client.watch(30);
+    assertThat(reopened.next(Duration.ZERO)).isNull();
+    replicas.at("n2").takeOne().reject(RefusalCode.NOT_READY, null);
+    assertThat(reopened.next(Duration.ZERO)).isNull();
+    host.advance(500);
+
+    EventPage served = page(new Origin(40, 1), event(40, 0));
+    assertThat(answer(reopened, served)).isNotNull();
+    assertThat(answer(client.watch(40), served)).as("a further watch").isNotNull();
+  }
+
+  @Test
   void longSearchTriesThePresumedLeaderOnceAndThenContinues() throws InterruptedException {
     var many = new FakeReplicas("n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8");
     try (var other =

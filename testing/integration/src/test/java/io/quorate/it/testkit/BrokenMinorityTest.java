@@ -6,13 +6,16 @@ import static io.quorate.core.verify.StateComparator.Outcome.OVERDUE;
 import static io.quorate.core.verify.StateComparator.Outcome.PENDING;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
@@ -206,6 +209,22 @@ public class BrokenMinorityTest {
           .as("the read behind the hint")
           .succeedsWithin(SOON);
     }
+  }
+
+  @Test
+  public void watchAfterEventsGoneDoesNotWaitForSilentReplicas() throws InterruptedException {
+    Scenario s = Scenario.of(Backends.simulated("raft")).nodes(7).startCold();
+    s.cluster().settings().retainEvents(new EventRetentionConfig(2, 1 << 20, Duration.ZERO, true));
+    s.puts(1, 5, 0);
+    s.happens("pause n5+n6+n7 for 60s");
+    s.run(Duration.ofSeconds(3));
+    LogClient client = clientOn(s, s.cluster().nodes().getFirst());
+    EventsGone gone =
+        catchThrowableOfType(EventsGone.class, () -> countEvents(s, client.watch(1), SOON));
+
+    assertThat(countEvents(s, client.watch(gone.firstIndex()), Duration.ofSeconds(1)))
+        .as("the retained events")
+        .isEqualTo(2);
   }
 
   private static Gateway answeringReads(@Nullable Refusal refusal) {

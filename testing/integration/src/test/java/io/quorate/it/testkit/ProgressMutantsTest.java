@@ -79,6 +79,12 @@ class ProgressMutantsTest implements MutantSuite {
             "outdatedHintDoesNotKeepAClientFromTheOtherReplicas",
             "the read behind the hint"),
         MutantCase.story(
+            SourceMutant.named("forget the replicas that responded to a failed watch")
+                .replace("io.quorate.core.client.ClientRouter", "watchHints.addAll(replicas);", ""),
+            BrokenMinorityTest.class,
+            "watchAfterEventsGoneDoesNotWaitForSilentReplicas",
+            "the retained events"),
+        MutantCase.story(
             SourceMutant.named("retry the read of an S3 entry that has been pushed")
                 .replace(
                     "io.quorate.s3.protocol.replication.LogFetcher",
