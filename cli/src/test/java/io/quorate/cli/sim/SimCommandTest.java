@@ -38,14 +38,20 @@ class SimCommandTest {
     assertThat(Json.parse(one.out()).get("passed").booleanValue()).isTrue();
   }
 
-  @Test
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "overlapping removals leave a majority of intact disks, vsr, 32606324",
+    "late DNS hides the survivor from an empty majority, vsr --switch, 33213143",
+    "a second group has logged a member of the same name, paxos, 33203973",
+    "no S3 replica can confirm a replay, vsr --switch, 33208881"
+  })
   @Tag("full")
-  void overlappingRemovalsLeaveAMajorityOfIntactDisks() {
-    CommandResult run =
-        CommandResult.of(
-            "sim", "--backend", "vsr", "--seed", "32606324", "--time", "60s", "--minimise", "none");
+  void seedAtALimitOfTheFaultModelPasses(String limit, String backend, String seed) {
+    String command = "sim --time 60s --faults swarm --minimise none --seed %s --backend %s";
 
-    assertThat(run.out()).contains("seed 32606324: ok");
+    CommandResult run = CommandResult.of(command.formatted(seed, backend).split(" "));
+
+    assertThat(run.out()).as(limit).contains("seed " + seed + ": ok");
   }
 
   @Test

@@ -72,8 +72,10 @@ final class NodeConfigFile {
   }
 
   private boolean canReachSwitchedPeer() {
-    return cluster.nodes().stream()
-        .anyMatch(peer -> node.canReach(peer) && peer.lifecycle().status().seal() != null);
+    // Use the probe's route, because a late DNS record can hide a running peer.
+    return cluster.machines().stream()
+        .map(node.location()::reachListed)
+        .anyMatch(peer -> peer != null && peer.lifecycle().status().seal() != null);
   }
 
   /** Returns true if the startup probes of this process time out. */

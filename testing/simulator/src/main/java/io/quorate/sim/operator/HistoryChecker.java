@@ -285,9 +285,9 @@ final class HistoryChecker {
   /** Returns true if the leader of another history has enough contact with a member to stop. */
   private boolean mustYield(SimNode leader, int history, SimNode member) {
     if (history == ACCIDENTAL) {
-
       Membership rival = leader.membership();
-      if (rival != null && rival.handshakeFor(member.id()).receiver() != null) {
+      if ((rival != null && rival.handshakeFor(member.id()).receiver() != null)
+          || Replicas.knowsOtherDirectory(leader, member)) {
         return false; // It has its own member of that name, so the two groups are equally credible.
       }
       Member replaced = status(member).members().member(leader.id());
