@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * and must reach the same state. Implementations must take time and randomness only from {@link
  * ApplyContext}, and must not depend on threads or hash iteration order.
  *
- * <p>Methods are called by one thread at a time. Only {@link SnapshotSource#writeTo}, {@link
- * #frees} and {@link #requiredVersion} run concurrently with other calls.
+ * <p>Methods are called by one thread at a time. Only {@link SnapshotSource#writeTo} runs
+ * concurrently with other calls, unless you enable {@link #validatesConcurrently}.
  *
  * <p>To change a state machine that is in use, see {@code
  * docs/using/changing-your-state-machine.md}.

@@ -61,8 +61,8 @@ public final class ApplyQueue {
     }
 
     /**
-     * A task that validates and submits a command on the apply loop. It is used when the state
-     * machine's validation is not thread-safe.
+     * A task that validates and submits a command on the apply loop. It is used unless the state
+     * machine allows concurrent validation.
      */
     record Submit(Runnable action) implements Request {}
 

@@ -81,6 +81,11 @@ final class FullDiskDeletesScenario {
     }
 
     @Override
+    public boolean validatesConcurrently() {
+      return true;
+    }
+
+    @Override
     public boolean frees(byte[] command) {
       return command[0] == DELETE[0];
     }
