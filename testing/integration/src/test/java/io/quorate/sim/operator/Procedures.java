@@ -27,7 +27,9 @@ import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -331,19 +333,21 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     SimNode absent = anyVoter();
     GroupIdentity id = Replicas.status(absent).identity();
     fleet.setPartitioned(absent, true);
-    inventory.beginHistory();
-    for (SimNode member : old) {
-      SimProvisioner.setTombstone(
-          provision(member.id(), address(member)), Tombstone.NONE.with(id, member.membership()));
-    }
-    updateFiles();
+    Map<SimNode, Tombstone> tombstones = new LinkedHashMap<>();
+    old.forEach(member -> tombstones.put(member, Tombstone.NONE.with(id, member.membership())));
+    inventory.members.clear();
     old.stream().filter(member -> member != absent).forEach(fleet::stop);
-    SimNode last = inventory.members.remove(absent.id());
     RemoteLogManager log =
         fleet.backends().remoteLog(inventory.backend, new RecoveryTools(fleet, random), random);
     if (log != null) {
       log.destroy(log.id(), id);
     }
+    // Until the log is destroyed, an absent S3 leader may still commit in the old history.
+    inventory.beginHistory();
+    tombstones.forEach((member, left) ->
+        SimProvisioner.setTombstone(provision(member.id(), address(member)), left));
+    updateFiles();
+    SimNode last = inventory.members.remove(absent.id());
     fleet.setPartitioned(absent, random.coin());
     applications.restartRemotes();
     startAll();
