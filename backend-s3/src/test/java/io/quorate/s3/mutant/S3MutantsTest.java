@@ -157,6 +157,15 @@ final class S3MutantsTest implements MutantSuite {
             "aNewLeaderWhosePeerCannotHashItsStateIsSuspended",
             "the suspension of the new leader"),
         story(
+            SourceMutant.named("shut down without a state hash during a snapshot")
+                .replace(
+                    "io.quorate.core.runtime.apply.ResultSaver",
+                    "return hasher.isScheduled(hashSlot);",
+                    "return true;"),
+            S3ScenariosTest.class,
+            "aShutdownHashesTheStateAfterASlowSnapshot",
+            "views for the snapshot and the hash"),
+        story(
             SourceMutant.named("log results that no peer has confirmed")
                 .replace(
                     "io.quorate.core.runtime.apply.ResultVerifier",

@@ -84,10 +84,28 @@ final class NodeShutdownTest {
   }
 
   @Test
+  void shutdownDuringASnapshotAllowsRewordedResults() {
+    Counter slow = new Counter(7).takingSeconds(3);
+    try (var cluster = new LocalCluster(directory, "raft", 1)) {
+      QuorateNode node = cluster.start("n1", slow);
+      assertThat(submit(node)).containsExactly(1, 7);
+      var unused = node.takeSnapshot();
+      assertThat(Await.value(slow.writing)).isTrue();
+      assertThat(submit(node)).containsExactly(2, 7);
+      cluster.stop("n1");
+
+      assertThat(submit(cluster.start("n1", new Counter(8).takingSeconds(0))))
+          .containsExactly(3, 8);
+    }
+  }
+
+  @Test
   void closeGivesUpOnAHungWriteAndKeepsTheDirectoryLocked() {
     Counter hung = new Counter(7);
     try (var cluster = new LocalCluster(directory, "raft", 1)) {
-      cluster.set("state-machine.apply-timeout", "5s");
+      cluster
+          .set("state-machine.apply-timeout", "5s")
+          .set("state-machine.shutdown-hash-timeout", "1s");
       QuorateNode node = cluster.start("n1", hung);
       assertThat(submit(node)).containsExactly(1, 7);
       var unused = node.takeSnapshot();

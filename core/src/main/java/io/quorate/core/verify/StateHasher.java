@@ -92,6 +92,16 @@ public final class StateHasher {
     return slot;
   }
 
+  /** Returns true if an optional hash would be skipped now. */
+  public boolean isSnapshotOpen() {
+    return snapshotOpen.getAsBoolean();
+  }
+
+  /** Returns true if a hash was scheduled at this slot, and was neither skipped nor cancelled. */
+  public synchronized boolean isScheduled(long slot) {
+    return jobs.containsKey(slot);
+  }
+
   /** Returns true while the view for an optional hash is open. */
   public boolean isOptionalOpen() {
     Job job = optional;
@@ -196,7 +206,7 @@ public final class StateHasher {
       if (job == null) {
         return;
       }
-      if (job == optional && snapshotOpen.getAsBoolean()) {
+      if (job == optional && isSnapshotOpen()) {
         cancel(appliedSlot);
         wake();
         return;

@@ -14,7 +14,6 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
-import java.util.List;
 
 /**
  * Deploys and rolls back code that changes only results. No replica may count as diverged. Only one
@@ -100,36 +99,16 @@ final class RewordedResultsExtension implements SimulationExtension {
   /** Runs "admin accept", as the manual prescribes if no replica is left to confirm a replay. */
   private void acceptIfUnconfirmable(SimNode halted) {
     String reason = halted.haltReason();
-    if (reason == null || !reason.contains(REPLAY_DIFFERS)) {
-      return;
-    }
-    SmallFile file = halted.disk().results();
-    List<SimNode> peers =
-        cluster.nodes().stream()
-            .filter(each -> !each.equals(halted) && !each.isGone() && !each.isDead())
-            .toList();
-    // A peer whose own replay is unconfirmed could run changed logic, so it confirms no other.
-    boolean allWait =
-        mayHaveLoggedAlone
-            && halted.equals(node)
-            && peers.stream().allMatch(RewordedResultsExtension::hasUnconfirmedReplay);
-    if (node.isGone() || peers.isEmpty() || (allWait && lacksStateHash(read(file)))) {
-      file.replace(read(file).acceptingAll().encode());
+    if (reason != null
+        && reason.contains(REPLAY_DIFFERS)
+        && (node.isGone()
+            || cluster.nodes().stream()
+                .allMatch(each -> each.equals(halted) || each.isGone() || each.isDead()))) {
+      SmallFile file = halted.disk().results();
+      var saved = requireNonNull(ResultHashCheckpoint.decode(requireNonNull(file.read())));
+      file.replace(saved.acceptingAll().encode());
       world.coverage().hit("reworded.accepted");
     }
-  }
-
-  private static ResultHashCheckpoint read(SmallFile file) {
-    return requireNonNull(ResultHashCheckpoint.decode(requireNonNull(file.read())));
-  }
-
-  private static boolean lacksStateHash(ResultHashCheckpoint saved) {
-    return saved.state().index() < saved.coveredIndex();
-  }
-
-  private static boolean hasUnconfirmedReplay(SimNode peer) {
-    ReplicaReport report = peer.report();
-    return report != null && report.suspension().orElse("").contains(REPLAY_DIFFERS);
   }
 
   private void countMismatches() {

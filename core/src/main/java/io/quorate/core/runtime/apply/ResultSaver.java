@@ -21,6 +21,7 @@ final class ResultSaver {
   /** How long a shutdown waits for the state machine and the snapshot thread to begin a hash. */
   private static final long HASH_START_NANOS = 500_000_000;
 
+  private static final long SNAPSHOT_POLL_NANOS = 10_000_000;
   private static final long NEVER = Long.MAX_VALUE;
 
   private final ResultHashFile file;
@@ -51,7 +52,7 @@ final class ResultSaver {
     afterFlush = callback;
   }
 
-  /** Returns true if the last flush has had to wait for a running hash. Thread-safe. */
+  /** Returns true if the last flush has had to wait for a snapshot or a hash. Thread-safe. */
   boolean hashWasSlow() {
     return hashWasSlow;
   }
@@ -75,11 +76,11 @@ final class ResultSaver {
       return NEVER;
     }
     if (flushing && hashDueNanos == NEVER) {
-      // With this hash, the next run can check its state without a peer.
-      hashSlot = hasher.scheduleOptional(confirmed.slot());
+      hashSlot = NEVER;
       hashDueNanos = nowNanos + HASH_START_NANOS;
     }
-    boolean hashing = flushing && hasher.valueAt(hashSlot) == StateHash.PENDING;
+    boolean postponed = flushing && !tryScheduleHash(confirmed.slot());
+    boolean hashing = postponed || (flushing && hasher.valueAt(hashSlot) == StateHash.PENDING);
     StateHash state = hasher.latest();
     boolean newState = !state.equals(savedState);
     boolean unsaved = confirmed.slot() > savedSlot || newState;
@@ -94,12 +95,13 @@ final class ResultSaver {
       savedState = state;
       saveNanos = nowNanos + SAVE_EVERY_NANOS;
     }
-    if (hashing && nowNanos >= hashDueNanos && !hashWasSlow && hasher.isRunning()) {
+    boolean slow = postponed || (hashing && nowNanos >= hashDueNanos && hasher.isRunning());
+    if (slow && !hashWasSlow) {
       hashWasSlow = true;
       hashDueNanos += hashTimeout.toNanos() - HASH_START_NANOS;
     }
     if (hashing && nowNanos < hashDueNanos) {
-      return hashDueNanos;
+      return postponed ? nowNanos + SNAPSHOT_POLL_NANOS : hashDueNanos;
     }
     if (hashing && hashWasSlow) {
       LOG.warn(
@@ -110,6 +112,18 @@ final class ResultSaver {
       finishFlush(record.after(privateIndex, history));
     }
     return NEVER;
+  }
+
+  /**
+   * Schedules the hash with which the next run can check its state without a peer. Returns false
+   * while an open snapshot prevents that.
+   */
+  private boolean tryScheduleHash(long confirmedSlot) {
+    if (!hasher.isScheduled(hashSlot)
+        && (!hasher.isSnapshotOpen() || hasher.needs(confirmedSlot))) {
+      hashSlot = hasher.scheduleOptional(confirmedSlot);
+    }
+    return hasher.isScheduled(hashSlot);
   }
 
   void finishFlush(@Nullable ResultHashCheckpoint record) {

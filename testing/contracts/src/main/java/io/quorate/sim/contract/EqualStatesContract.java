@@ -242,6 +242,24 @@ public interface EqualStatesContract {
   }
 
   @Test
+  default void aShutdownHashesTheStateAfterASlowSnapshot() {
+    SumStateMachineFixture group = start(Variant.VERSION_1);
+    SimNode node = group.follower(0);
+    SumStateMachine machine = machineOf(node);
+    group.add(TRIGGER);
+    group.awaitHealthy(8);
+    group.stallDisk(node, Duration.ofSeconds(2));
+    node.order(new AdminCommand.TakeSnapshot());
+    group.runUntil("the snapshot is open", () -> machine.captures() == 1);
+
+    node.shutDown(() -> {});
+    group.runUntil("the replica has stopped", () -> !node.isUp());
+
+    assertThat(machine.captures()).as("views for the snapshot and the hash").isEqualTo(2);
+    assertThat(machine.viewsOverlapped()).as("views overlapped").isFalse();
+  }
+
+  @Test
   default void aStateThatWasNeverConfirmedExcusesNoReplay() {
     SumStateMachineFixture group = start(Variant.VERSION_1);
     SimNode broken = group.follower(0);

@@ -69,6 +69,10 @@ final class SumStateMachineFixture {
     run(Duration.ofSeconds(2));
   }
 
+  void stallDisk(SimNode node, Duration time) {
+    node.disk().stallUntil(world.now() + time.toNanos());
+  }
+
   List<SimNode> nodes() {
     return cluster.nodes();
   }
