@@ -152,6 +152,17 @@ public final class StartupPolicy {
         + " replicas of the old group and move their data directories aside";
   }
 
+  /** Returns the refusal for a directory that may be a copy, and would join its original's log. */
+  public StartRefusedException unnamedStore(BackendSpec target) {
+    return new StartRefusedException(
+        Reason.OTHER_HISTORY,
+        config.directory()
+            + " was moved or copied, and its backend switch involves an object store. A copy would"
+            + " change the log of its original, so restore a backup elsewhere instead. If the group"
+            + " itself has moved, add these settings to the quorate section of its file: "
+            + describe(target));
+  }
+
   private static String describe(BackendSpec backend) {
     String settings = backend.settings().trim().replace("\n", ", ");
     return settings.isEmpty() ? backend.name() : backend.name() + " { " + settings + " }";

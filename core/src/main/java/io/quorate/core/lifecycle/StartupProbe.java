@@ -54,6 +54,6 @@ public interface StartupProbe {
   /** Looks for a log in the configured object store. Finds none if the backend uses disks. */
   RemoteLog findConfiguredLog();
 
-  /** Returns the configured settings of a backend other than the configured one. */
+  /** Returns the configured settings of a backend, which need not be the selected one. */
   BackendSpec settingsOf(String backend);
 }

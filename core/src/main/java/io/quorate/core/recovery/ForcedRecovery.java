@@ -198,7 +198,7 @@ public final class ForcedRecovery {
     return seal != null && !completesSwitch ? remover.replacements() : List.of();
   }
 
-  /** Returns the seal that ends a stopped replica's log, committed or not, or null. */
+  /** Returns the intact seal that ends a stopped replica's log, committed or not, or null. */
   public static @Nullable LogSeal findSeal(LogStore log, DurableState recovered) {
     return supersedingSnapshot(recovered) == null ? scan(log, recovered).seal() : null;
   }
@@ -207,10 +207,15 @@ public final class ForcedRecovery {
     SnapshotRef snapshot = recovered.snapshot();
     SealedLogRewriter remover = new SealedLogRewriter(snapshot);
     long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
-    while (slot < recovered.head().slot()) {
-      List<Entry> read = log.read(slot + 1, recovered.head().slot(), READ_BYTES_MAX);
-      read.forEach(remover::accept);
-      slot = read.getLast().slot();
+    SortedSet<Long> unreadable = new TreeSet<>(List.of(recovered.head().slot() + 1));
+    recovered.faulty().forEach(entry -> unreadable.add(entry.slot()));
+    for (long end : unreadable.tailSet(slot + 1)) {
+      while (slot + 1 < end) {
+        List<Entry> read = log.read(slot + 1, end - 1, READ_BYTES_MAX);
+        read.forEach(remover::accept);
+        slot = read.getLast().slot();
+      }
+      slot = end;
     }
     return remover;
   }

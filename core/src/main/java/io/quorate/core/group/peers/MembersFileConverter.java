@@ -53,6 +53,16 @@ public final class MembersFileConverter {
     return !seal.checked().contains(self) && lacksStart(seal.knownStarts().getOrDefault(self, 0L));
   }
 
+  /**
+   * Returns true if the configuration file moves the whole group away from the addresses of the
+   * last start. Earlier releases did not record those.
+   */
+  public boolean isMovedBy(SortedMap<NodeId, String> listed, boolean joins) {
+    var file = new AddressBook.Listing(self, AddressBook.Address.of(listed), joins);
+    return !old.addresses().listed().isEmpty()
+        && old.addresses().isMove(file, old.currentAddresses(List.of()));
+  }
+
   /** Returns true if the directory has belonged to the group under a backend that uses disks. */
   public boolean hasGroupId() {
     return old.identity().isKnown();

@@ -123,16 +123,21 @@ record MembershipRecord(
 
   /** Returns the address book, with all known addresses retired if the group has moved. */
   AddressBook addressesFor(AddressBook.Listing file, List<Configuration> logged, long nextSlot) {
-    List<Address> known = new ArrayList<>(announcedAddresses());
-    known.addAll(Address.of(memberState.committed()));
-    if (!logged.isEmpty()) {
-      known.addAll(Address.of(logged.getLast()));
-    }
+    List<Address> known = currentAddresses(logged);
     if (!addresses.isMove(file, known)) {
       return addresses;
     }
     logged.forEach(members -> known.addAll(Address.of(members)));
     return addresses.retire(known.stream(), nextSlot);
+  }
+
+  List<Address> currentAddresses(List<Configuration> logged) {
+    List<Address> known = new ArrayList<>(announcedAddresses());
+    known.addAll(Address.of(memberState.committed()));
+    if (!logged.isEmpty()) {
+      known.addAll(Address.of(logged.getLast()));
+    }
+    return known;
   }
 
   MembershipRecord withRetiredAddressesOf(PeerState peer) {

@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -602,11 +603,16 @@ public final class Replica implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
   public static Replica start(Components components) {
-    return start(components, new Generation(0, null, false, () -> {}));
+    return start(components, new Generation(0, null, false, () -> {}), recovered -> {});
   }
 
-  /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
-  public static Replica start(Components components, Generation generation) {
+  /**
+   * Starts a replica like {@link #start(Components)}, in a group that can switch its backend.
+   *
+   * @param check receives the recovered log, and can refuse the start with an exception
+   */
+  public static Replica start(
+      Components components, Generation generation, Consumer<DurableState> check) {
     ReplicaStorage storage = components.storage();
     Applier inherited = generation.state();
     Applier applier = inherited != null ? inherited : newApplier(components);
@@ -616,6 +622,7 @@ public final class Replica implements AutoCloseable {
         inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();
     DurableState durable =
         storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
+    check.accept(durable);
 
     var replica = new Replica(components, generation, applier, restored, durable);
     replica.restore(durable);

@@ -390,7 +390,7 @@ final class BackendDirectoryManager {
     file.replace(changed.encode());
   }
 
-  private MembersFileConverter membersFile() {
+  MembersFileConverter membersFile() {
     SmallFile file = environment.membersFile();
     return new MembersFileConverter(self, file == null ? null : file.read());
   }

@@ -59,6 +59,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
   private final ReplicaObserver observer;
+  private final CopyGuard copies;
   private final BackendSwitchDriver driver;
   private final BackendSwitchGateway gateway;
   private final ActorWaker waker = new ActorWaker();
@@ -92,6 +93,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     this.policy = policy;
     this.directory = directory;
     this.members = members;
+    copies = new CopyGuard(config, policy, environment, directory);
     var worker = new BackendSwitchWorker(unused -> {});
     // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
     var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
@@ -136,6 +138,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible
    */
   public ReplicaLifecycle start() {
+    copies.checkDirectory();
     if (directory.successorSnapshot() != null || !startStoredBackend()) {
       LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
       transitionTo(LifecycleState.SWITCHING);
@@ -204,7 +207,9 @@ public final class ReplicaLifecycle implements AutoCloseable {
     try {
       replica =
           Replica.start(
-              components, new Replica.Generation(generation, applier, wasLeader, waker::wake));
+              components,
+              new Replica.Generation(generation, applier, wasLeader, waker::wake),
+              recovered -> copies.checkLog(components.storage().log(), recovered));
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
       throw generation == 0 ? e : new StorageFault(String.valueOf(e.getMessage()), e);

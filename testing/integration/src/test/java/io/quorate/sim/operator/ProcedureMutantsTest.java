@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the {@link ProcedureTableTest} detects bugs in copying and destroying groups. */
 final class ProcedureMutantsTest implements MutantSuite {
   private static final String ADDRESSES = "io.quorate.core.group.peers.AddressBook";
+  private static final String LIFECYCLE = "io.quorate.core.runtime.switching.ReplicaLifecycle";
 
   static final class CopyLosesADisk implements LongFunction<@Nullable String> {
     @Override
@@ -72,6 +73,16 @@ final class ProcedureMutantsTest implements MutantSuite {
                     "true"),
             CopySwitches.class,
             "its original"),
+        detected(
+            SourceMutant.named("start a copy whose log has a switch to S3")
+                .replace(LIFECYCLE, "copies.checkLog(components.storage().log(), recovered)", "{}"),
+            CopySwitches.class,
+            "the refusal of a copy"),
+        detected(
+            SourceMutant.named("start a copy whose snapshot has a switch to S3")
+                .replace(LIFECYCLE, "copies.checkDirectory();", ""),
+            CopySwitches.class,
+            "the refusal of a copy"),
         detected(
             SourceMutant.named("keep addresses retired after a move back")
                 .replace(

@@ -100,8 +100,20 @@ final class ProcedureTableTest {
       case READMIT -> group.readmit();
       case RESTORE_BACKUP -> group.restoreBackup();
       case REBUILD_LOG -> group.rebuildLog();
-      case SWITCH_TO_DISKS -> group.switchTo(otherDiskBackend(backend));
-      case SWITCH_TO_S3 -> group.switchTo("s3");
+      case SWITCH_TO_DISKS -> {
+        if (DISKS.contains(backend)) {
+          group.switchTo(otherDiskBackend(backend));
+        } else {
+          group.copyDuringCleanup(otherDiskBackend(backend));
+        }
+      }
+      case SWITCH_TO_S3 -> {
+        if (DISKS.contains(backend)) {
+          group.copyDuringSwitch();
+        } else {
+          group.switchTo("s3");
+        }
+      }
     }
   }
 

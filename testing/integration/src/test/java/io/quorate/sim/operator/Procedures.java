@@ -21,6 +21,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
@@ -30,6 +31,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -371,6 +373,65 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     }
     admin.switchBackend(target, members());
     assertThat(inventory.backend).as("the backend after the switch").isEqualTo(target);
+  }
+
+  /** Switches to S3, and starts copies from each step of that switch at other addresses. */
+  void copyDuringSwitch() {
+    ConfigFile before = inventory.currentFile();
+    SimNode original = anyVoter();
+    Map<BackendSwitchStep, SimDisk.Copy> copies = new LinkedHashMap<>();
+    fleet
+        .provisioner()
+        .setSwitchListener((node, step) -> {
+          if (node == original && hasStoredSeal(node, step)) {
+            copies.putIfAbsent(step, node.disk().copy());
+          }
+        });
+    switchTo("s3");
+    assertThat(copies).containsKeys(BackendSwitchStep.STOPPED, BackendSwitchStep.STARTING);
+    copies.values().forEach(copy -> assertRefused(original.id(), copy, before));
+  }
+
+  /** Switches from S3, and starts a copy from before the old log was deleted. */
+  void copyDuringCleanup(String backend) {
+    List<SimDisk.Copy> copies = new ArrayList<>();
+    SimNode original = anyVoter();
+    fleet
+        .provisioner()
+        .setSwitchListener((node, step) -> {
+          if (node == original && step == BackendSwitchStep.STARTING) {
+            fleet.world().after(0, () -> copies.add(node.disk().copy()));
+          }
+        });
+    switchTo(backend);
+    assertRefused(original.id(), copies.getFirst(), inventory.currentFile());
+  }
+
+  private void assertRefused(NodeId name, SimDisk.Copy copy, ConfigFile original) {
+    var listed = new TreeMap<>(original.members());
+    listed.replaceAll((member, old) -> newAddress());
+    var file = new ConfigFile(listed, false, original.backend(), original.history());
+    SimNode machine = fleet.provision(name, listed.get(name), file);
+    machine.disk().putBack(copy);
+    machine.disk().setLogBackend(original.backend().name());
+    // A damaged entry well before the seal must not hide it.
+    if (machine.disk().lastSlot() > machine.disk().base().slot() + 20) {
+      boolean unused = machine.disk().rotEntry(machine.disk().base().slot() + 1, 0);
+    }
+    fleet.start(machine);
+    assertThat(machine.startRefusal())
+        .as("the refusal of a copy")
+        .hasMessageContaining("its original");
+    fleet.stop(machine);
+  }
+
+  private static boolean hasStoredSeal(SimNode node, BackendSwitchStep step) {
+    return switch (step) {
+      case REQUESTED, STORE_OPENED -> false;
+      // A replica can apply a committed entry before its own disk has it.
+      case SEALED -> node.disk().lastSlot() >= Replicas.status(node).seal().slot();
+      case STOPPED, STARTING -> true;
+    };
   }
 
   private void watchAddresses() {

@@ -16,11 +16,15 @@ import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Answers startup probes from the peers that a machine can reach. No virtual time passes. */
 record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvironment environment)
     implements StartupProbe {
+  private static final Pattern ADVICE = Pattern.compile("add these settings.*\\{ (.*) }");
+
   @Override
   public PeerAnswers queryPeers() {
     SortedMap<NodeId, List<NodeId>> members = new TreeMap<>();
@@ -102,6 +106,14 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
 
   @Override
   public BackendSpec settingsOf(String backend) {
+    // An operator who has moved a switched group takes the settings from the error.
+    Matcher advice = ADVICE.matcher(String.valueOf(environment.node.startRefusal()));
+    if (advice.find()) {
+      return new BackendSpec(backend, advice.group(1));
+    }
+    if (backend.equals(config.backend().name())) {
+      return config.backend();
+    }
     int generation = environment.node.disk().configuredGeneration();
     return generation < 0 ? new BackendSpec(backend, "") : cluster.spec(generation);
   }

@@ -3,6 +3,8 @@
 package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
@@ -11,6 +13,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
@@ -28,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Destroys a group whose switch to S3 only n3 could complete, while n3 is down. */
+/** Destroys or moves a group whose switch to S3 only n3 could complete. */
 @Tag("full")
 @Timeout(300)
-final class DestroyDuringSwitchTest {
+final class UnfinishedSwitchTest {
   private static final List<String> STUCK = List.of("n1", "n2");
 
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
@@ -90,6 +94,39 @@ final class DestroyDuringSwitchTest {
     assertThat(increment()).isEqualTo(1);
     assertThirdIsExcluded();
     assertThat(run("destroy", "--node=n3").code()).isZero();
+    assertThat(increment()).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "uploaded: {0}")
+  @CsvSource({"true", "false"})
+  void movedGroupStartsOnlyIfItsFileNamesTheBucket(boolean uploaded) throws IOException {
+    group = new LocalCluster(directory, "raft", 3);
+    group
+        .withStarter(
+            config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
+        .startAll();
+    assertThat(increment()).isEqualTo(1);
+    List<String> names = group.names();
+    String withoutBucket = Files.readString(group.configFile());
+    failing.addAll(names);
+    group.set("s3.store", "folder").set("s3.folder", directory.resolve("bucket"));
+    startSwitch();
+    stopThirdAfterItsSnapshot(uploaded);
+    group.killAll();
+    failing.clear();
+    Files.writeString(group.configFile(), withoutBucket);
+    names.forEach(name -> group.set("members." + name, FreePorts.address()));
+
+    for (String name : names) {
+      assertThatThrownBy(() -> group.start(name)).hasMessageContaining("moved or copied");
+      assertThat(run("destroy", "--node", name).err()).contains("nothing was deleted");
+    }
+    var ownBucket = Map.of("backend", "s3", "s3.store", "folder", "s3.folder", directory + "/own");
+    assertThatThrownBy(() -> group.start(group.config("n3", ownBucket)))
+        .hasMessageContaining(uploaded ? "was switched to" : "moved or copied");
+    String error = catchThrowable(() -> group.start("n1")).getMessage();
+    group.configure(error.substring(error.indexOf("s3 {"))).startAll();
+
     assertThat(increment()).isEqualTo(2);
   }
 
