@@ -67,6 +67,19 @@ final class SleepMutantsTest implements MutantSuite {
             "aReplicaWithoutConnectionsIsQuietUntilAPeerReturns",
             "messages in a minute"),
         MutantCase.story(
+            SourceMutant.named("ignore the length of a gap")
+                .replace(
+                    "io.quorate.core.sleep.CongestionDetector", "GAP_FACTOR = 4", "GAP_FACTOR = 0"),
+            RaftScenariosTest.class,
+            "longQueuesAfterAStallChangeNoRole",
+            "role changes"),
+        MutantCase.story(
+            SourceMutant.named("repeat verification requests during congestion")
+                .replace("io.quorate.core.verify.PeerVerificationState", " || slow", ""),
+            RaftScenariosTest.class,
+            "aCongestedLeaderSendsFewRetries",
+            "messages"),
+        MutantCase.story(
             SourceMutant.named("ignore an overdue process")
                 .replace(CORE, "overdue.add(late.peer());", ""),
             RaftScenariosTest.class,

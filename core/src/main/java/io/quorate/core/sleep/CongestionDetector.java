@@ -12,6 +12,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class CongestionDetector {
   private static final int GROUPS_MIN = 32;
   private static final long GAP_MIN_NANOS = 250_000_000;
+  private static final long GAP_MAX_NANOS = 2_000_000_000;
+
+  /** A heartbeat and its response pass through four queues, each of which can stall for a gap. */
+  private static final int GAP_FACTOR = 4;
+
   private static final long HOLD_NANOS = 1_000_000_000;
 
   private static final int AWAKE_MIN = 128;
@@ -24,11 +29,18 @@ public final class CongestionDetector {
   private final AtomicInteger awakeReplicas = new AtomicInteger();
   private volatile long peerDelayNanos;
   private volatile long peerUntilNanos = Long.MIN_VALUE;
+  private volatile long gapDelayNanos;
+  private volatile long gapDelayUntilNanos = Long.MIN_VALUE;
   private volatile long untilNanos = Long.MIN_VALUE;
 
   /** Records the time between two heartbeats on a stream that the given number of groups share. */
   public void onHeartbeat(long gapNanos, int groups, long nowNanos) {
     if (groups >= GROUPS_MIN && gapNanos >= GAP_MIN_NANOS) {
+      long delayNanos = GAP_FACTOR * Math.min(gapNanos, GAP_MAX_NANOS);
+      if (delayNanos >= minDelayNanos(nowNanos)) {
+        gapDelayNanos = delayNanos;
+        gapDelayUntilNanos = nowNanos + delayNanos;
+      }
       untilNanos = nowNanos + HOLD_NANOS + Math.min(gapNanos, HOLD_NANOS);
     }
   }
@@ -47,7 +59,13 @@ public final class CongestionDetector {
     int awake = awakeReplicas.get();
     return awake < AWAKE_MIN && !hadGap(nowNanos)
         ? 0
-        : Math.min(Math.max(awake * DELAY_PER_REPLICA_NANOS, DELAY_MIN_NANOS), DELAY_MAX_NANOS);
+        : Math.min(
+            Math.max(awake * DELAY_PER_REPLICA_NANOS, minDelayNanos(nowNanos)), DELAY_MAX_NANOS);
+  }
+
+  /** On a slow machine, the gaps show a longer queue than the number of replicas suggests. */
+  private long minDelayNanos(long nowNanos) {
+    return nowNanos < gapDelayUntilNanos ? gapDelayNanos : DELAY_MIN_NANOS;
   }
 
   /** Records the {@link #ownDelayNanos} of a peer, whose leaders may pause their heartbeats. */

@@ -75,6 +75,7 @@ public final class MajorityResultChecker {
 
   private long deadlineNanos = Long.MAX_VALUE;
   private long askAllNanos;
+  private boolean slow;
 
   /**
    * Creates an instance that verifies the results of the given replica.
@@ -241,6 +242,11 @@ public final class MajorityResultChecker {
     return tolerated;
   }
 
+  /** Slows the retries down, and suspends the timeouts of the peers. */
+  public void setSlow(boolean slow) {
+    this.slow = slow;
+  }
+
   /** Starts a round that verifies all commands applied so far. */
   public void startRound() {
     target = history.last();
@@ -291,7 +297,7 @@ public final class MajorityResultChecker {
         deadlineNanos = Math.min(deadlineNanos, askAllNanos);
         return;
       }
-      Request due = verification.poll(request, nowNanos);
+      Request due = verification.poll(request, slow, nowNanos);
       if (due != null) {
         send.accept(peer, due);
       }

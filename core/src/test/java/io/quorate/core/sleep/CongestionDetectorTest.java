@@ -50,4 +50,15 @@ class CongestionDetectorTest {
     assertThat(detector.hadGap(SECOND)).isTrue();
     assertThat(detector.hadGap(2 * SECOND)).isFalse();
   }
+
+  @Test
+  void longGapRaisesTheDelayForALimitedTime() {
+    detector.onHeartbeat(3600 * SECOND, 100, 0);
+    assertThat(detector.delayNanos(SECOND)).isEqualTo(8 * SECOND);
+    assertThat(detector.delayNanos(2 * SECOND)).isZero();
+
+    detector.onHeartbeat(SECOND / 4, 100, 7 * SECOND);
+    assertThat(detector.delayNanos(7 * SECOND)).isEqualTo(8 * SECOND);
+    assertThat(detector.delayNanos(8 * SECOND)).isEqualTo(2 * SECOND);
+  }
 }

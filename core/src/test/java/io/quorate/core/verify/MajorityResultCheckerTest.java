@@ -259,4 +259,22 @@ final class MajorityResultCheckerTest {
     assertThat(check.evaluate(VOTERS, true, 0)).isEqualTo(new NoMajority());
     assertThat(check.deadlineNanos()).isEqualTo(Long.MAX_VALUE);
   }
+
+  @Test
+  void slowRoundGetsItsWholeTimeoutOnceItIsUrgent() {
+    long timeout = PeerVerificationState.TIMEOUT_NANOS;
+    startRoutineRound(2);
+    check.setSlow(true);
+    assertThat(asksThirdAt(timeout)).isTrue();
+    responses.clear();
+    assertThat(asksThirdAt(2 * timeout - 1)).isFalse();
+
+    check.setSlow(false);
+
+    assertThat(asksThirdAt(2 * timeout - 1)).isTrue();
+    assertThat(check.evaluate(VOTERS, false, 5 * timeout / 2))
+        .isEqualTo(new MajorityResultChecker.Waiting());
+    assertThat(check.evaluate(VOTERS, false, 3 * timeout))
+        .isEqualTo(new MajorityResultChecker.NoMajority());
+  }
 }

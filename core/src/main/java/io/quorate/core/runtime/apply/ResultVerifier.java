@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -90,6 +91,7 @@ public final class ResultVerifier implements Actor {
    */
   public record Setup(
       LongSupplier pacer,
+      BooleanSupplier congested,
       NodeId self,
       boolean enabled,
       boolean membersRegister,
@@ -98,6 +100,7 @@ public final class ResultVerifier implements Actor {
       BiConsumer<NodeId, VerificationMessage> send) {}
 
   private final LongSupplier pacer;
+  private final BooleanSupplier congested;
   private final NodeId self;
   private final boolean enabled;
   private final boolean membersRegister;
@@ -170,6 +173,7 @@ public final class ResultVerifier implements Actor {
       HaltController halt,
       Runnable onChange) {
     this.pacer = setup.pacer();
+    this.congested = setup.congested();
     this.self = setup.self();
     this.enabled = setup.enabled();
     this.membersRegister = setup.membersRegister();
@@ -505,6 +509,9 @@ public final class ResultVerifier implements Actor {
 
   private MajorityResultChecker.Verdict evaluate(long nowNanos) {
     boolean wasInRound = checker.inRound();
+    // In a congested process, retries lengthen the queue in which the first request still waits.
+    boolean urgent = requestedIndex > allowedIndex || mismatchMessage != null;
+    checker.setSlow(!urgent && !membersRegister && congested.getAsBoolean());
     MajorityResultChecker.Verdict verdict =
         checker.evaluate(
             countedVoters(),

@@ -115,12 +115,12 @@ public final class TickThrottle {
   private boolean awaitsResponse(long congestionNanos, Predicate<NodeId> owesResponse) {
     boolean awaits = false;
     for (Map.Entry<NodeId, Long> contact : contactNanos.entrySet()) {
-      if (lastTickNanos - contact.getValue() < congestionNanos) {
-        if (!transport.isMonitored(contact.getKey())) {
-          // This follower has just failed, or would not know the reason for the pause.
-          return false;
-        }
-        awaits |= owesResponse.test(contact.getKey());
+      long silentNanos = lastTickNanos - contact.getValue();
+      if (transport.isMonitored(contact.getKey())) {
+        awaits |= silentNanos < congestionNanos && owesResponse.test(contact.getKey());
+      } else if (silentNanos < 2 * HEARTBEAT_PAUSE_NANOS) {
+        // This follower has just failed, or would not know the reason for the pause.
+        return false;
       }
     }
     return awaits;

@@ -91,6 +91,7 @@ final class ApplyActors {
     return new ResultVerifier(
         new ResultVerifier.Setup(
             components.host()::reserveRoutineWork,
+            () -> components.transport().congestionNanos() > 0,
             components.seat().self(),
             components.applyOptions().verifyResults(),
             components.backend().needs().objects(),

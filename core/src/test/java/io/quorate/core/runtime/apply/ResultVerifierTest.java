@@ -47,6 +47,7 @@ final class ResultVerifierTest {
     return new ResultVerifier(
         new ResultVerifier.Setup(
             () -> pacingNanos,
+            () -> false,
             SELF,
             true,
             objectStore,

@@ -17,7 +17,9 @@ class TickThrottleTest {
   private static final long SECOND = 1_000_000_000;
   private static final NodeId SELF = NodeId.of("n1");
   private static final NodeId LEADER = NodeId.of("n2");
+  private static final NodeId FAILED = NodeId.of("n4");
 
+  private long congestionNanos = 2 * SECOND;
   private final TickThrottle throttle =
       new TickThrottle(SELF, new CongestedTransport(), false, () -> true);
 
@@ -31,6 +33,19 @@ class TickThrottleTest {
 
     throttle.onInput(Event.Tick.INSTANCE, leader, 2 * SECOND);
     assertThat(throttle.delay(2 * SECOND + 1, leader, peer -> true)).isEqualTo(2 * SECOND + 1);
+  }
+
+  @Test
+  void failedFollowerPreventsThePauseOnlyBriefly() {
+    RoleChange leader = new RoleChange(Role.LEADER, 1, SELF, "elected");
+    congestionNanos = 8 * SECOND;
+    throttle.onContact(NodeId.of("n3"), 0);
+    throttle.onContact(FAILED, 0);
+    throttle.onInput(Event.Tick.INSTANCE, leader, SECOND);
+    assertThat(throttle.delay(SECOND + 1, leader, peer -> true)).isEqualTo(SECOND + 1);
+
+    throttle.onInput(Event.Tick.INSTANCE, leader, 2 * SECOND);
+    assertThat(throttle.delay(2 * SECOND + 1, leader, peer -> true)).isEqualTo(3 * SECOND);
   }
 
   @Test
@@ -51,7 +66,7 @@ class TickThrottleTest {
     assertThat(throttle.delay(SECOND, follower, peer -> true)).isEqualTo(SECOND);
   }
 
-  private static final class CongestedTransport implements Transport {
+  private final class CongestedTransport implements Transport {
     @Override
     public boolean isOverloaded() {
       return true;
@@ -59,12 +74,12 @@ class TickThrottleTest {
 
     @Override
     public long congestionNanos() {
-      return 2 * SECOND;
+      return congestionNanos;
     }
 
     @Override
     public boolean isMonitored(NodeId peer) {
-      return true;
+      return !peer.equals(FAILED);
     }
 
     @Override

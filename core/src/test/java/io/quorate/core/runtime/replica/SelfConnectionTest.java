@@ -51,6 +51,7 @@ final class SelfConnectionTest {
       new ResultVerifier(
           new ResultVerifier.Setup(
               () -> 0,
+              () -> false,
               SELF,
               true,
               true,

@@ -340,6 +340,43 @@ public interface SleepContract {
     }
 
     @Test
+    default void longQueuesAfterAStallChangeNoRole() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode leader = s.leader();
+      SimNode follower = s.follower(1);
+      s.cluster().machines().forEach(hosts.machines::congest);
+      s.run(ofSeconds(1));
+      long changes = hosts.roleChanges();
+      hosts.groups.forEach(group -> group.pause(group.cluster().node(leader.id())));
+      s.run(ofMillis(1500));
+      hosts.groups.forEach(group -> group.resume(group.cluster().node(leader.id())));
+
+      s.pause(leader);
+      follower.order(new AdminCommand.TransferLeadership(leader.id()));
+      s.run(ofSeconds(4));
+
+      assertThat(hosts.roleChanges()).as("role changes").isEqualTo(changes);
+    }
+
+    @Test
+    default void aCongestedLeaderSendsFewRetries() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      s.cluster().machines().forEach(hosts.machines::congest);
+      s.run(ofSeconds(1));
+      s.puts(1, 1, 0);
+      List.of(s.follower(1), s.follower(2)).forEach(s::pause);
+      long sent = s.world().coverage().count("net.untraced message");
+
+      s.run(ofMillis(1500));
+
+      assertThat(s.world().coverage().count("net.untraced message") - sent)
+          .as("verification messages")
+          .isEqualTo(2);
+    }
+
+    @Test
     default void congestedFollowersReplaceALeaderThatHangsInALiveProcess() {
       var hosts = asleep(this::withDefaultTimeouts, 2);
       Scenario s = hosts.first;

@@ -224,6 +224,7 @@ public final class SimNetwork {
    * which cover only protocol messages.
    */
   void sendUntraced(NodeId from, NodeId to, Frame frame) {
+    world.coverage().hit("net.untraced message");
     Inbound inbound = inbounds.get(to);
     if (inbound != null && !link(from.value(), to.value()).isCut()) {
       world.after(
