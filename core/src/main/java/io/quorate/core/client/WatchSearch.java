@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the replica that one watch polls. It tries those that responded to the last failed watch,
- * and then all in turn. Not thread-safe.
+ * and then all in turn. After several failures, it also tries the leader. Not thread-safe.
  */
 final class WatchSearch {
   /** Lets a watch try all replicas of a usual group in turn, which spreads the load. */

@@ -320,6 +320,17 @@ final class AdmissionPolicyTest {
     assertThat(successor.state()).isEmpty();
   }
 
+  /** A second group that was created by mistake has the same files, so it cannot stop either. */
+  @Test
+  void oldMachineCannotStopASuccessorThatKnowsItsNamesakeOnlyFromTheLog() {
+    assertThat(n1.dial(n3)).isTrue();
+    TestDirectory successor = new TestDirectory(N1, ALL).in(OTHER);
+    record(5, new TestDirectory(N3, ALL).in(OTHER), successor);
+
+    assertThat(successor.dial(n3) || n3.dial(successor)).isFalse();
+    assertThat(successor.state()).isEmpty();
+  }
+
   @Test
   void descendantStopsAReplicaOnlyFromAMembersAddress() {
     assertThat(n1.dial(n2)).isTrue();
