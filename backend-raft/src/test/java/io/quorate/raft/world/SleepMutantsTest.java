@@ -80,6 +80,12 @@ final class SleepMutantsTest implements MutantSuite {
             "aCongestedLeaderSendsFewRetries",
             "messages"),
         MutantCase.story(
+            SourceMutant.named("wake all groups after a pause")
+                .replace(CORE, "throttle.isBehind(nowNanos - sleepUntilNanos)", "false"),
+            RaftScenariosTest.class,
+            "timersThatExpireDuringAPauseWakeNoReplica",
+            "messages after the pause"),
+        MutantCase.story(
             SourceMutant.named("ignore an overdue process")
                 .replace(CORE, "overdue.add(late.peer());", ""),
             RaftScenariosTest.class,

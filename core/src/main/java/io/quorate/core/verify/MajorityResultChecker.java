@@ -242,7 +242,7 @@ public final class MajorityResultChecker {
     return tolerated;
   }
 
-  /** Slows the retries down, and suspends the timeouts of the peers. */
+  /** Slows the retries down, and suspends the timeouts of the peers, unless results differ. */
   public void setSlow(boolean slow) {
     this.slow = slow;
   }
@@ -292,12 +292,13 @@ public final class MajorityResultChecker {
     boolean majoritySuffices =
         nowNanos < askAllNanos
             && voters.quorumHolds(node -> node.equals(self) || isLikelyToAgree(node));
+    boolean mayWait = slow && voting.values().stream().allMatch(peer -> peer.difference() == null);
     voting.forEach((peer, verification) -> {
       if (majoritySuffices && verification.isSpare()) {
         deadlineNanos = Math.min(deadlineNanos, askAllNanos);
         return;
       }
-      Request due = verification.poll(request, slow, nowNanos);
+      Request due = verification.poll(request, mayWait, nowNanos);
       if (due != null) {
         send.accept(peer, due);
       }

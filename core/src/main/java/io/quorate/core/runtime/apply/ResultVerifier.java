@@ -510,7 +510,7 @@ public final class ResultVerifier implements Actor {
   private MajorityResultChecker.Verdict evaluate(long nowNanos) {
     boolean wasInRound = checker.inRound();
     // In a congested process, retries lengthen the queue in which the first request still waits.
-    boolean urgent = requestedIndex > allowedIndex || mismatchMessage != null;
+    boolean urgent = requestedIndex > allowedIndex;
     checker.setSlow(!urgent && !membersRegister && congested.getAsBoolean());
     MajorityResultChecker.Verdict verdict =
         checker.evaluate(

@@ -40,6 +40,7 @@ public final class SleepingCore implements ReplicaCore {
   private static final long SLOW_HEARTBEAT_SPREAD_NANOS = 10_000_000_000L;
   private static final long SLOW_HEARTBEAT_GRID_NANOS = 100_000_000;
   private static final long FOLLOWER_TIMEOUT_NANOS = 35_000_000_000L;
+  private static final long FOLLOWER_GRACE_NANOS = 15_000_000_000L;
   private static final long ROUND_TRIP_MAX_NANOS = 3_000_000_000L;
   private static final int POSTPONEMENTS_MAX = 3;
   private static final long NEVER = Long.MAX_VALUE;
@@ -89,6 +90,7 @@ public final class SleepingCore implements ReplicaCore {
   private long reservedNanos = Long.MIN_VALUE;
 
   private int postponements;
+  private int extensions;
   private boolean peerReturned;
   private boolean statusChanged;
   private volatile boolean asleep;
@@ -183,6 +185,8 @@ public final class SleepingCore implements ReplicaCore {
     if (mayPostponeWakeUp()) {
       postponements++;
       reservedNanos = nowNanos + transport.reserveWakeUpNanos();
+    } else if (mayExtendSleep(nowNanos)) {
+      extendSleep(nowNanos);
     } else if (isLeader() && !wakeUpPending) {
       resumeTimers(nowNanos); // The followers answer the slow heartbeat without waking.
     } else {
@@ -199,6 +203,29 @@ public final class SleepingCore implements ReplicaCore {
         && !hasLeaderTask
         && postponements < POSTPONEMENTS_MAX
         && transport.isOverloaded();
+  }
+
+  /**
+   * Returns true if only the time is due, and the process is overloaded or was paused. The timers
+   * of thousands of groups would then wake them faster than they can fall asleep again.
+   */
+  private boolean mayExtendSleep(long nowNanos) {
+    return !wakeUpPending
+        && !callerWaiting
+        && (isLeader() ? !hasLeaderTask && extensions < POSTPONEMENTS_MAX : extensions == 0)
+        && throttle.isBehind(nowNanos - sleepUntilNanos);
+  }
+
+  private void extendSleep(long nowNanos) {
+    if (isLeader()) {
+      // The timers of the groups must stay spread out after a pause.
+      sleepUntilNanos =
+          nowNanos + slowHeartbeatNanos - (nowNanos - sleepUntilNanos) % slowHeartbeatNanos;
+      sendToPartners(new SleepMessage.Sleep(dispatcher.role().epoch(), lastSlot, roundTripNanos));
+    } else {
+      sleepUntilNanos = nowNanos + FOLLOWER_GRACE_NANOS;
+    }
+    extensions++;
   }
 
   private void onSignal(PeerSignal signal, long nowNanos) {
@@ -385,6 +412,7 @@ public final class SleepingCore implements ReplicaCore {
     partners.addAll(peers);
     answered.clear();
     sleepUntilNanos = untilNanos;
+    extensions = 0;
     statusChanged = true;
     statusNanos = stepNanos;
     asleep = true;

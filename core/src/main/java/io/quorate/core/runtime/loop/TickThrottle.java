@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 public final class TickThrottle {
   private static final int ISOLATED_AFTER_TICKS = 8;
   private static final long ISOLATED_INTERVAL_NANOS = 10_000_000_000L;
+  private static final long PAUSE_MIN_NANOS = 1_000_000_000;
   private static final int DOUBLINGS_MAX = 10;
 
   /** Half of the shortest time for which the followers of a congested leader wait. */
@@ -66,6 +67,11 @@ public final class TickThrottle {
   /** Returns true if the process is so busy that the replica should sleep as soon as it can. */
   boolean isCongested() {
     return !usesObjectStore && transport.congestionNanos() > 0;
+  }
+
+  /** Returns true if the process is overloaded, or a late timer shows that it was paused. */
+  boolean isBehind(long lateNanos) {
+    return !usesObjectStore && (lateNanos >= PAUSE_MIN_NANOS || transport.isOverloaded());
   }
 
   /** Restarts the timeouts for peers while the messages of their live processes may be queued. */

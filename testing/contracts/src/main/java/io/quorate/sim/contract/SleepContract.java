@@ -360,6 +360,44 @@ public interface SleepContract {
     }
 
     @Test
+    default void timersThatExpireDuringAPauseWakeNoReplica() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode leader = s.leader();
+      List<SimNode> followers = List.of(s.follower(1), s.follower(2));
+      s.cluster().nodes().forEach(s::pause);
+      s.run(ofSeconds(40));
+      long sent = s.cluster().network().sent();
+
+      followers.forEach(s::resume);
+      s.run(ofSeconds(2));
+      s.resume(leader);
+      s.run(ofSeconds(1));
+
+      assertThat(s.cluster().network().sent() - sent).as("messages after the pause").isEqualTo(2);
+    }
+
+    @Test
+    default void overloadedFollowersReplaceAHungLeaderWithoutACaller() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode old = s.leader();
+      s.cluster().machines().forEach(hosts.machines::congest);
+      s.pause(old);
+      s.untilAnotherLeads(ofSeconds(55), old);
+    }
+
+    @Test
+    default void anOverloadedLeaderNoticesHungFollowersWithoutACaller() {
+      var hosts = asleep(this::withDefaultTimeouts, 2);
+      Scenario s = hosts.first;
+      SimNode old = s.leader();
+      hosts.machines.congest(old.id());
+      List.of(s.follower(1), s.follower(2)).forEach(s::pause);
+      s.until(() -> !old.isLeader(), ofSeconds(125), "the leader steps down");
+    }
+
+    @Test
     default void aCongestedLeaderSendsFewRetries() {
       var hosts = asleep(this::withDefaultTimeouts, 2);
       Scenario s = hosts.first;
