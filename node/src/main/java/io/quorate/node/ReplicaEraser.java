@@ -2,6 +2,7 @@
 
 package io.quorate.node;
 
+import io.quorate.core.apply.SealedLogScanner;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
@@ -15,7 +16,6 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
-import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     try {
       LogStore log = replica.files().log();
       LogSeal logged =
-          ForcedRecovery.findSeal(
+          SealedLogScanner.findSeal(
               log, log.recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1));
       return logged == null ? List.of() : List.of(logged);
     } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {

@@ -4,6 +4,7 @@ package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.SealedLogRewriter;
+import io.quorate.core.apply.SealedLogScanner;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Membership;
@@ -70,7 +71,7 @@ public final class ForcedRecovery {
       throws Backend.CannotRecover {
     this.log = log;
     this.membership = membership;
-    SnapshotRef replacement = supersedingSnapshot(recovered);
+    SnapshotRef replacement = SealedLogScanner.supersedingSnapshot(recovered);
     newBase = replacement == null ? null : replacement.base();
     if (replacement == null) {
       entries.addAll(withoutSeal(recovered, cancelSwitch));
@@ -177,47 +178,12 @@ public final class ForcedRecovery {
                 .equals(only));
   }
 
-  /**
-   * Returns the snapshot that supersedes the whole log, or null if there is none. Such a snapshot
-   * exists if the replica crashed after receiving it but before discarding the log.
-   */
-  private static @Nullable SnapshotRef supersedingSnapshot(DurableState recovered) {
-    SnapshotRef snapshot = recovered.snapshot();
-    boolean continued =
-        snapshot == null
-            || (recovered.epochs().has(snapshot.slot())
-                && recovered.epochs().epochAt(snapshot.slot()) == snapshot.epoch());
-    return continued ? null : snapshot;
-  }
-
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
   private List<Entry> withoutSeal(DurableState recovered, Predicate<LogSeal> cancelSwitch) {
-    SealedLogRewriter remover = scan(log, recovered);
+    SealedLogRewriter remover = SealedLogScanner.scan(log, recovered);
     LogSeal seal = remover.seal();
     completesSwitch = seal != null && !cancelSwitch.test(seal);
     return seal != null && !completesSwitch ? remover.replacements() : List.of();
-  }
-
-  /** Returns the intact seal that ends a stopped replica's log, committed or not, or null. */
-  public static @Nullable LogSeal findSeal(LogStore log, DurableState recovered) {
-    return supersedingSnapshot(recovered) == null ? scan(log, recovered).seal() : null;
-  }
-
-  private static SealedLogRewriter scan(LogStore log, DurableState recovered) {
-    SnapshotRef snapshot = recovered.snapshot();
-    SealedLogRewriter remover = new SealedLogRewriter(snapshot);
-    long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
-    SortedSet<Long> unreadable = new TreeSet<>(List.of(recovered.head().slot() + 1));
-    recovered.faulty().forEach(entry -> unreadable.add(entry.slot()));
-    for (long end : unreadable.tailSet(slot + 1)) {
-      while (slot + 1 < end) {
-        List<Entry> read = log.read(slot + 1, end - 1, READ_BYTES_MAX);
-        read.forEach(remover::accept);
-        slot = read.getLast().slot();
-      }
-      slot = end;
-    }
-    return remover;
   }
 
   private static NavigableMap<Long, Long> epochsFrom(long firstSlot, EpochRuns log) {

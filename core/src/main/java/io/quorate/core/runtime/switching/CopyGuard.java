@@ -4,6 +4,7 @@ package io.quorate.core.runtime.switching;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.apply.SealedLogScanner;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -12,7 +13,6 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.RemoteLogManager;
-import io.quorate.core.recovery.ForcedRecovery;
 
 /**
  * Keeps a copy of a group away from the object store of its original's switch. A copy looks like a
@@ -44,7 +44,7 @@ record CopyGuard(
   void checkLog(LogStore log, DurableState recovered) {
     LogSeal seal =
         !directory.usesObjectStore() && mayBeCopy()
-            ? ForcedRecovery.findSeal(log, recovered)
+            ? SealedLogScanner.findSeal(log, recovered)
             : null;
     if (seal != null) {
       requireNamed(seal.successor());
