@@ -530,10 +530,11 @@ public final class QuorateNode implements AutoCloseable {
    * its clients, stops, and closes its files.
    *
    * <p>Blocks for a few seconds, plus up to {@code state-machine.shutdown-hash-timeout} if the
-   * state is large. If the state machine or the disk hangs, it gives up after a further {@code
-   * state-machine.apply-timeout} plus 10 s, and a hung disk keeps the data directory locked. That
-   * limit does not apply to a call from one of this replica's callbacks, or while the replica saves
-   * the last copy of a state that its bucket has lost. Further calls have no effect.
+   * state is large or a snapshot is being written. If the state machine or the disk hangs, it gives
+   * up after a further {@code state-machine.apply-timeout} plus 10 s, and a hung disk keeps the
+   * data directory locked. That limit does not apply to a call from one of this replica's
+   * callbacks, or while the replica saves the last copy of a state that its bucket has lost.
+   * Further calls have no effect.
    */
   @Override
   public synchronized void close() {

@@ -75,13 +75,14 @@ final class SleepMutantsTest implements MutantSuite {
             "role changes"),
         MutantCase.story(
             SourceMutant.named("repeat verification requests during congestion")
-                .replace("io.quorate.core.verify.PeerVerificationState", " || slow", ""),
+                .replace("io.quorate.core.verify.PeerVerificationState", " || congested", ""),
             RaftScenariosTest.class,
             "aCongestedLeaderSendsFewRetries",
             "messages"),
         MutantCase.story(
             SourceMutant.named("wake all groups after a pause")
-                .replace(CORE, "throttle.isBehind(nowNanos - sleepUntilNanos)", "false"),
+                .replace(
+                    CORE, "throttle.isOverloadedOrPaused(nowNanos - sleepUntilNanos)", "false"),
             RaftScenariosTest.class,
             "timersThatExpireDuringAPauseWakeNoReplica",
             "messages after the pause"),

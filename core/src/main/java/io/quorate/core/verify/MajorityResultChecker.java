@@ -75,7 +75,7 @@ public final class MajorityResultChecker {
 
   private long deadlineNanos = Long.MAX_VALUE;
   private long askAllNanos;
-  private boolean slow;
+  private boolean congested;
 
   /**
    * Creates an instance that verifies the results of the given replica.
@@ -243,8 +243,8 @@ public final class MajorityResultChecker {
   }
 
   /** Slows the retries down, and suspends the timeouts of the peers, unless results differ. */
-  public void setSlow(boolean slow) {
-    this.slow = slow;
+  public void setCongested(boolean congested) {
+    this.congested = congested;
   }
 
   /** Starts a round that verifies all commands applied so far. */
@@ -292,7 +292,8 @@ public final class MajorityResultChecker {
     boolean majoritySuffices =
         nowNanos < askAllNanos
             && voters.quorumHolds(node -> node.equals(self) || isLikelyToAgree(node));
-    boolean mayWait = slow && voting.values().stream().allMatch(peer -> peer.difference() == null);
+    boolean mayWait =
+        congested && voting.values().stream().allMatch(peer -> peer.difference() == null);
     voting.forEach((peer, verification) -> {
       if (majoritySuffices && verification.isSpare()) {
         deadlineNanos = Math.min(deadlineNanos, askAllNanos);

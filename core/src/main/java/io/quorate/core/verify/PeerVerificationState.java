@@ -56,7 +56,7 @@ final class PeerVerificationState {
 
   private boolean agreedLastRound;
   private boolean differedLastRound;
-  private boolean slowed;
+  private boolean wasCongested;
   private long sendNanos;
   private long timeoutNanos;
 
@@ -124,22 +124,22 @@ final class PeerVerificationState {
    * Returns the verification request to send or resend to the peer now, or null if there is nothing
    * to send.
    */
-  @Nullable Request poll(Request roundRequest, boolean slow, long nowNanos) {
+  @Nullable Request poll(Request roundRequest, boolean congested, long nowNanos) {
     if (!isOpen()) {
       return null;
     }
     if (request == null) {
       scheduleRequest(roundRequest, nowNanos);
-    } else if (slowed && !slow) {
+    } else if (wasCongested && !congested) {
       scheduleRequest(request, nowNanos); // One lost request must not count as a timeout.
     }
     if (nowNanos < sendNanos) {
       return null;
     }
-    slowed = slow;
-    boolean timedOut = !slow && nowNanos >= timeoutNanos;
+    wasCongested = congested;
+    boolean timedOut = !congested && nowNanos >= timeoutNanos;
     reachable &= !timedOut;
-    sendNanos = nowNanos + (timedOut || slow ? TIMEOUT_NANOS : RETRY_NANOS);
+    sendNanos = nowNanos + (timedOut || congested ? TIMEOUT_NANOS : RETRY_NANOS);
     return request;
   }
 

@@ -264,12 +264,12 @@ final class MajorityResultCheckerTest {
   void slowRoundGetsItsWholeTimeoutOnceItIsUrgent() {
     long timeout = PeerVerificationState.TIMEOUT_NANOS;
     startRoutineRound(2);
-    check.setSlow(true);
+    check.setCongested(true);
     assertThat(asksThirdAt(timeout)).isTrue();
     responses.clear();
     assertThat(asksThirdAt(2 * timeout - 1)).isFalse();
 
-    check.setSlow(false);
+    check.setCongested(false);
 
     assertThat(asksThirdAt(2 * timeout - 1)).isTrue();
     assertThat(check.evaluate(VOTERS, false, 5 * timeout / 2))

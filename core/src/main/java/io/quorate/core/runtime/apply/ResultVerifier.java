@@ -298,7 +298,7 @@ public final class ResultVerifier implements Actor {
   /**
    * Verifies and saves all results now, before an orderly shutdown.
    *
-   * @param hashTimeout how long to wait for the hash of the state, if it begins promptly
+   * @param hashTimeout how long to wait for a running snapshot and for the hash of the state
    * @param callback a callback that receives the results that other replicas must reproduce, or
    *     null if there are none
    */
@@ -511,7 +511,7 @@ public final class ResultVerifier implements Actor {
     boolean wasInRound = checker.inRound();
     // In a congested process, retries lengthen the queue in which the first request still waits.
     boolean urgent = requestedIndex > allowedIndex;
-    checker.setSlow(!urgent && !membersRegister && congested.getAsBoolean());
+    checker.setCongested(!urgent && !membersRegister && congested.getAsBoolean());
     MajorityResultChecker.Verdict verdict =
         checker.evaluate(
             countedVoters(),

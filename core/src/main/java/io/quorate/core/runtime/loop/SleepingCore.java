@@ -213,7 +213,7 @@ public final class SleepingCore implements ReplicaCore {
     return !wakeUpPending
         && !callerWaiting
         && (isLeader() ? !hasLeaderTask && extensions < POSTPONEMENTS_MAX : extensions == 0)
-        && throttle.isBehind(nowNanos - sleepUntilNanos);
+        && throttle.isOverloadedOrPaused(nowNanos - sleepUntilNanos);
   }
 
   private void extendSleep(long nowNanos) {

@@ -70,7 +70,7 @@ public final class TickThrottle {
   }
 
   /** Returns true if the process is overloaded, or a late timer shows that it was paused. */
-  boolean isBehind(long lateNanos) {
+  boolean isOverloadedOrPaused(long lateNanos) {
     return !usesObjectStore && (lateNanos >= PAUSE_MIN_NANOS || transport.isOverloaded());
   }
 
