@@ -12,7 +12,11 @@ import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
+import io.quorate.core.runtime.ReplicaLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Keeps a copy of a group away from the object store of its original's switch. A copy looks like a
@@ -24,6 +28,8 @@ record CopyGuard(
     StartupPolicy policy,
     ReplicaEnvironment environment,
     BackendDirectoryManager directory) {
+  private static final Logger LOG = ReplicaLogger.of(CopyGuard.class);
+
   /** Checks a switch that has reached the newest snapshot, or has converted the directory. */
   void checkDirectory() {
     SnapshotRef snapshot = directory.successorSnapshot();
@@ -42,12 +48,19 @@ record CopyGuard(
 
   /** Checks a switch that is only in the log, committed or not. */
   void checkLog(LogStore log, DurableState recovered) {
-    LogSeal seal =
-        !directory.usesObjectStore() && mayBeCopy()
-            ? SealedLogScanner.findSeal(log, recovered)
-            : null;
+    LogSeal seal = !directory.usesObjectStore() && mayBeCopy() ? findSeal(log, recovered) : null;
     if (seal != null) {
       requireNamed(seal.successor());
+    }
+  }
+
+  private static @Nullable LogSeal findSeal(LogStore log, DurableState recovered) {
+    try {
+      return SealedLogScanner.findSeal(log, recovered);
+    } catch (StorageFault e) {
+      // Recovery has just verified these entries, so the error is probably transient.
+      LOG.warn("reading the log again after an error: {}", e.getMessage());
+      return SealedLogScanner.findSeal(log, recovered);
     }
   }
 

@@ -84,6 +84,14 @@ final class ProcedureMutantsTest implements MutantSuite {
             CopySwitches.class,
             "the refusal of a copy"),
         detected(
+            SourceMutant.named("fail a start on one read error of the copy check")
+                .replace(
+                    "io.quorate.core.runtime.switching.CopyGuard",
+                    "catch (StorageFault e)",
+                    "catch (ArithmeticException e)"),
+            CopySwitches.class,
+            "the refusal of a copy"),
+        detected(
             SourceMutant.named("keep addresses retired after a move back")
                 .replace(
                     "io.quorate.core.group.peers.MembershipRecord", ".reinstate(peer.inUse())", ""),

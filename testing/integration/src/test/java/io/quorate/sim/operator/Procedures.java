@@ -414,10 +414,11 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     SimNode machine = fleet.provision(name, listed.get(name), file);
     machine.disk().putBack(copy);
     machine.disk().setLogBackend(original.backend().name());
-    // A damaged entry well before the seal must not hide it.
+    // Neither a damaged entry well before the seal nor a read error may hide it.
     if (machine.disk().lastSlot() > machine.disk().base().slot() + 20) {
       boolean unused = machine.disk().rotEntry(machine.disk().base().slot() + 1, 0);
     }
+    machine.disk().failNextRead();
     fleet.start(machine);
     assertThat(machine.startRefusal())
         .as("the refusal of a copy")

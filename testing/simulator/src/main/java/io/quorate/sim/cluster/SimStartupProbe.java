@@ -106,9 +106,10 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
 
   @Override
   public BackendSpec settingsOf(String backend) {
-    // An operator who has moved a switched group takes the settings from the error.
+    // An operator who has moved a switched group takes the settings from the error. Any other
+    // replica stays refused, which fails the run.
     Matcher advice = ADVICE.matcher(String.valueOf(environment.node.startRefusal()));
-    if (advice.find()) {
+    if (environment.node.location().hasMoved() && advice.find()) {
       return new BackendSpec(backend, advice.group(1));
     }
     if (backend.equals(config.backend().name())) {
