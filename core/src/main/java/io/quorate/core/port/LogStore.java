@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LogStore extends AutoCloseable {
 
-  /** Thrown if the disk fails or holds invalid data. The replica halts without retrying. */
+  /** Thrown if the disk fails or holds invalid data. A running replica halts at once. */
   final class StorageFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

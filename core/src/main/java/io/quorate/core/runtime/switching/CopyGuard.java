@@ -12,6 +12,7 @@ import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ReplicaLogger;
@@ -57,7 +58,7 @@ record CopyGuard(
   private static @Nullable LogSeal findSeal(LogStore log, DurableState recovered) {
     try {
       return SealedLogScanner.findSeal(log, recovered);
-    } catch (StorageFault e) {
+    } catch (StorageFault | DamagedEntries e) {
       // Recovery has just verified these entries, so the error is probably transient.
       LOG.warn("reading the log again after an error: {}", e.getMessage());
       return SealedLogScanner.findSeal(log, recovered);

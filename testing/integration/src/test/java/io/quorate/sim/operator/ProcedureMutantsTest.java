@@ -87,8 +87,8 @@ final class ProcedureMutantsTest implements MutantSuite {
             SourceMutant.named("fail a start on one read error of the copy check")
                 .replace(
                     "io.quorate.core.runtime.switching.CopyGuard",
-                    "catch (StorageFault e)",
-                    "catch (ArithmeticException e)"),
+                    "StorageFault | DamagedEntries",
+                    "DamagedEntries"),
             CopySwitches.class,
             "the refusal of a copy"),
         detected(
