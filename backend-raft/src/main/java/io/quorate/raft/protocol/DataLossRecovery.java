@@ -100,7 +100,8 @@ final class DataLossRecovery {
     queryTerms(now, out);
     boolean stuck =
         through < 0 && now.monotonicNanos() - lastProgressNanos >= REQUERY_HEARTBEATS * retryNanos;
-    if (through >= 0 || stuck) {
+    // A heartbeat for slot 0 matches any log, and accompanies the probes to a congested follower.
+    if (through > 0 || stuck) {
       lastProgressNanos = now.monotonicNanos();
     }
     if (targetTerm != log.term() || stuck) {

@@ -557,4 +557,9 @@ final class RaftMutants {
                 + " be repaired)")
         .replace(REPLICA, "lastUnneededSlot(now), now", "applied, now");
   }
+
+  static SourceMutant emptyMatchCountsAsProgress() {
+    return SourceMutant.named("count a heartbeat for slot 0 as progress of a recovery")
+        .replace("io.quorate.raft.protocol.DataLossRecovery", "through > 0", "through >= 0");
+  }
 }

@@ -181,6 +181,11 @@ final class RaftMutantsTest implements MutantSuite {
             "duplicateReplyDoesNotCountForSecondRound",
             "RECOVERING"),
         story(
+            RaftMutants.emptyMatchCountsAsProgress(),
+            RestartTest.class,
+            "repeatsQueryWhileAppendsKeepFailing",
+            "Expected size: 2"),
+        story(
             RaftMutants.voteNonceIgnored(),
             LostVoteTest.class,
             "lostVoteDoesNotElectCandidateAfterDiskLoss",

@@ -154,13 +154,14 @@ public final class RestartTest {
    * acknowledgement from before the data loss may have reached the leader after the first query.
    */
   @Test
-  void repeatsQueryWhileAppendsKeepFailing() {
+  public void repeatsQueryWhileAppendsKeepFailing() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 4, 4, 1, 1, 1, 1));
     long nonce = replica.lastSentTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(1, nonce, 4));
     for (int heartbeats = 0; heartbeats < 9; heartbeats++) {
       replica.advanceClock(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
+      replica.receive(N2, append(1, 0, 0)); // The extra heartbeat for a congested follower.
     }
     assertThat(replica.sentTo(N2, RepairQuery.class)).hasSize(1);
     replica.advanceClock(50).receive(N2, append(1, 4, 4, 1, 1, 1, 1));
