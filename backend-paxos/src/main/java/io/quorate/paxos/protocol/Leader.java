@@ -294,14 +294,6 @@ final class Leader implements LeaderOperations {
     out.send(new Outgoing(successor, new TakeOver(log.promised())));
   }
 
-  /**
-   * Discards an acceptor's recorded progress, because its disk has lost entries or was replaced.
-   */
-  void resetProgress(AcceptorProgress peer, Now now) {
-    peer.reset();
-    peers.reportDisk(peer.node(), false, now);
-  }
-
   LeaderCoordinator<AcceptorProgress> coordinator() {
     return coordinator;
   }

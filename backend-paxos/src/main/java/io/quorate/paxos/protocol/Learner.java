@@ -118,6 +118,7 @@ final class Learner {
   void onChunk(NodeId from, SnapshotChunk chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
     if (installer.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), applied, out)) {
+      // This covers only decided slots, so it is also safe if promises were lost.
       log.release(new Outgoing(from, newAccepted(snapshot)));
     }
   }

@@ -298,7 +298,7 @@ public final class PaxosReplica implements ReplicaCore {
       case RepairRequest request -> sender.onRepairRequest(from, request, out);
       case RepairResponse response ->
           onRepairReply(from, response, lastUnneededSlot(now), now, out);
-      case RecoveryRequest request -> onRecoveryRequest(from, request, now, out);
+      case RecoveryRequest request -> onRecoveryRequest(from, request, out);
       case RecoveryResponse response -> recovery.onRecoveryResponse(from, response, out);
     }
   }
@@ -385,7 +385,7 @@ public final class PaxosReplica implements ReplicaCore {
                   + log.promised()));
     } else if (activeLeader != null && peer != null) {
       peer.recordContact(now);
-      if (!activeLeader.peers().isPaused(peer)) {
+      if (activeLeader.peers().admitFetch(peer, now)) {
         sender.resendProposals(peer, request, now, out);
       }
     } else if (from.equals(log.promisedTo()) && state.isIntact()) {
@@ -456,11 +456,11 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  private void onRecoveryRequest(NodeId from, RecoveryRequest request, Now now, Effects out) {
+  private void onRecoveryRequest(NodeId from, RecoveryRequest request, Effects out) {
     Leader activeLeader = leader;
     AcceptorProgress peer = activeLeader == null ? null : activeLeader.peers().find(from);
-    if (activeLeader != null && peer != null) {
-      activeLeader.resetProgress(peer, now);
+    if (peer != null) {
+      peer.reset(); // Its disk has lost entries, or was replaced.
     }
     long last = peer == null ? -1 : log.last();
     out.send(

@@ -207,7 +207,7 @@ final class Primary implements LeaderOperations {
         heartbeats.confirmRounds(now, out);
         maybeStartAcceptingProposals(now, out);
       }
-      case RequestStartView request -> onRequestStartView(peer, request.nonce(), now, out);
+      case RequestStartView request -> onRequestStartView(peer, request.nonce(), out);
       case StateAck ack ->
           peer.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
       case ReadIndex read -> heartbeats.onForwardedRead(from, read.requestId(), now, out);
@@ -370,16 +370,15 @@ final class Primary implements LeaderOperations {
   void onGetState(NodeId from, GetState request, Now now, Effects out) {
     BackupProgress peer = peer(from);
     peer.recordContact(now);
-    if (!peers.isPaused(peer)) {
+    if (peers.admitFetch(peer, now)) {
       stateTransfer.onGetState(peer, request, now, out);
     }
   }
 
-  private void onRequestStartView(BackupProgress peer, long nonce, Now now, Effects out) {
+  private void onRequestStartView(BackupProgress peer, long nonce, Effects out) {
     NodeId from = peer.node();
     if (nonce != 0) {
       peer.resetAcknowledged();
-      peers.reportDisk(from, false, now);
       out.trace(
           new Trace.Noted("vsr repair", from + " may have lost its log tail; sending StartView"));
     }
@@ -421,7 +420,6 @@ final class Primary implements LeaderOperations {
     BackupProgress peer = peer(from);
     peer.recordContact(now);
     peer.resetProgress();
-    peers.reportDisk(from, false, now);
   }
 
   void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {

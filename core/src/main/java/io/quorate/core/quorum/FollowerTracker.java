@@ -135,10 +135,7 @@ public final class FollowerTracker<F extends FollowerProgress>
     return true;
   }
 
-  /**
-   * Records whether a member's disk is full. A recovering member is assumed to have free space,
-   * because it cannot report its disk status until it has received the log.
-   */
+  /** Records whether a member's disk is full. */
   public void reportDisk(NodeId member, boolean full, Now now) {
     if (fullDisks.update(member, full)) {
       recomputeDiskQuorum(now);
@@ -178,6 +175,19 @@ public final class FollowerTracker<F extends FollowerProgress>
    */
   public boolean isPaused(F follower) {
     return fullDisks.shouldPause(follower.node());
+  }
+
+  /**
+   * Returns true if a follower gets the entries that it asks for. A report of a full disk expires
+   * if the follower keeps asking without renewing it, because a recovering follower cannot report
+   * before it has the log.
+   */
+  public boolean admitFetch(F follower, Now now) {
+    if (fullDisks.isFull(follower.node())
+        && fullDisks.recordFetch(follower.node(), now.monotonicNanos()) >= timeoutNanos) {
+      reportDisk(follower.node(), false, now);
+    }
+    return !isPaused(follower);
   }
 
   /**

@@ -3,6 +3,7 @@
 package io.quorate.core.quorum;
 
 import io.quorate.api.NodeId;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +27,7 @@ final class FullDiskTracker {
 
   private final NodeId self;
   private final TreeSet<NodeId> full = new TreeSet<>();
+  private final TreeMap<NodeId, Long> fetchingSinceNanos = new TreeMap<>();
   private boolean quorumHasSpace = true;
   private String diskFullReason = "";
 
@@ -39,7 +41,13 @@ final class FullDiskTracker {
    * @return true if the state changed, in which case the caller must call {@link #recompute}
    */
   boolean update(NodeId member, boolean isFull) {
+    fetchingSinceNanos.remove(member);
     return isFull ? full.add(member) : full.remove(member);
+  }
+
+  /** Returns the nanoseconds since the first fetch after the member's last report. */
+  long recordFetch(NodeId member, long nowNanos) {
+    return nowNanos - fetchingSinceNanos.computeIfAbsent(member, unused -> nowNanos);
   }
 
   /**

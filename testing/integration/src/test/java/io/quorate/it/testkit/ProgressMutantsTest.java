@@ -205,6 +205,24 @@ class ProgressMutantsTest implements MutantSuite {
             "readsWithAShortTimeoutLeaveAHungReplica",
             "the last read"),
         MutantCase.story(
+            SourceMutant.named("believe a report of a full disk forever")
+                .replace(
+                    "io.quorate.core.quorum.FollowerTracker",
+                    "reportDisk(follower.node(), false, now);",
+                    ""),
+            FullDiskReportTest.class,
+            "lateReportDoesNotBlockARecovery",
+            "the follower has the log"),
+        MutantCase.story(
+            SourceMutant.named("let a renewed report of a full disk expire")
+                .replace(
+                    "io.quorate.core.quorum.FullDiskTracker",
+                    "fetchingSinceNanos.remove(member);",
+                    ""),
+            FullDiskReportTest.class,
+            "renewedReportKeepsEntriesAway",
+            "the end of the log on the full disk"),
+        MutantCase.story(
             SourceMutant.named("publish events before the group has an id")
                 .replace(
                     "io.quorate.core.runtime.replica.CommandHandler",
