@@ -34,8 +34,6 @@ final class RetiredLogCleaner {
    */
   private static final int FENCE_MARKER_BYTES_MAX = 1024;
 
-  private static final int READ_BATCH_SIZE = 16;
-
   private final BlockingObjectStoreClient blockingStore;
   private final ObjectKeys keys;
   private final RootManifest tombstone;
@@ -78,16 +76,13 @@ final class RetiredLogCleaner {
         }
       }
     }
-    for (int from = 0; from < possibleMarkers.size(); from += READ_BATCH_SIZE) {
-      List<String> batch =
-          possibleMarkers.subList(from, Math.min(from + READ_BATCH_SIZE, possibleMarkers.size()));
-      List<byte @Nullable []> objects = blockingStore.getAll(batch);
-      for (int i = 0; i < batch.size(); i++) {
-        if (isEntry(batch.get(i), objects.get(i))) {
-          entries.add(batch.get(i));
-        }
-      }
-    }
+    blockingStore.getEach(
+        possibleMarkers,
+        (key, object) -> {
+          if (isEntry(key, object)) {
+            entries.add(key);
+          }
+        });
     return entries;
   }
 

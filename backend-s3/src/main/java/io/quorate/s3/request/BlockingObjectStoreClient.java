@@ -12,17 +12,19 @@ import io.quorate.core.protocol.ObjectResult;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Blocking access to an object store, which retries requests after transient failures. */
 public final class BlockingObjectStoreClient {
-  private static final int DELETES_IN_FLIGHT_MAX = 16;
+  private static final int IN_FLIGHT_MAX = 16;
 
   /**
    * A retry policy. The delay between attempts doubles with each retry, and the request timeout
@@ -139,16 +141,46 @@ public final class BlockingObjectStoreClient {
 
   /** Deletes objects, with a limited number of requests in flight. */
   public void deleteAll(Collection<String> keys) throws IOException {
-    ArrayDeque<PendingRequest> inFlight = new ArrayDeque<>();
-    for (String key : keys) {
-      if (inFlight.size() == DELETES_IN_FLIGHT_MAX) {
-        awaitResult(inFlight.remove());
+    runAll(keys, ObjectRequest.Delete::new, (key, result) -> {});
+  }
+
+  /** Passes each object that exists to {@code consumer}, in any order. */
+  public void getEach(Collection<String> keys, BiConsumer<String, byte[]> consumer)
+      throws IOException {
+    runAll(
+        keys,
+        key -> new ObjectRequest.Get(key, null),
+        (key, result) -> {
+          if (result instanceof ObjectResult.Found found) {
+            consumer.accept(key, found.bytes());
+          }
+        });
+  }
+
+  /** Sends the next request when any one ends, so that a slow response delays no others. */
+  private void runAll(
+      Collection<String> keys,
+      Function<String, ObjectRequest> request,
+      BiConsumer<String, ObjectResult> consumer)
+      throws IOException {
+    List<PendingRequest> inFlight = new ArrayList<>();
+    Iterator<String> unsent = keys.iterator();
+    while (unsent.hasNext() || !inFlight.isEmpty()) {
+      while (unsent.hasNext() && inFlight.size() < IN_FLIGHT_MAX) {
+        inFlight.add(submit(request.apply(unsent.next())));
       }
-      inFlight.add(submit(new ObjectRequest.Delete(key)));
+      PendingRequest ended = awaitAny(inFlight);
+      inFlight.remove(ended);
+      consumer.accept(ended.request.key(), awaitResult(ended));
     }
-    for (PendingRequest delete : inFlight) {
-      awaitResult(delete);
+  }
+
+  private PendingRequest awaitAny(List<PendingRequest> inFlight) throws IOException {
+    var first = new CompletableFuture<PendingRequest>();
+    for (PendingRequest pending : inFlight) {
+      var unused = pending.response.thenRun(() -> first.complete(pending));
     }
+    return await(first);
   }
 
   /** Lists all objects whose keys start with a prefix. */
@@ -214,7 +246,7 @@ public final class BlockingObjectStoreClient {
     return response;
   }
 
-  private ObjectResult await(CompletableFuture<ObjectResult> response) throws IOException {
+  private <T> T await(CompletableFuture<T> response) throws IOException {
     // This timeout is only a safeguard. The store ends a request that makes no progress.
     return waitStrategy.await(response, ofHours(1));
   }

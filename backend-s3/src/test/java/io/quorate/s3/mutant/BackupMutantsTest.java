@@ -5,6 +5,8 @@ package io.quorate.s3.mutant;
 import io.quorate.s3.backup.BackupCleanupTest;
 import io.quorate.s3.backup.GroupRestorer;
 import io.quorate.s3.backup.S3BackupStore;
+import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.BlockingObjectStoreClientTest;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
@@ -20,6 +22,13 @@ final class BackupMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        MutantCase.story(
+            SourceMutant.named("wait for the oldest request before sending another")
+                .replace(
+                    BlockingObjectStoreClient.class, "awaitAny(inFlight)", "inFlight.getFirst()"),
+            BlockingObjectStoreClientTest.class,
+            "slowResponseDoesNotDelayTheOtherRequests",
+            "the order of the reads"),
         MutantCase.story(
             SourceMutant.named("delete the parts after the manifest was sent")
                 .replace(S3BackupStore.class, SENT, ""),

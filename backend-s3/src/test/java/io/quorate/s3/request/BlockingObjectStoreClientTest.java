@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class BlockingObjectStoreClientTest {
+public class BlockingObjectStoreClientTest {
   @Test
   void doublesTheTimeoutOnlyAfterATimeout() throws IOException {
     var store = new FailingStore(List.of(0, 0, 15, 0));
@@ -37,11 +38,53 @@ class BlockingObjectStoreClientTest {
     assertThat(Duration.ofNanos(store.nanoTime())).hasSeconds(6);
   }
 
+  @Test
+  public void slowResponseDoesNotDelayTheOtherRequests() throws IOException {
+    List<String> keys = IntStream.range(0, 100).mapToObj(String::valueOf).toList();
+    var store = new SlowFirstResponse();
+    List<String> read = new ArrayList<>();
+
+    BlockingObjectStoreClient.forBackendSwitch(store, store)
+        .getEach(keys, (key, bytes) -> read.add(key));
+
+    assertThat(read)
+        .as("the order of the reads")
+        .containsExactlyInAnyOrderElementsOf(keys)
+        .endsWith("0");
+  }
+
+  /** A store that answers its first request only when the client cannot continue without it. */
+  private static final class SlowFirstResponse extends FailingStore {
+    private Runnable answerFirst = () -> {};
+
+    SlowFirstResponse() {
+      super(List.of());
+    }
+
+    @Override
+    public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+      Runnable answer = () -> listener.onDone(new ObjectResult.Found(new byte[1], "etag"));
+      if (request.key().equals("0")) {
+        answerFirst = answer;
+      } else {
+        answer.run();
+      }
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> future, Duration timeout) {
+      if (!future.isDone()) {
+        answerFirst.run();
+      }
+      return future.join();
+    }
+  }
+
   /**
    * A store that fails one request for each of the given delays, after that delay has passed in
    * virtual time. Later requests succeed.
    */
-  private static final class FailingStore implements ObjectStore, WaitStrategy {
+  private static class FailingStore implements ObjectStore, WaitStrategy {
     final List<Long> timeoutSeconds = new ArrayList<>();
     private final ArrayDeque<Integer> delaySeconds;
     private long nanos;
