@@ -173,8 +173,11 @@ record MembershipState(
     if (isJoinSlotUnknown()) {
       return NonMemberOutcome.AHEAD;
     }
+    // A new peer that replays old configurations confirms their members at its own join slot. A
+    // peer that has reached that slot knows better.
+    long certainSlot = joinSlot > slot ? joinSlot - 1 : joinSlot;
     // An earlier release may have stored the join slot of an earlier holder of the name.
-    return admission.slot() > Math.max(joinSlot, expectedAfter)
+    return admission.slot() > Math.max(certainSlot, expectedAfter)
         ? NonMemberOutcome.REMOVED
         : NonMemberOutcome.AHEAD;
   }

@@ -25,4 +25,23 @@ class MembershipStateTest {
     assertThat(added.isOtherLineage(new Admission(6, Admission.Word.MEMBER, lineage))).isFalse();
     assertThat(added.isOtherLineage(new Admission(6, Admission.Word.MEMBER, 0))).isTrue();
   }
+
+  @Test
+  void confirmationByAReplayingPeerDoesNotHideARemoval() {
+    NodeId removed = NodeId.of("n1");
+    NodeId added = NodeId.of("n3");
+    Configuration first = Configuration.ofVoters(List.of(removed, NodeId.of("n2")));
+    MembershipState replaying =
+        MembershipState.initial(Configuration.UNKNOWN)
+            .afterAdmission(new Admission(20, Admission.Word.MEMBER, 0))
+            .afterChange(added, 5, first);
+
+    MembershipState wiped =
+        MembershipState.recovered(first).afterAdmission(replaying.admissionFor(removed, first));
+
+    assertThat(wiped.resolveNonMemberClaim(new Admission(19, Admission.Word.STRANGER, 0)))
+        .isEqualTo(MembershipState.NonMemberOutcome.AHEAD);
+    assertThat(wiped.resolveNonMemberClaim(new Admission(20, Admission.Word.STRANGER, 0)))
+        .isEqualTo(MembershipState.NonMemberOutcome.REMOVED);
+  }
 }

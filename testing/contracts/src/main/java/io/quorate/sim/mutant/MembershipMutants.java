@@ -32,8 +32,8 @@ public final class MembershipMutants {
     return SourceMutant.named("keep a removed replica running")
         .replace(
             "io.quorate.core.group.peers.MembershipState",
-            "return admission.slot() > Math.max(joinSlot, expectedAfter) ? NonMemberOutcome.REMOVED"
-                + " : NonMemberOutcome.AHEAD;",
+            "return admission.slot() > Math.max(certainSlot, expectedAfter) ?"
+                + " NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;",
             "return NonMemberOutcome.AHEAD;");
   }
 
