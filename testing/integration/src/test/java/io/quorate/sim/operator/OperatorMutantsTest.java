@@ -442,6 +442,12 @@ final class OperatorMutantsTest implements MutantSuite {
             "twoLaggingPeersDoNotRemoveAMemberThatWasAddedAgain",
             "was removed"),
         MutantCase.story(
+            SourceMutant.named("trust the join slot that a replaying peer reports")
+                .replace("io.quorate.core.group.peers.MembershipState", "joinSlot - 1", "joinSlot"),
+            WrongHolderTest.class,
+            "removedReplicaStopsAlthoughAReplayingPeerConfirmedIt",
+            "detects its removal"),
+        MutantCase.story(
             SourceMutant.named("answer every request for the members with StartView")
                 .replace(
                     "io.quorate.vsr.protocol.Primary",

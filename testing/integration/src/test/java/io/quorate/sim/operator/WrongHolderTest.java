@@ -9,6 +9,8 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.Part;
@@ -587,6 +589,33 @@ final class WrongHolderTest extends OperatorFixture {
     assertThat(added.exclusionReason()).isNull();
     added.onCommitted(20, Configuration.ofVoters(all));
     assertThat(added.admit(all.get(2), peers.get(2).handshake(name), true, true)).isNull();
+  }
+
+  @Test
+  void removedReplicaStopsAlthoughAReplayingPeerConfirmedIt() {
+    List<NodeId> all = Stream.of("n1", "n2", "n3").map(NodeId::of).toList();
+    List<NodeId> initial = all.subList(0, 2);
+    NodeId n1 = all.get(0);
+    NodeId n2 = all.get(1);
+    NodeId n3 = all.get(2);
+    GroupHistory history = GroupHistory.of(GroupIdentity.of(1));
+    Membership current = started(n2, initial);
+    current.onCommitted(20, Configuration.ofVoters(List.of(n2, n3)));
+    Membership replaying = started(n3, List.of());
+    replaying.onOutboundHandshake(n2, current.handshakeFor(n3));
+    replaying.onCommitted(5, Configuration.ofVoters(initial)); // An old snapshot.
+    List.of(current, replaying).forEach(peer -> peer.storeHistory(history));
+    var disk = new SimDisk();
+    Membership.writeAfterLostDisk(disk.members(), initial, 1, history);
+    Membership removed = Membership.read(disk.members(), n1, initial, random.nextLong());
+    removed.recordStartup(() -> status(n1, 0));
+    replaying.admit(n1, removed.handshake(n3), true, true);
+    assertThat(removed.admit(n3, replaying.handshake(n1), false, true)).isNull();
+    assertThat(removed.isMembershipUnconfirmed()).isFalse();
+
+    removed.admit(n2, current.handshake(n1), true, true);
+
+    assertThat(removed.isRemoved()).as("the replica detects its removal").isTrue();
   }
 
   @Test
