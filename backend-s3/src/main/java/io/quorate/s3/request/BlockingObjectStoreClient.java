@@ -157,7 +157,7 @@ public final class BlockingObjectStoreClient {
         });
   }
 
-  /** Sends the next request when any one ends, so that a slow response delays no others. */
+  /** Sends the next request as soon as any one ends. Only a retry delays the others. */
   private void runAll(
       Collection<String> keys,
       Function<String, ObjectRequest> request,

@@ -239,7 +239,7 @@ record AdmissionPolicy(
           : new Rejected(
               peer + " is not a member of the group (members: " + state.committed() + ")");
     }
-    return switch (state.resolveNonMemberClaim(claim)) {
+    return switch (state.resolveNonMemberClaim(claim, theirs.leads())) {
       case AHEAD -> null;
       case WAITS ->
           new Rejected(

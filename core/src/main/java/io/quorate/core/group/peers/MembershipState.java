@@ -166,7 +166,7 @@ record MembershipState(
    * Interprets a peer's report that this replica is not a member. The replica that has seen the
    * more recent membership change takes precedence.
    */
-  NonMemberOutcome resolveNonMemberClaim(Admission admission) {
+  NonMemberOutcome resolveNonMemberClaim(Admission admission, boolean fromLeader) {
     if (!isMember()) {
       return NonMemberOutcome.WAITS;
     }
@@ -174,8 +174,8 @@ record MembershipState(
       return NonMemberOutcome.AHEAD;
     }
     // A new peer that replays old configurations confirms their members at its own join slot. A
-    // peer that has reached that slot knows better.
-    long certainSlot = joinSlot > slot ? joinSlot - 1 : joinSlot;
+    // leader at that slot knows better, but a follower may have missed a later addition.
+    long certainSlot = fromLeader && joinSlot > slot ? joinSlot - 1 : joinSlot;
     // An earlier release may have stored the join slot of an earlier holder of the name.
     return admission.slot() > Math.max(certainSlot, expectedAfter)
         ? NonMemberOutcome.REMOVED

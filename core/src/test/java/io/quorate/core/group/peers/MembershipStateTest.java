@@ -39,9 +39,9 @@ class MembershipStateTest {
     MembershipState wiped =
         MembershipState.recovered(first).afterAdmission(replaying.admissionFor(removed, first));
 
-    assertThat(wiped.resolveNonMemberClaim(new Admission(19, Admission.Word.STRANGER, 0)))
+    assertThat(wiped.resolveNonMemberClaim(new Admission(20, Admission.Word.STRANGER, 0), false))
         .isEqualTo(MembershipState.NonMemberOutcome.AHEAD);
-    assertThat(wiped.resolveNonMemberClaim(new Admission(20, Admission.Word.STRANGER, 0)))
+    assertThat(wiped.resolveNonMemberClaim(new Admission(20, Admission.Word.STRANGER, 0), true))
         .isEqualTo(MembershipState.NonMemberOutcome.REMOVED);
   }
 }

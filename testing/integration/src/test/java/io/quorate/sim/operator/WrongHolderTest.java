@@ -599,7 +599,9 @@ final class WrongHolderTest extends OperatorFixture {
     NodeId n2 = all.get(1);
     NodeId n3 = all.get(2);
     GroupHistory history = GroupHistory.of(GroupIdentity.of(1));
-    Membership current = started(n2, initial);
+    Membership current = Membership.read(new SimDisk().members(), n2, initial, random.nextLong());
+    current.recordStartup(
+        () -> new ReplicaStatus(n2, Role.LEADER, "", 1, n2, "", 1, 20, 20, 20, List.of()));
     current.onCommitted(20, Configuration.ofVoters(List.of(n2, n3)));
     Membership replaying = started(n3, List.of());
     replaying.onOutboundHandshake(n2, current.handshakeFor(n3));
