@@ -5,6 +5,7 @@ package io.quorate.s3.request;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
@@ -16,7 +17,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -163,19 +166,19 @@ public final class BlockingObjectStoreClient {
       Function<String, ObjectRequest> request,
       BiConsumer<String, ObjectResult> consumer)
       throws IOException {
-    List<PendingRequest> inFlight = new ArrayList<>();
+    Map<PendingRequest, Long> inFlight = new LinkedHashMap<>();
     Iterator<String> unsent = keys.iterator();
     while (unsent.hasNext() || !inFlight.isEmpty()) {
       while (unsent.hasNext() && inFlight.size() < IN_FLIGHT_MAX) {
-        inFlight.add(submit(request.apply(unsent.next())));
+        inFlight.put(submit(request.apply(unsent.next())), waitStrategy.nanoTime());
       }
-      PendingRequest ended = awaitAny(inFlight);
-      inFlight.remove(ended);
-      consumer.accept(ended.request.key(), awaitResult(ended));
+      PendingRequest ended = awaitAny(inFlight.keySet());
+      long sentNanos = requireNonNull(inFlight.remove(ended));
+      consumer.accept(ended.request.key(), awaitResult(ended, sentNanos));
     }
   }
 
-  private PendingRequest awaitAny(List<PendingRequest> inFlight) throws IOException {
+  private PendingRequest awaitAny(Collection<PendingRequest> inFlight) throws IOException {
     var first = new CompletableFuture<PendingRequest>();
     for (PendingRequest pending : inFlight) {
       var unused = pending.response.thenRun(() -> first.complete(pending));
@@ -211,8 +214,13 @@ public final class BlockingObjectStoreClient {
 
   /** Waits for the result; throws if the store refuses the request or all retries fail. */
   public ObjectResult awaitResult(PendingRequest pending) throws IOException {
+    return awaitResult(pending, waitStrategy.nanoTime());
+  }
+
+  private ObjectResult awaitResult(PendingRequest pending, long waitingSinceNanos)
+      throws IOException {
     String key = pending.request.key();
-    long attemptNanos = waitStrategy.nanoTime();
+    long attemptNanos = waitingSinceNanos;
     int timeouts = 0;
     ObjectResult result = await(pending.response);
     long startNanos = waitStrategy.nanoTime();

@@ -25,7 +25,9 @@ final class BackupMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("wait for the oldest request before sending another")
                 .replace(
-                    BlockingObjectStoreClient.class, "awaitAny(inFlight)", "inFlight.getFirst()"),
+                    BlockingObjectStoreClient.class,
+                    "awaitAny(inFlight.keySet())",
+                    "inFlight.keySet().iterator().next()"),
             BlockingObjectStoreClientTest.class,
             "slowResponseDoesNotDelayTheOtherRequests",
             "the order of the reads"),

@@ -203,7 +203,7 @@ public class BackendSwitchScenariosTest {
       Hold deletes = s.bucket().hold(each -> each.request() instanceof ObjectRequest.Delete, 1_000);
       group.requestSwitch("raft");
       s.until(deletes::holds, TIMEOUT, "the leader deletes the old log");
-      s.run(Duration.ofSeconds(65));
+      s.run(Duration.ofSeconds(50));
 
       deletes.close();
 
