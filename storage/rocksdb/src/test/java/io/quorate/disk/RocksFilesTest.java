@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,9 +49,8 @@ final class RocksFilesTest {
       assertThat(store.sizeBytes()).isBetween(21L * 20_000, 21L * 20_300);
       assertThat(store.read(base, base, 1 << 20)).isEmpty();
       assertThat(store.read(base + 1, base + 1, 1 << 20)).hasSize(1);
-      SortedMap<String, String> statistics = store.statistics();
-      assertThat(statistics.get("compaction.L6.MovedGB")).isNotEqualTo("0.000000");
-      assertThat(statistics).containsEntry("compaction.L6.WriteGB", "0.000000");
+      // RocksDB omits a level that has no files at the moment, unless a compaction wrote to it.
+      assertThat(store.statistics()).containsEntry("compaction.Sum.ReadGB", "0.000000");
     }
     try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
