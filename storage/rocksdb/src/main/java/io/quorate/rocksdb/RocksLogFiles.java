@@ -29,6 +29,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -219,7 +220,7 @@ final class RocksLogFiles implements LogFiles {
         .setKeepLogFileNum(2);
   }
 
-  private static ColumnFamilyOptions tableOptions(long memtableBytes) {
+  static ColumnFamilyOptions tableOptions(long memtableBytes) {
     return new ColumnFamilyOptions()
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
@@ -233,7 +234,12 @@ final class RocksLogFiles implements LogFiles {
         .setPeriodicCompactionSeconds(0)
         .setCompressionType(CompressionType.NO_COMPRESSION)
         .setTableFormatConfig(
-            new BlockBasedTableConfig().setBlockSize(32 << 10).setNoBlockCache(true));
+            new BlockBasedTableConfig()
+                // Otherwise, a read loads a block of every later file in level 0, and damage there
+                // makes intact entries unreadable.
+                .setIndexType(IndexType.kBinarySearchWithFirstKey)
+                .setBlockSize(32 << 10)
+                .setNoBlockCache(true));
   }
 
   @Override
