@@ -43,6 +43,7 @@ class SimCommandTest {
     "overlapping removals leave a majority of intact disks, vsr, 32606324",
     "late DNS hides the survivor from an empty majority, vsr --switch, 33213143",
     "a second group has logged a member of the same name, paxos, 33203973",
+    "frequent elections meet many replicas that never joined, raft, 34108744",
     "the only S3 replica shuts down during a snapshot, vsr --switch, 33208881"
   })
   @Tag("full")

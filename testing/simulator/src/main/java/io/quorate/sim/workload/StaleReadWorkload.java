@@ -38,6 +38,9 @@ final class StaleReadWorkload {
    */
   private static final int FIRST_CLIENT_ID = 100;
 
+  /** Frequent elections multiply the reads that retry in vain at replicas that never joined. */
+  private static final int BACKLOG_MAX = 150;
+
   private static final int READS = 3;
   private static final long WRITE_TIMEOUT_NANOS = 1_000_000_000;
 
@@ -47,6 +50,7 @@ final class StaleReadWorkload {
   private final SimRandom random;
   private final int keys;
   private final TreeMap<NodeId, KvClient> clients = new TreeMap<>();
+  private final TreeMap<NodeId, Pending> lastReads = new TreeMap<>();
   private final ArrayDeque<Pending> open = new ArrayDeque<>();
   private final List<LogClient> created = new ArrayList<>();
   private long written;
@@ -125,16 +129,24 @@ final class StaleReadWorkload {
       clients.remove(leader); // Discard the client, because its session may have expired.
     } else if (!stopped) {
       for (SimNode node : cluster.nodes()) {
-        if (!node.id().equals(leader) && node.isLive()) {
+        if (!node.id().equals(leader)
+            && node.isLive()
+            && (node.isLeader() || !isBacklogged(node.id()))) {
           world
               .coverage()
               .hit(node.isLeader() ? "neighbours.read at an old leader" : "neighbours.read");
           for (int i = 0; i < READS; i++) {
             open.add(clientFor(node.id()).get(key, randomConsistency()));
           }
+          lastReads.put(node.id(), open.getLast());
         }
       }
     }
+  }
+
+  private boolean isBacklogged(NodeId node) {
+    Pending last = lastReads.get(node);
+    return last != null && !last.isDone() && inFlight() > BACKLOG_MAX;
   }
 
   private ReadConsistency randomConsistency() {
