@@ -45,7 +45,10 @@ final class FullDiskTracker {
     return isFull ? full.add(member) : full.remove(member);
   }
 
-  /** Returns the nanoseconds since the first fetch after the member's last report. */
+  /**
+   * Records a fetch, and returns the nanoseconds since the first one after the member's last
+   * report.
+   */
   long recordFetch(NodeId member, long nowNanos) {
     return nowNanos - fetchingSinceNanos.computeIfAbsent(member, unused -> nowNanos);
   }
