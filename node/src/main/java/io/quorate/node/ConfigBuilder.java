@@ -15,6 +15,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Builds a configuration in code. Keys, values and validation are the same as for a file.
@@ -36,6 +40,11 @@ import java.util.Map;
  * <p>System properties and environment variables are ignored. This class is not thread-safe.
  */
 public final class ConfigBuilder {
+  /** An element of a list. Members and tokens may have numbers as names. */
+  private static final Pattern ELEMENT =
+      Pattern.compile(
+          "(?!(?:quorate\\.)?(?:members|access\\.tokens)\\.\\d+$)(.+)(?:\\.(\\d{1,9})|\\[(\\d{1,9})])");
+
   private final Map<String, String> settings = new LinkedHashMap<>();
 
   ConfigBuilder() {}
@@ -61,6 +70,30 @@ public final class ConfigBuilder {
           case Collection<?> names -> joinNames(key, names);
           default -> value.toString();
         });
+    return this;
+  }
+
+  /**
+   * Sets flat properties, such as those of a framework or a {@link java.util.Properties} file. The
+   * keys {@code leader.preferred[0]} and {@code leader.preferred.0} are elements of a list, which
+   * replaces the whole list of an earlier call.
+   */
+  public ConfigBuilder setAll(Map<?, ?> properties) {
+    Map<String, SortedMap<Integer, Object>> lists = new TreeMap<>();
+    properties.forEach((key, value) -> {
+      Matcher element = ELEMENT.matcher(key.toString());
+      if (!element.matches()) {
+        set(key.toString(), value);
+        return;
+      }
+      String list = element.group(1);
+      int index = Integer.parseInt(element.group(element.group(2) == null ? 3 : 2));
+      if (lists.computeIfAbsent(list, unused -> new TreeMap<>()).put(index, value) != null
+          || properties.containsKey(list)) {
+        throw new IllegalArgumentException(list + " is set in two ways. Remove one of them");
+      }
+    });
+    lists.forEach((key, elements) -> set(key, elements.values()));
     return this;
   }
 

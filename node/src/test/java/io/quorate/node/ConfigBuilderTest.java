@@ -11,6 +11,7 @@ import io.quorate.node.config.ConfigurationException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,20 @@ class ConfigBuilderTest {
         .set("data-dir", tempDir)
         .member("n.1", "127.0.0.1:7101")
         .member("n2", "127.0.0.1:7102");
+  }
+
+  @Test
+  void flatPropertiesReplaceWholeLists() {
+    ConfigBuilder flat =
+        orders()
+            .setAll(Map.of("leader.preferred", "n.1,n2,3", "members.3", "127.0.0.1:7103"))
+            .setAll(Map.of("leader.preferred[10]", "n2", "leader.preferred.9", "3"));
+    ConfigBuilder plain =
+        orders().member("3", "127.0.0.1:7103").set("leader.preferred", List.of("3", "n2"));
+
+    assertThat(flat.node("n2").effective()).isEqualTo(plain.node("n2").effective());
+    assertThatThrownBy(() -> flat.setAll(Map.of("access.read", "a", "access.read[0]", "b")))
+        .hasMessageContaining("set in two ways");
   }
 
   @Test
