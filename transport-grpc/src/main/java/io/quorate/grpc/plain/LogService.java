@@ -115,13 +115,19 @@ final class LogService implements PlainService {
         call,
         request.getFromIndex(),
         request.getFromOrdinal(),
-        event ->
-            Optional.of(
-                Event.newBuilder()
-                    .setIndex(event.index())
-                    .setOrdinal(event.ordinal())
-                    .setPayload(ByteString.copyFrom(event.payload()))
-                    .build()));
+        new Operations.WatchMessages<>(
+            event ->
+                Optional.of(
+                    Event.newBuilder()
+                        .setIndex(event.index())
+                        .setOrdinal(event.ordinal())
+                        .setPayload(ByteString.copyFrom(event.payload()))
+                        .build()),
+            request.getProgress() ? LogService::progress : null));
+  }
+
+  private static Event progress(long nextIndex, int nextOrdinal) {
+    return Event.newBuilder().setIndex(nextIndex).setOrdinal(nextOrdinal).setProgress(true).build();
   }
 
   private static Optional<Failure> failureOf(Throwable e) {

@@ -19,6 +19,7 @@ import io.quorate.core.session.SessionLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,15 @@ public final class Operations {
 
   /** The fields that make a command safe to retry. They are all empty if it has no session. */
   public record CommandId(ByteString session, long sequence, long firstPending) {}
+
+  /**
+   * The messages of a watch.
+   *
+   * @param event returns the message for an event, or nothing to omit it
+   * @param progress returns the message for the next index and ordinal, or is null to send none
+   */
+  public record WatchMessages<R>(
+      Function<Event, Optional<R>> event, @Nullable BiFunction<Long, Integer, R> progress) {}
 
   /** Submits a command. */
   public static <R extends MessageLite> void submit(
@@ -108,10 +118,9 @@ public final class Operations {
    * Streams the events of the local replica.
    *
    * @param index the index of the first event, or 0 for the replica's current position
-   * @param response returns the message for an event, or nothing to omit it
    */
   public static <R extends MessageLite> void watch(
-      PlainCall<?, R> call, long index, int ordinal, Function<Event, Optional<R>> response) {
+      PlainCall<?, R> call, long index, int ordinal, WatchMessages<R> response) {
     checkRange("the start of the watch", index, 0, NUMBER_MAX);
     checkRange(
         "from_ordinal", Integer.toUnsignedLong(ordinal), 0, index == 0 ? 0 : Integer.MAX_VALUE);
@@ -125,7 +134,7 @@ public final class Operations {
   }
 
   private static <R extends MessageLite> void poll(
-      PlainCall<?, R> call, Origin from, Function<Event, Optional<R>> response) {
+      PlainCall<?, R> call, Origin from, WatchMessages<R> response) {
     call.whenReady(() ->
         askForEvents(
             call,
@@ -144,7 +153,7 @@ public final class Operations {
    * requested again later, so that a slow watcher holds no page.
    */
   private static <R extends MessageLite> Origin sendPage(
-      PlainCall<?, R> call, EventPage page, Function<Event, Optional<R>> response) {
+      PlainCall<?, R> call, EventPage page, WatchMessages<R> response) {
     call.checkAccess();
     if (page.gone()) {
       throw Statuses.error(
@@ -154,11 +163,17 @@ public final class Operations {
               + " are no longer retained, or a restore has undone them. Read the current state,"
               + " then watch from the next index");
     }
+    Optional<R> last = Optional.empty();
     for (Event event : page.events()) {
       if (!call.isReady()) {
         return new Origin(event.index(), event.ordinal());
       }
-      response.apply(event).ifPresent(call::send);
+      last = response.event().apply(event);
+      last.ifPresent(call::send);
+    }
+    var progress = response.progress();
+    if (progress != null && last.isEmpty() && call.isReady()) {
+      call.send(progress.apply(page.next().index(), page.next().ordinal()));
     }
     return page.next();
   }

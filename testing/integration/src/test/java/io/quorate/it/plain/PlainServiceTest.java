@@ -109,6 +109,34 @@ final class PlainServiceTest {
   }
 
   @Test
+  void quietWatchResumesFromItsProgress() {
+    try (var cluster = store("raft", 1).configure("events.retention-count = 2").startAll();
+        var client = PlainClient.to(cluster.node("n1"))) {
+      var kv = client.kv();
+      long seen = kv.put(put("a", "1")).getRevision();
+      var request = WatchKeysRequest.newBuilder().setPrefix("a").setProgress(true);
+      var quiet = kv.watch(request.setFromRevision(seen + 1).build());
+      for (int i = 0; i < 5; i++) {
+        long written = kv.put(put("other", "1")).getRevision();
+        while (seen < written) {
+          var message = quiet.next();
+          assertThat(message.getProgress()).isTrue();
+          seen = message.getRevision();
+        }
+      }
+      var idle = client.log().watch(WatchRequest.newBuilder().setProgress(true).build()).next();
+      assertThat(idle.getProgress()).isTrue();
+
+      long changed = kv.put(put("a", "2")).getRevision();
+      assertThat(kv.watch(request.setFromRevision(seen + 1).build()).next().getValue())
+          .isEqualTo("2");
+      var resumed =
+          WatchRequest.newBuilder().setFromIndex(idle.getIndex()).setFromOrdinal(idle.getOrdinal());
+      assertThat(client.log().watch(resumed.build()).next().getIndex()).isEqualTo(changed);
+    }
+  }
+
+  @Test
   void logReportsResultsFailuresAndEvents() {
     try (var cluster = new LocalCluster(directory, "raft", 1, ContractTestStateMachine::new);
         var client = PlainClient.to(cluster.start("n1"))) {

@@ -139,10 +139,18 @@ public final class KvService implements PlainService {
         call,
         request.getFromRevision(),
         0,
-        event ->
-            Optional.of(KvResult.Change.of(event))
-                .filter(change -> change.key().startsWith(request.getPrefix()))
-                .map(KvService::encode));
+        new Operations.WatchMessages<>(
+            event ->
+                Optional.of(KvResult.Change.of(event))
+                    .filter(change -> change.key().startsWith(request.getPrefix()))
+                    .map(KvService::encode),
+            request.getProgress() ? KvService::progress : null));
+  }
+
+  /** A command changes at most one key, so no change follows its first event. */
+  private static KeyChange progress(long nextIndex, int nextOrdinal) {
+    long revision = nextOrdinal == 0 ? nextIndex - 1 : nextIndex;
+    return KeyChange.newBuilder().setRevision(revision).setProgress(true).build();
   }
 
   private static WriteResponse written(Receipt receipt) {
