@@ -47,7 +47,7 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-transport-grpc</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>

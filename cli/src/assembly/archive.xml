@@ -40,6 +40,7 @@
       <includes>
         <include>quorate/v1/log.proto</include>
         <include>quorate/v1/kv.proto</include>
+        <include>quorate/v1/locks.proto</include>
       </includes>
     </fileSet>
     <fileSet>

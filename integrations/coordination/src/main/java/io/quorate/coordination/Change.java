@@ -4,15 +4,8 @@ package io.quorate.coordination;
 
 import io.quorate.api.statemachine.Codec;
 import java.util.Optional;
-import java.util.UUID;
 
 /** The event for a written or removed entry. */
 record Change(Table table, String key, Optional<Value> value) {
   static final Codec<Change> CODEC = Codec.of(Change.class);
-
-  boolean grants(UUID claim) {
-    return table.kind() == Table.Kind.LOCK
-        && value.isPresent()
-        && Grant.of(value.get()).claim().equals(claim);
-  }
 }

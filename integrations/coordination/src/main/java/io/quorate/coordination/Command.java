@@ -13,6 +13,11 @@ import java.util.UUID;
 sealed interface Command {
   Codec<Command> CODEC = Codec.of(Command.class);
 
+  /** A command that a lease can guard. */
+  sealed interface Write extends Command {}
+
+  sealed interface SinceVersion2 extends Command {}
+
   /**
    * Adds a claim to a lock's queue, or renews it. Returns the token, or 0 if it is not the holder.
    *
@@ -41,7 +46,7 @@ sealed interface Command {
 
   /** Writes or removes an entry. Returns 1 if it existed. */
   record Put(Table table, String key, Optional<byte[]> value, Optional<Duration> ttl)
-      implements Command {
+      implements Write {
     public Put {
       requireNonNull(key, "key");
       ttl.ifPresent(Command::checkTtl);
@@ -52,17 +57,42 @@ sealed interface Command {
   }
 
   /** Applies a write if the entry has the expected value. Returns 1 if it did. */
-  record PutIf(Optional<byte[]> expected, Put put) implements Command {}
+  record PutIf(Optional<byte[]> expected, Put put) implements Write {}
 
   /** Returns the counter's new value. The time to live applies only if it has none yet. */
-  record Add(String counter, long delta, Optional<Duration> ttl) implements Command {
+  record Add(String counter, long delta, Optional<Duration> ttl) implements Write {
     public Add {
       ttl.ifPresent(Command::checkTtl);
     }
   }
 
   /** Returns 1 if the counter had the expected value, or none was expected. */
-  record SetCounter(String counter, Optional<Long> expected, long value) implements Command {}
+  record SetCounter(String counter, Optional<Long> expected, long value) implements Write {}
+
+  /** Lets a waiter stop renewing until the holder changes. Returns 1 if it may do so. */
+  record Park(String lock, UUID claim) implements SinceVersion2 {}
+
+  /** Refuses all further renewals of a holder. Returns 1 if that token holds the lock. */
+  record Revoke(String lock, long token) implements SinceVersion2 {}
+
+  /** Applies a write if a claim holds its lock. A recreated group reuses tokens, but no claims. */
+  record Guarded(String lock, UUID claim, long token, Write write) implements SinceVersion2 {}
+
+  /**
+   * Writes or renews an ephemeral entry.
+   *
+   * @param replaces whether to overwrite a value that is not the owner's
+   */
+  record KeepEntry(OwnedKey entry, byte[] value, boolean replaces) implements SinceVersion2 {
+    public KeepEntry {
+      requireNonNull(value, "value");
+    }
+  }
+
+  record DropEntry(OwnedKey entry) implements SinceVersion2 {}
+
+  /** The timer of an ephemeral entry. See {@link LeaseClock#countDown} for the deadline. */
+  record CheckEntry(OwnedKey entry, long deadlineNanos) implements SinceVersion2 {}
 
   static void checkTtl(Duration ttl) {
     if (!ttl.isPositive() || ttl.compareTo(Duration.ofDays(36_500)) > 0) {

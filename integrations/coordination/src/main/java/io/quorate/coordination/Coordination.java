@@ -5,32 +5,54 @@ package io.quorate.coordination;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.error.CommandFailed;
 import io.quorate.api.statemachine.Codec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Locks, elections, counters and maps in a group that runs {@link CoordinationStateMachine}.
  *
  * <p>Objects are identified by names of 1 to 256 characters, and need not be created first. All are
  * thread-safe. Their methods block, and throw {@link io.quorate.api.error.ConsensusException}
- * without a wrapper. See {@code docs/using/coordination.md}.
+ * without a wrapper. An interrupt ends a call with such an exception and leaves the flag set,
+ * unless the method declares {@link InterruptedException} or closes something. See {@code
+ * docs/using/coordination.md}.
  */
 public final class Coordination implements AutoCloseable {
+  private static final String DEFAULT_OWNER =
+      "process " + ProcessHandle.current().pid() + hostName().map(host -> " on " + host).orElse("");
+
   private final GroupClient client;
 
-  Coordination(ReplicatedLog log, ClientClock clock) {
-    client = new GroupClient(log, clock);
+  Coordination(GroupClient client) {
+    this.client = client;
   }
 
   /** Creates an instance on the log of an embedded node or a remote client. */
   public static Coordination of(ReplicatedLog log) {
-    return new Coordination(requireNonNull(log, "log"), ClientClock.SYSTEM);
+    return new Coordination(
+        new GroupClient(requireNonNull(log, "log"), new SystemRuntime(), UUID::randomUUID));
   }
 
   /** Returns a lock, without acquiring it. */
   public FencedLock lock(String name) {
-    return new FencedLock(
-        client, Table.lock(name), "process " + ProcessHandle.current().pid(), LeaseTiming.DEFAULT);
+    return new FencedLock(client, Table.lock(name), DEFAULT_OWNER, LeaseTiming.DEFAULT);
+  }
+
+  /** Returns all locks and elections that have a holder or a waiter, sorted by name. */
+  public List<LockStatus> locks() {
+    try {
+      return client.read(Query.LOCKS).locks();
+    } catch (CommandFailed e) {
+      throw GroupClient.oldGroupError();
+    }
   }
 
   /** Returns an election, without joining it. */
@@ -40,7 +62,7 @@ public final class Coordination implements AutoCloseable {
 
   /** Returns a counter. */
   public SharedCounter counter(String name) {
-    return new SharedCounter(client, name);
+    return new SharedCounter(client, name, null);
   }
 
   /** Returns a map of strings. */
@@ -53,15 +75,34 @@ public final class Coordination implements AutoCloseable {
    */
   public <V> SharedMap<V> map(String name, Codec<V> codec) {
     return new SharedMap<>(
-        client, new Table(Table.Kind.MAP, name), requireNonNull(codec, "codec"), Optional.empty());
+        client,
+        new Table(Table.Kind.MAP, name),
+        requireNonNull(codec, "codec"),
+        Optional.empty(),
+        null);
   }
 
   /**
-   * Ends all watches, candidates and waiting attempts. Open leases are reported as lost, and then
-   * released when their callbacks have returned, or after one lease. The log stays open.
+   * Ends all watches, candidates, ephemeral entries and waiting attempts. The log stays open.
+   *
+   * <p>Open leases are reported as lost. Their locks pass on only when the holders close them or
+   * they expire. This method waits up to five seconds for the holders, and up to one lease for
+   * callbacks.
    */
   @Override
   public void close() {
     client.close();
+  }
+
+  /** Avoids {@code InetAddress.getLocalHost}, which can wait for DNS. */
+  private static Optional<String> hostName() {
+    try {
+      return Optional.of(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
+    } catch (IOException notLinux) {
+      return Stream.of("HOSTNAME", "COMPUTERNAME")
+          .map(System::getenv)
+          .filter(Objects::nonNull)
+          .findFirst();
+    }
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -20,6 +21,7 @@ import java.util.UUID;
  * {@code quorate serve --machine coordination}. The state is kept in memory.
  */
 public final class CoordinationStateMachine implements StateMachine {
+  static final String NAME = "coordination";
   static final Codec<Query> QUERIES = Codec.of(Query.class);
   static final Codec<Result> RESULTS = Codec.lenient(Result.class);
   private static final Codec<State> SNAPSHOTS = Codec.of(State.class);
@@ -28,19 +30,34 @@ public final class CoordinationStateMachine implements StateMachine {
 
   private Tables tables = new Tables(new TreeMap<>());
   private LockQueues locks = new LockQueues(tables);
+  private int activeVersion = 1;
 
   /** Creates an empty state machine. */
   public CoordinationStateMachine() {}
 
   @Override
   public String name() {
-    return "coordination";
+    return NAME;
+  }
+
+  @Override
+  public int version() {
+    return 2;
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    activeVersion = context.version();
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return activeVersion;
   }
 
   @Override
   public int requiredVersion(byte[] command) {
-    requireNonNull(Command.CODEC.decode(command));
-    return 1;
+    return requireNonNull(Command.CODEC.decode(command)) instanceof Command.SinceVersion2 ? 2 : 1;
   }
 
   @Override
@@ -51,22 +68,34 @@ public final class CoordinationStateMachine implements StateMachine {
   @Override
   public boolean frees(byte[] command) {
     try {
-      return switch (Command.CODEC.decode(command)) {
-        case Command.Release release -> true;
-        case Command.Put put -> put.value().isEmpty();
-        case Command.PutIf putIf -> putIf.put().value().isEmpty();
-        default -> false;
-      };
+      return shrinksState(Command.CODEC.decode(command));
     } catch (IllegalArgumentException malformed) {
       return false;
     }
   }
 
+  private static boolean shrinksState(Command command) {
+    return switch (command) {
+      case Command.Release release -> true;
+      case Command.DropEntry drop -> true;
+      case Command.Put put -> put.value().isEmpty();
+      case Command.PutIf putIf -> shrinksState(putIf.put());
+      case Command.Guarded guarded -> shrinksState(guarded.write());
+      case null, default -> false;
+    };
+  }
+
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     locks.advance(context);
+    long result = execute(Command.CODEC.decode(command), context);
+    return RESULTS.encode(new Result(result, new TreeMap<>(), List.of()));
+  }
+
+  private long execute(Command command, ApplyContext context) {
+    var owned = new OwnedEntries(tables, locks.clock(), context);
     long result = 0;
-    switch (Command.CODEC.decode(command)) {
+    switch (command) {
       case Command.Acquire acquire -> result = locks.acquire(acquire, context);
       case Command.Renew(String lock, UUID claim) -> result = locks.renew(lock, claim, context);
       case Command.Release(String lock, UUID claim) -> locks.release(lock, claim, context);
@@ -76,16 +105,32 @@ public final class CoordinationStateMachine implements StateMachine {
       case Command.PutIf putIf -> result = tables.putIf(putIf, context) ? 1 : 0;
       case Command.Add add -> result = tables.add(add, context);
       case Command.SetCounter set -> result = tables.setCounter(set, context) ? 1 : 0;
+      case Command.Park(String lock, UUID claim) ->
+          result = locks.park(lock, claim, context) ? 1 : 0;
+      case Command.Revoke(String lock, long token) -> result = locks.revoke(lock, token) ? 1 : 0;
+      case Command.KeepEntry keep -> owned.keep(keep.entry(), keep.value(), keep.replaces());
+      case Command.DropEntry drop -> owned.drop(drop.entry());
+      case Command.CheckEntry check -> owned.check(check.entry(), check.deadlineNanos());
+      case Command.Guarded guarded -> {
+        locks.checkGuard(guarded);
+        result = execute(guarded.write(), context);
+      }
     }
-    return RESULTS.encode(new Result(result, new TreeMap<>()));
+    return result;
   }
 
   @Override
   public byte[] query(byte[] query, QueryContext context) {
     Query read = QUERIES.decode(query);
-    boolean stale =
-        read.table().kind() == Table.Kind.LOCK && locks.hasStaleHolders(context.index());
-    return RESULTS.encode(new Result(context.index(), stale ? new TreeMap<>() : tables.read(read)));
+    boolean stale = locks.hasStaleHolders(context.index());
+    return RESULTS.encode(
+        new Result(
+            context.index(),
+            read.table()
+                .filter(table -> !stale || table.kind() != Table.Kind.LOCK)
+                .map(table -> tables.read(table, read.key()))
+                .orElseGet(TreeMap::new),
+            read.table().isEmpty() && !stale ? locks.list() : List.of()));
   }
 
   @Override
@@ -99,5 +144,6 @@ public final class CoordinationStateMachine implements StateMachine {
     State state = SNAPSHOTS.decode(in.readAllBytes());
     tables = new Tables(state.tables());
     locks = new LockQueues(tables, state.locks());
+    activeVersion = version;
   }
 }

@@ -42,7 +42,8 @@ public final class FencedLock {
   }
 
   /**
-   * Returns this lock with the name that {@link #holder} reports. The default is the process id.
+   * Returns this lock with the name that {@link #holder} reports. The default names the process and
+   * its host.
    */
   public FencedLock withOwner(String owner) {
     return new FencedLock(client, table, owner, lease);
@@ -79,8 +80,19 @@ public final class FencedLock {
         client, table, (key, value) -> listener.accept(value.map(Holder::of)));
   }
 
-  LockRequest newRequest() {
-    return new LockRequest(client, table.name(), owner, lease);
+  /**
+   * Ends the lease of the holder with the given token. Its guarded writes fail from now on, and it
+   * is notified at its next renewal. The lock passes on when the holder releases it or its lease
+   * has run out. This method does not wait for that.
+   *
+   * @return false if that token does not hold the lock
+   */
+  public boolean revoke(long token) {
+    return client.submit(new Command.Revoke(table.name(), token)) != 0;
+  }
+
+  LockRequest newRequest(long waitNanos) {
+    return new LockRequest(client, table.name(), owner, lease, waitNanos);
   }
 
   Duration lease() {
@@ -88,8 +100,15 @@ public final class FencedLock {
   }
 
   private Optional<Lease> acquireWithin(long waitNanos) throws InterruptedException {
-    LockRequest request = newRequest();
-    client.register(request, request::abort);
-    return request.acquire(waitNanos);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    LockRequest request = newRequest(waitNanos);
+    client.register(request);
+    var unused = request.start(0);
+    if (waitNanos > 0) {
+      request.warnIfNested();
+    }
+    return request.awaitOutcome();
   }
 }

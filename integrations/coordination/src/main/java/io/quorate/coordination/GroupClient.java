@@ -10,67 +10,89 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.ResultDropped;
 import io.quorate.api.typed.TypedLog;
+import io.quorate.api.typed.TypedReceipt;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log, threads and open resources that the objects of one {@link Coordination} share. */
 final class GroupClient {
   static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-  static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  /** Platform threads, so that an application that occupies all carriers cannot delay renewals. */
-  private static final Executor THREADS =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          /* keepAliveTime= */ 1,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          Thread.ofPlatform().daemon().name("quorate-coordination-", 1).factory());
+  /** Something that ends with the client. */
+  interface Resource {
+    /** Begins to end the resource, without blocking. */
+    void stop();
+
+    /** Returns a future that completes when the resource has ended, or waiting is pointless. */
+    default CompletableFuture<?> stopped() {
+      return CompletableFuture.allOf();
+    }
+  }
 
   private final TypedLog<Command, Result, Query> log;
-  private final ClientClock clock;
-  private final Map<Object, Runnable> resources = new LinkedHashMap<>();
+  private final ClientRuntime runtime;
+  private final Supplier<UUID> ids;
+  private final LocalLocks locks = new LocalLocks(this);
+  private final Set<Resource> resources = new LinkedHashSet<>();
+  private CompletableFuture<Void> warnings = CompletableFuture.allOf();
   private boolean closing;
   private volatile boolean closed;
 
-  GroupClient(ReplicatedLog log, ClientClock clock) {
-    this.clock = clock;
+  GroupClient(ReplicatedLog log, ClientRuntime runtime, Supplier<UUID> ids) {
+    this.runtime = runtime;
+    this.ids = ids;
     this.log =
         TypedLog.of(
             log, Command.CODEC, CoordinationStateMachine.RESULTS, CoordinationStateMachine.QUERIES);
   }
 
   TypedLog<Command, Result, Query> log() {
-    if (closed) {
-      throw closedError();
-    }
     return log;
   }
 
-  ClientClock clock() {
-    return clock;
+  ClientRuntime runtime() {
+    return runtime;
+  }
+
+  LocalLocks locks() {
+    return locks;
+  }
+
+  UUID newId() {
+    return ids.get();
   }
 
   long submit(Command command) {
-    return join(log().submit(command)).result().number();
+    checkCallable();
+    return resultOf(command, log.submit(command));
+  }
+
+  long resultOf(Command command, CompletableFuture<TypedReceipt<Result>> response) {
+    try {
+      return await(response).result().number();
+    } catch (InterruptedException e) {
+      response.cancel(false);
+      Thread.currentThread().interrupt();
+      throw new Indeterminate("the thread was interrupted, and the write may still be applied");
+    } catch (ReadRefused e) {
+      boolean unknown = e.reason() == ReadRefused.Reason.MALFORMED_COMMAND;
+      throw unknown && command instanceof Command.SinceVersion2 ? oldGroupError() : e;
+    }
   }
 
   Optional<Value> get(Table table, String key) {
@@ -78,45 +100,96 @@ final class GroupClient {
   }
 
   Result read(Table table, Optional<String> key) {
-    return join(log().read(new Query(table, key), ReadConsistency.LINEARIZABLE));
+    return read(new Query(table, key));
+  }
+
+  Result read(Query query) {
+    checkCallable();
+    var response = log.read(query, ReadConsistency.LINEARIZABLE);
+    try {
+      return await(response);
+    } catch (InterruptedException e) {
+      response.cancel(false);
+      Thread.currentThread().interrupt();
+      throw interruptedError();
+    }
+  }
+
+  void checkCallable() {
+    if (closed) {
+      throw closedError();
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw interruptedError();
+    }
   }
 
   Watch watchAfter(long index) {
-    return log().log().watch(index + 1);
+    return log.log().watch(index + 1);
   }
 
-  synchronized void register(Object resource, Runnable close) {
+  synchronized void register(Resource resource) {
     if (closing) {
       throw closedError();
     }
-    resources.put(resource, close);
+    resources.add(resource);
   }
 
-  synchronized void unregister(Object resource) {
+  synchronized void unregister(Resource resource) {
     resources.remove(resource);
   }
 
-  void close() {
-    List<Runnable> open;
+  /** Stops and returns all resources, or returns empty if that has been done before. */
+  Optional<List<Resource>> stop() {
+    List<Resource> open;
     synchronized (this) {
       if (closing) {
-        return;
+        return Optional.empty();
       }
       closing = true;
-      open = List.copyOf(resources.values());
+      open = List.copyOf(resources);
     }
-    // In parallel, because each one may wait for an unavailable group.
-    open.stream().map(close -> start("closing", close)).toList().forEach(CompletableFuture::join);
-    closed = true;
+    open.forEach(Resource::stop);
+    return Optional.of(open);
+  }
+
+  void close() {
+    stop()
+        .ifPresent(open -> {
+          // All timeouts start together, because each resource may wait for an unavailable group.
+          open.stream().map(Resource::stopped).toList().forEach(CompletableFuture::join);
+          closed = true;
+        });
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Logs on another thread, because a blocked appender must not delay renewals. */
+  synchronized void warn(String subject, String problem) {
+    String line = printable(subject + ": " + problem);
+    warnings = warnings.thenCompose(unused -> runtime.start("logging", () -> LOG.warn("{}", line)));
+  }
+
+  /** Keeps the names that users choose from forging log lines. */
+  static String printable(String text) {
+    return text.replaceAll("\\p{Cc}", "?");
   }
 
   static Closed closedError() {
     return new Closed("the coordination client is closed");
   }
 
-  /** Runs a task on its own thread, and logs its failure. */
-  static CompletableFuture<Void> start(String what, Runnable task) {
-    return CompletableFuture.runAsync(() -> runLogged(what, task), THREADS);
+  static ReadRefused oldGroupError() {
+    return new ReadRefused(
+        ReadRefused.Reason.VERSION_NOT_ACTIVE,
+        "this call needs version 2 of the coordination state machine. Upgrade all replicas");
+  }
+
+  /** Callers do not retry after this type, so they do not spin while the flag is set. */
+  private static Closed interruptedError() {
+    return new Closed("the call has ended, because its thread was interrupted");
   }
 
   static void runLogged(String what, Runnable task) {
@@ -127,11 +200,10 @@ final class GroupClient {
     }
   }
 
-  /**
-   * Waits for cleanup work, even on an interrupted thread. The work continues after the timeout.
-   */
-  static void awaitAtMost(CompletableFuture<Void> work, Duration timeout) {
-    work.thenApply(unused -> true).completeOnTimeout(false, timeout.toNanos(), NANOSECONDS).join();
+  /** Limits the wait for cleanup work, which continues after the timeout. */
+  static CompletableFuture<?> atMost(CompletableFuture<?> work, Duration timeout) {
+    return work.handle((result, failure) -> true)
+        .completeOnTimeout(false, timeout.toNanos(), NANOSECONDS);
   }
 
   /** Returns true if the same call may succeed later. */
@@ -146,31 +218,15 @@ final class GroupClient {
     };
   }
 
-  static RuntimeException unwrap(Exception wrapper) {
-    return wrapper.getCause() instanceof RuntimeException cause
-        ? cause
-        : new IllegalStateException(wrapper);
+  static RuntimeException unchecked(@Nullable Throwable failure) {
+    return failure instanceof RuntimeException cause ? cause : new IllegalStateException(failure);
   }
 
-  static <T> T join(CompletableFuture<T> future) {
+  static <T> T await(CompletableFuture<T> future) throws InterruptedException {
     try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw unwrap(e);
-    }
-  }
-
-  /** Repeats a call until it succeeds or fails permanently. */
-  static <T> T retry(Supplier<T> call) {
-    while (true) {
-      try {
-        return call.get();
-      } catch (ConsensusException e) {
-        if (!isTemporary(e)) {
-          throw e;
-        }
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      }
+      return future.get();
+    } catch (ExecutionException e) {
+      throw unchecked(e.getCause());
     }
   }
 }

@@ -26,6 +26,15 @@ public final class LeaderElection {
     void elected(long token) throws Exception;
   }
 
+  /**
+   * Like {@link ElectedListener}, for a leader that {@linkplain SharedMap#guardedBy guards} writes.
+   */
+  @FunctionalInterface
+  public interface LeaseListener {
+    /** Starts or performs the leader's work. The candidate closes the lease afterwards. */
+    void elected(Lease lease) throws Exception;
+  }
+
   private final GroupClient client;
   private final FencedLock lock;
 
@@ -53,6 +62,14 @@ public final class LeaderElection {
    * @throws io.quorate.api.error.ReadRefused if the client may not write
    */
   public Candidate join(String name, ElectedListener onElected, Runnable onRevoked) {
+    requireNonNull(onElected, "onElected");
+    return joinWithLease(name, lease -> onElected.elected(lease.token()), onRevoked);
+  }
+
+  /**
+   * Like {@link #join(String, ElectedListener, Runnable)}, but passes the lease to the callback.
+   */
+  public Candidate joinWithLease(String name, LeaseListener onElected, Runnable onRevoked) {
     Candidate candidate =
         new Candidate(
             client,

@@ -4,57 +4,36 @@ package io.quorate.coordination;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.api.typed.TypedReceipt;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A held lock, which is renewed in the background until it is closed or lost. Any thread may close
  * it.
  *
  * <p>A process can pause between {@link #isHeld} and its next action. To be safe even then, pass
- * the {@link #token} to the protected resource.
+ * the {@link #token} to the protected resource, or {@linkplain SharedMap#guardedBy guard} the
+ * write.
  */
 public final class Lease implements AutoCloseable {
-  private enum State {
-    HELD,
-    LOST,
-    CLOSED
-  }
-
   private final LockRequest request;
-  private final ClientClock clock;
+  private final ClientRuntime runtime;
+  private final UUID claim;
   private final long token;
-  private final Duration duration;
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-  // Guarded by this.
+  // Guarded by listeners. The event loop must not wait for an application that locks the lease.
   private final List<Runnable> listeners = new ArrayList<>();
-  private CompletableFuture<Void> notified = CompletableFuture.allOf();
-  private State state = State.HELD;
+  private volatile CompletableFuture<Void> notified = CompletableFuture.allOf();
+  private boolean lost;
 
-  /** When the last confirmed renewal was sent. Its response may have been delayed for any time. */
-  private volatile long renewedNanos;
-
-  private Lease(
-      LockRequest request, ClientClock clock, long token, Duration duration, long sentNanos) {
+  Lease(LockRequest request, ClientRuntime runtime, UUID claim, long token) {
     this.request = request;
-    this.clock = clock;
+    this.runtime = runtime;
+    this.claim = claim;
     this.token = token;
-    this.duration = duration;
-    renewedNanos = sentNanos;
-  }
-
-  static Lease start(
-      LockRequest request, ClientClock clock, long token, Duration duration, long sentNanos) {
-    Lease lease = new Lease(request, clock, token, duration, sentNanos);
-    var unused = GroupClient.start("renewing a lease", lease::keepAlive);
-    return lease;
   }
 
   /** Returns the fencing token, which is higher than that of every earlier holder of this lock. */
@@ -63,21 +42,22 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Returns true until the lease is closed or lost. This checks only the local clock. */
-  public synchronized boolean isHeld() {
-    return state == State.HELD && ageNanos() < duration.toNanos();
+  public boolean isHeld() {
+    return request.phase() == ClaimState.Phase.HELD;
   }
 
   /**
    * Calls the listener once, on its own thread, if the lock is lost or has been lost. Closing the
    * lease does not call it.
    */
-  public synchronized void onLost(Runnable listener) {
+  public void onLost(Runnable listener) {
     requireNonNull(listener, "listener");
-    if (state == State.HELD) {
-      listeners.add(listener);
-    } else if (state == State.LOST) {
-      notified =
-          CompletableFuture.allOf(notified, GroupClient.start("an onLost listener", listener));
+    synchronized (listeners) {
+      if (lost) {
+        notified = CompletableFuture.allOf(notified, runtime.start("an onLost listener", listener));
+      } else {
+        listeners.add(listener);
+      }
     }
   }
 
@@ -86,83 +66,29 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    synchronized (this) {
-      if (isHeld()) {
-        state = State.CLOSED;
-      }
-      ended.countDown();
-    }
-    request.release();
+    request.close();
   }
 
-  /**
-   * Ends the lease without releasing the lock. The future completes when the listeners have run.
-   */
-  synchronized CompletableFuture<Void> lose() {
-    if (state == State.HELD) {
-      state = State.LOST;
-      listeners.forEach(this::onLost);
-      ended.countDown();
+  Command guard(Command.Write write) {
+    return new Command.Guarded(request.lock(), claim, token, write);
+  }
+
+  void onEnded(boolean wasLost) {
+    synchronized (listeners) {
+      if (wasLost && !lost) {
+        lost = true;
+        listeners.forEach(this::onLost);
+      }
     }
-    return notified;
+    ended.complete(true);
+  }
+
+  /** Returns a future that completes when the lease has ended and its listeners have returned. */
+  CompletableFuture<Void> notified() {
+    return ended.thenCompose(unused -> notified);
   }
 
   void awaitEnd() throws InterruptedException {
-    ended.await();
-  }
-
-  private void keepAlive() {
-    String reason = "the group did not respond in time";
-    try {
-      while (!clock.await(ended, renewedNanos + LeaseTiming.renewalNanos(duration)) && isHeld()) {
-        long sentNanos = clock.nanos();
-        var response = request.renew();
-        try {
-          onRenewed(clock.get(response, deadline(LeaseTiming.resendNanos(duration))), sentNanos);
-        } catch (TimeoutException e) {
-          // The call may back off beyond the end of the lease, so send another. Either one counts.
-          var unused = response.thenAccept(late -> onRenewed(late, sentNanos));
-        } catch (ExecutionException e) {
-          // No failure proves that the lease has ended, so retry for as long as it lasts.
-          reason = "it could not be renewed: " + GroupClient.unwrap(e).getMessage();
-          clock.await(ended, deadline(GroupClient.RETRY_DELAY.toNanos()));
-        }
-      }
-    } catch (InterruptedException e) {
-      reason = "its thread was interrupted";
-    } finally {
-      loseBecause(reason);
-    }
-  }
-
-  private void onRenewed(TypedReceipt<Result> response, long sentNanos) {
-    if (response.result().number() == token) {
-      extend(sentNanos);
-    } else {
-      loseBecause("the group has ended it");
-    }
-  }
-
-  private synchronized void extend(long sentNanos) {
-    if (isHeld() && sentNanos - renewedNanos > 0) {
-      renewedNanos = sentNanos;
-    }
-  }
-
-  private void loseBecause(String reason) {
-    boolean unexpected = ended.getCount() > 0;
-    var unused = lose();
-    if (unexpected) {
-      GroupClient.LOG.warn("the lease with token {} is lost, because {}", token, reason);
-    }
-  }
-
-  /** Returns the end of a wait that starts now, or the end of the lease if that is earlier. */
-  private long deadline(long waitNanos) {
-    return clock.nanos() + Math.min(waitNanos, duration.toNanos() - ageNanos());
-  }
-
-  private long ageNanos() {
-    return clock.nanos() - renewedNanos;
+    GroupClient.await(ended);
   }
 }

@@ -3,6 +3,7 @@
 package io.quorate.coordination;
 
 import io.quorate.api.statemachine.ApplyContext;
+import java.time.Duration;
 
 /**
  * A replicated clock that does not run ahead of real time. Consensus time can jump when the leader
@@ -12,6 +13,9 @@ import io.quorate.api.statemachine.ApplyContext;
  */
 record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
   static final LeaseClock START = new LeaseClock(0, 0, 0, 0);
+
+  /** The absence of a deadline. */
+  static final long NONE = 0;
 
   /**
    * A recovery continues at an index that is its Unix time in microseconds. Otherwise, only
@@ -33,5 +37,20 @@ record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
 
   boolean hasGapTo(long nextIndex) {
     return nextIndex - index > RECOVERY_GAP;
+  }
+
+  /**
+   * Starts the countdown of an overdue lease unless it has a deadline, and returns the deadline. It
+   * does not start at the renewal's own timestamp, which a leader that was paused may have read
+   * before the client sent the renewal.
+   */
+  long countDown(Duration lease, long deadlineNanos) {
+    return deadlineNanos == NONE ? elapsedNanos + LeaseTiming.countdownNanos(lease) : deadlineNanos;
+  }
+
+  /** Checking often limits how much of a countdown is lost when the leader changes. */
+  long checkDelayNanos(Duration lease, long deadlineNanos) {
+    long delayNanos = LeaseTiming.overdueNanos(lease);
+    return deadlineNanos == NONE ? delayNanos : Math.min(delayNanos, deadlineNanos - elapsedNanos);
   }
 }

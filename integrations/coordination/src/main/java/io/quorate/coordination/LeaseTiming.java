@@ -13,6 +13,14 @@ final class LeaseTiming {
   /** The state machine also uses this value, so a change needs a new state machine version. */
   static final Duration DEFAULT = Duration.ofSeconds(10);
 
+  /** How often a parked waiter renews. The state machine drops one that misses two renewals. */
+  static final Duration PARKED_RENEWAL = Duration.ofHours(1);
+
+  /** The longest wait for a single response. */
+  static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+
+  static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
   private LeaseTiming() {}
 
   static void check(Duration lease) {

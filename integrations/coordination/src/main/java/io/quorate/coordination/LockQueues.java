@@ -2,27 +2,51 @@
 
 package io.quorate.coordination;
 
-import static java.util.Objects.requireNonNull;
-
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated queue of each lock. The first claim holds the lock, except during the pause after
- * a recovery. Waiters have leases too, so dead waiters expire together instead of one after the
+ * The replicated queue of each lock. The first claim gets the lock, except during the pause after a
+ * recovery. Waiters have leases too, so dead waiters expire together instead of one after the
  * other.
+ *
+ * <p>To save writes, a waiter may park while the lock is held. When the holder leaves, all parked
+ * waiters must renew. The lock waits for them until they are overdue.
  */
 final class LockQueues {
-  private static final long NONE = 0;
+  private static final long NONE = LeaseClock.NONE;
 
-  /** A holder or waiter. It has a deadline on the {@link LeaseClock} only while it is overdue. */
-  record Claim(String owner, Duration lease, long deadlineNanos) {}
+  enum Mark {
+    PARKED,
+    /** The claim was parked, and has not renewed since. Its client may be dead. */
+    WOKEN,
+    REVOKED
+  }
+
+  /**
+   * A holder or waiter. It has a deadline on the {@link LeaseClock} only while it is overdue.
+   * Without a mark, it has the encoding of version 1.
+   */
+  record Claim(String owner, Duration lease, long deadlineNanos, @Nullable Mark mark) {
+    Claim with(long newDeadlineNanos, @Nullable Mark newMark) {
+      return new Claim(owner, lease, newDeadlineNanos, newMark);
+    }
+
+    boolean hasMissedTurn() {
+      return mark == Mark.WOKEN && deadlineNanos != NONE;
+    }
+  }
 
   record State(
       SortedMap<String, SequencedMap<UUID, Claim>> queues,
@@ -32,6 +56,10 @@ final class LockQueues {
 
   private final Tables tables;
   private final SortedMap<String, SequencedMap<UUID, Claim>> queues;
+
+  /** The locks that may have parked waiters, so that other handovers need not scan their queue. */
+  private final Set<String> mayHaveParked;
+
   private LeaseClock clock;
   private Duration longestLease;
   private long pausedUntilNanos;
@@ -43,6 +71,7 @@ final class LockQueues {
   LockQueues(Tables tables, State state) {
     this.tables = tables;
     queues = state.queues();
+    mayHaveParked = new HashSet<>(queues.keySet());
     clock = state.clock();
     longestLease = state.longestLease();
     pausedUntilNanos = state.pausedUntilNanos();
@@ -54,6 +83,10 @@ final class LockQueues {
     return new State(copy, clock, longestLease, pausedUntilNanos);
   }
 
+  LeaseClock clock() {
+    return clock;
+  }
+
   /** Must be called before every command. */
   void advance(ApplyContext context) {
     boolean recovered = clock.followsRecovery(context);
@@ -63,6 +96,7 @@ final class LockQueues {
       // tokens are therefore stale, and no lock is free until such a client has given up.
       queues.keySet().forEach(lock -> tables.remove(Table.lock(lock), Table.ONLY_KEY, context));
       queues.clear();
+      mayHaveParked.clear();
       pausedUntilNanos = clock.elapsedNanos() + LeaseTiming.countdownNanos(longestLease);
       resumeGrants(context);
     }
@@ -91,7 +125,10 @@ final class LockQueues {
 
   long acquire(Command.Acquire acquire, ApplyContext context) {
     String lock = acquire.lock();
-    put(lock, acquire.claim(), new Claim(acquire.owner(), acquire.lease(), NONE), context);
+    if (isRevoked(lock, acquire.claim())) {
+      return 0;
+    }
+    put(lock, acquire.claim(), new Claim(acquire.owner(), acquire.lease(), NONE, null), context);
     if (acquire.lease().compareTo(longestLease) > 0) {
       longestLease = acquire.lease();
     }
@@ -105,16 +142,68 @@ final class LockQueues {
 
   long renew(String lock, UUID id, ApplyContext context) {
     Claim claim = queue(lock).get(id);
-    if (claim == null) {
+    if (claim == null || claim.mark() == Mark.REVOKED) {
       return 0;
     }
-    put(lock, id, new Claim(claim.owner(), claim.lease(), NONE), context);
+    put(lock, id, claim.with(NONE, null), context);
+    grant(lock, context);
     return token(lock, id);
+  }
+
+  /** Requires another holder, because the event of its departure is what wakes the client. */
+  boolean park(String lock, UUID id, ApplyContext context) {
+    Claim claim = queue(lock).get(id);
+    if (claim == null || holder(lock).isEmpty() || token(lock, id) != 0) {
+      return false;
+    }
+    put(lock, id, claim.with(NONE, Mark.PARKED), context);
+    mayHaveParked.add(lock);
+    return true;
+  }
+
+  /** The claim keeps its lock and its timer, because its client may not hear of this. */
+  boolean revoke(String lock, long token) {
+    Optional<Value> held = holder(lock).filter(value -> value.version() == token);
+    held.ifPresent(value ->
+        queue(lock)
+            .computeIfPresent(
+                Grant.of(value).claim(),
+                (id, claim) -> claim.with(claim.deadlineNanos(), Mark.REVOKED)));
+    return held.isPresent();
+  }
+
+  void checkGuard(Command.Guarded guard) {
+    long token = token(guard.lock(), guard.claim());
+    if (token == 0 || token != guard.token() || isRevoked(guard.lock(), guard.claim())) {
+      throw new CommandRejected(
+          "LEASE_ENDED",
+          "token "
+              + guard.token()
+              + " no longer holds lock "
+              + guard.lock()
+              + ", so nothing was written");
+    }
+  }
+
+  List<LockStatus> list() {
+    return queues.keySet().stream().map(this::status).toList();
+  }
+
+  private LockStatus status(String lock) {
+    var waiters = new LinkedHashMap<>(queue(lock));
+    Optional<UUID> holding = holder(lock).map(value -> Grant.of(value).claim());
+    holding.ifPresent(waiters::remove);
+    return new LockStatus(
+        lock,
+        holder(lock).map(Holder::of),
+        holding.isPresent() && isRevoked(lock, holding.get()),
+        waiters.values().stream().map(Claim::owner).toList());
   }
 
   void release(String lock, UUID id, ApplyContext context) {
     if (token(lock, id) != 0) {
       tables.remove(Table.lock(lock), Table.ONLY_KEY, context);
+      wakeParked(lock, context);
     }
     context.cancel(timer(id));
     queue(lock).remove(id);
@@ -125,32 +214,37 @@ final class LockQueues {
     }
   }
 
-  /**
-   * Starts or continues the countdown of an overdue claim. It does not start at the renewal's own
-   * timestamp, which a leader that was paused may have read before the client sent the renewal.
-   */
+  private void wakeParked(String lock, ApplyContext context) {
+    if (mayHaveParked.remove(lock)) {
+      queue(lock)
+          .forEach((id, claim) -> {
+            if (claim.mark() == Mark.PARKED) {
+              put(lock, id, claim.with(NONE, Mark.WOKEN), context);
+            }
+          });
+    }
+  }
+
+  /** Starts or continues the countdown of an overdue claim. */
   void check(String lock, UUID id, ApplyContext context) {
     Claim claim = queue(lock).get(id);
     if (claim == null) {
       return;
     }
-    long deadlineNanos =
-        claim.deadlineNanos() == NONE
-            ? clock.elapsedNanos() + LeaseTiming.countdownNanos(claim.lease())
-            : claim.deadlineNanos();
+    long deadlineNanos = clock.countDown(claim.lease(), claim.deadlineNanos());
     if (clock.elapsedNanos() < deadlineNanos) {
-      put(lock, id, new Claim(claim.owner(), claim.lease(), deadlineNanos), context);
+      put(lock, id, claim.with(deadlineNanos, claim.mark()), context);
+      grant(lock, context);
     } else {
       release(lock, id, context);
     }
   }
 
   private void put(String lock, UUID id, Claim claim, ApplyContext context) {
-    // Checking often limits how much of a countdown is lost when the leader changes.
-    long delayNanos = LeaseTiming.overdueNanos(claim.lease());
-    if (claim.deadlineNanos() != NONE) {
-      delayNanos = Math.min(delayNanos, claim.deadlineNanos() - clock.elapsedNanos());
-    }
+    long delayNanos =
+        claim.mark() == Mark.PARKED && claim.deadlineNanos() == NONE
+            ? 2 * LeaseTiming.PARKED_RENEWAL.toNanos()
+            : clock.checkDelayNanos(claim.lease(), claim.deadlineNanos());
     // This throws at the limit of timers, so it comes first.
     context.schedule(
         timer(id),
@@ -161,10 +255,19 @@ final class LockQueues {
 
   private void grant(String lock, ApplyContext context) {
     if (pausedUntilNanos == NONE && holder(lock).isEmpty()) {
-      var first = requireNonNull(queue(lock).firstEntry());
-      byte[] grant = Grant.CODEC.encode(new Grant(first.getKey(), first.getValue().owner()));
-      tables.write(Table.lock(lock), Table.ONLY_KEY, grant, Optional.empty(), context);
+      queue(lock).sequencedEntrySet().stream()
+          .filter(each -> !each.getValue().hasMissedTurn())
+          .findFirst()
+          .filter(first -> first.getValue().mark() != Mark.WOKEN)
+          .map(first -> Grant.CODEC.encode(new Grant(first.getKey(), first.getValue().owner())))
+          .ifPresent(grant ->
+              tables.write(Table.lock(lock), Table.ONLY_KEY, grant, Optional.empty(), context));
     }
+  }
+
+  private boolean isRevoked(String lock, UUID id) {
+    Claim claim = queue(lock).get(id);
+    return claim != null && claim.mark() == Mark.REVOKED;
   }
 
   private long token(String lock, UUID id) {

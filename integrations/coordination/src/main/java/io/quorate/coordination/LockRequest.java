@@ -2,230 +2,235 @@
 
 package io.quorate.coordination;
 
-import io.quorate.api.error.ConsensusException;
-import io.quorate.api.error.EventsGone;
+import static io.quorate.coordination.LeaseTiming.CALL_TIMEOUT;
+
 import io.quorate.api.typed.TypedReceipt;
-import io.quorate.api.watch.Event;
-import io.quorate.api.watch.Watch;
+import io.quorate.coordination.ClaimState.Call;
+import io.quorate.coordination.ClaimState.Phase;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One claim on a lock, from joining the queue until the release.
- *
- * <p>{@code Acquire} and {@code Release} use {@code ReplicatedLog.submit}, which keeps their order.
- * An {@code Acquire} with an unknown outcome therefore cannot take effect after the release.
+ * Connects a {@link ClaimState} to the log, the clock and the application. Any thread may pass an
+ * input. The calls and notifications that follow from it happen on the event loop.
  */
-final class LockRequest {
-  /** The longest wait for a single response. */
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-
-  /** A single late response may be due to a failover, and must not cost a waiter its turn. */
-  private static final int LATE_GRANTS_MAX = 3;
-
+final class LockRequest implements GroupClient.Resource {
   private final GroupClient client;
-  private final ClientClock clock;
+  private final ClientRuntime runtime;
   private final String lock;
-  private final String owner;
   private final Duration lease;
-  private volatile UUID id = UUID.randomUUID();
+  private final long startNanos;
+  private final Thread caller = Thread.currentThread();
+  private final CompletableFuture<Optional<Lease>> outcome = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+  private final ClaimState state; // Guarded by this.
+  private volatile @Nullable Lease granted;
 
-  // Guarded by this.
-  private boolean mayBeQueued;
-  private boolean unavailable;
-  private Runnable wakeUp = () -> {};
-  private @Nullable Lease granted;
-  private @Nullable CompletableFuture<Void> released;
+  /** Whether the last {@code Acquire} failed, so that waiting for a release would be futile. */
+  private volatile boolean unavailable;
 
-  LockRequest(GroupClient client, String lock, String owner, Duration lease) {
+  private Runnable cancelTimer = () -> {};
+
+  LockRequest(GroupClient client, String lock, String owner, Duration lease, long waitNanos) {
     this.client = client;
-    this.clock = client.clock();
     this.lock = lock;
-    this.owner = owner;
     this.lease = lease;
+    runtime = client.runtime();
+    startNanos = runtime.nanos();
+    state =
+        new ClaimState(
+            lock,
+            client.newId(),
+            owner,
+            lease,
+            waitNanos,
+            problem -> client.warn("lock " + lock, problem));
+  }
+
+  /**
+   * Joins the queue after a delay. The future has the lease, or is empty if the wait has passed.
+   */
+  CompletableFuture<Optional<Lease>> start(long delayNanos) {
+    var unused =
+        runtime.schedule(
+            delayNanos,
+            () -> {
+              client.locks().add(this);
+              proceed();
+            });
+    return outcome;
+  }
+
+  /** This is no error, because the caller may have passed its lease to another thread. */
+  void warnIfNested() {
+    runtime.execute(() -> {
+      if (phase() == Phase.WAITING && client.locks().isNested(this)) {
+        client.warn(
+            "lock " + lock,
+            "thread \""
+                + caller.getName()
+                + "\" waits for a lock that it has acquired itself. Locks are not reentrant, so"
+                + " close the first lease");
+      }
+    });
+  }
+
+  /** Waits for the first response or timeout, and throws if it has ended the attempt. */
+  void awaitFirstResponse() throws InterruptedException {
+    GroupClient.await(responded);
+    if (outcome.isCompletedExceptionally()) {
+      GroupClient.await(outcome);
+    }
   }
 
   /** Waits for the lock. The claim is withdrawn unless a lease is returned. */
-  Optional<Lease> acquire(long waitNanos) throws InterruptedException {
+  Optional<Lease> awaitOutcome() throws InterruptedException {
     Optional<Lease> result = Optional.empty();
     try {
-      result = awaitGrant(waitNanos);
+      result = GroupClient.await(outcome);
       return result;
     } finally {
       if (result.isEmpty()) {
-        release();
+        close();
       }
     }
   }
 
-  private Optional<Lease> awaitGrant(long waitNanos) throws InterruptedException {
-    long startNanos = clock.nanos();
-    boolean warned = false;
-    int lateGrants = 0;
-    while (true) {
-      long sentNanos = clock.nanos();
-      long remainingNanos = waitNanos - (sentNanos - startNanos);
-      try {
-        TypedReceipt<Result> receipt = send(remainingNanos > 0);
-        long token = receipt.result().number();
-        if (token == 0 && remainingNanos <= 0) {
-          return Optional.empty();
-        }
-        if (token == 0) {
-          awaitTurn(
-              receipt.index(),
-              sentNanos + Math.min(remainingNanos, LeaseTiming.renewalNanos(lease)));
-        } else if (clock.nanos() - sentNanos < lease.toNanos() / 2) {
-          return Optional.of(grant(token, sentNanos));
-        } else if (remainingNanos < -CALL_TIMEOUT.toNanos()) {
-          return Optional.empty();
-        } else if (++lateGrants % LATE_GRANTS_MAX == 0) {
-          GroupClient.LOG.warn(
-              "requests for a lock take more than half of its lease. Raise the lease");
-          giveUpTurn();
-        }
-      } catch (ConsensusException e) {
-        if (!GroupClient.isTemporary(e) || clock.nanos() - startNanos >= waitNanos) {
-          throw e;
-        }
-        if (!warned) {
-          warned = true;
-          GroupClient.LOG.warn("cannot request a lock; retrying: {}", e.getMessage());
-        }
-        Thread.sleep(GroupClient.RETRY_DELAY);
+  /** Releases the claim. If the group is unavailable, this continues in the background. */
+  void close() {
+    update(ClaimState::release);
+    awaitRelease().join();
+  }
+
+  @Override
+  public void stop() {
+    update(ClaimState::stop);
+  }
+
+  @Override
+  public CompletableFuture<?> stopped() {
+    Lease held = granted;
+    if (held == null) {
+      return awaitRelease();
+    }
+    var notified = GroupClient.atMost(held.notified(), lease);
+    // The holder cannot release the lock while it waits here.
+    return caller.equals(Thread.currentThread())
+        ? notified
+        : CompletableFuture.allOf(notified, awaitRelease());
+  }
+
+  private CompletableFuture<?> awaitRelease() {
+    return GroupClient.atMost(released, unavailable ? Duration.ZERO : CALL_TIMEOUT);
+  }
+
+  String lock() {
+    return lock;
+  }
+
+  /** Returns true if this request holds its lock for the thread that made the other one. */
+  boolean blocks(LockRequest other) {
+    return caller.equals(other.caller) && phase() == Phase.HELD;
+  }
+
+  synchronized Phase phase() {
+    state.advance(elapsedNanos());
+    return state.phase();
+  }
+
+  synchronized void update(Consumer<ClaimState> input) {
+    Phase before = phase();
+    long dueNanos = state.dueNanos();
+    input.accept(state);
+    if (state.phase() != before || state.dueNanos() != dueNanos) {
+      runtime.execute(this::proceed);
+    }
+  }
+
+  private void proceed() {
+    Call call;
+    synchronized (this) {
+      state.advance(elapsedNanos());
+      call = state.poll();
+      cancelTimer.run();
+      if (state.dueNanos() != ClaimState.NEVER) {
+        cancelTimer = runtime.schedule(state.dueNanos() - elapsedNanos(), this::proceed);
       }
+      if (state.phase() != Phase.WAITING) {
+        publish();
+      }
+    }
+    if (call != null) {
+      var response = send(call.command());
+      runtime.whenDone(response, () -> onResponse(call, response));
+    }
+  }
+
+  private void publish() {
+    if (!outcome.isDone()) {
+      client.locks().onWaitEnded(this);
+      RuntimeException failure = state.failure();
+      if (state.token() != 0) {
+        granted = new Lease(this, runtime, state.id(), state.token());
+      } else if (failure != null) {
+        outcome.completeExceptionally(failure);
+      }
+      outcome.complete(Optional.ofNullable(granted));
+      responded.complete(true);
+    }
+    Lease held = granted;
+    if (held != null && state.phase() != Phase.HELD) {
+      held.onEnded(state.wasLost());
+    }
+    if (state.phase() == Phase.DONE) {
+      client.locks().remove(this);
+      client.unregister(this);
+      released.complete(true);
     }
   }
 
   /**
-   * Replaces the claim. Each request renews it, so a client that is too slow to use the lock would
-   * otherwise keep it forever. If the release fails, the old claim expires.
+   * {@code submit} keeps the order, so an {@code Acquire} with an unknown outcome cannot take
+   * effect after the release. Renewals need no session, and do not queue behind the application's
+   * commands.
    */
-  private synchronized void giveUpTurn() {
-    checkOpen();
-    var unused = client.log().submit(new Command.Release(lock, id));
-    id = UUID.randomUUID();
-  }
-
-  /** Joins the queue, or renews the place in it. */
-  TypedReceipt<Result> send(boolean waits) throws InterruptedException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    CompletableFuture<TypedReceipt<Result>> response;
-    boolean wasQueued;
-    synchronized (this) {
-      checkOpen();
-      response =
-          client.log().submit(new Command.Acquire(lock, id, owner, lease, waits), CALL_TIMEOUT);
-      wakeUp = () -> response.cancel(false);
-      wasQueued = mayBeQueued;
-      mayBeQueued = true;
-    }
+  private CompletableFuture<TypedReceipt<Result>> send(Command command) {
     try {
-      TypedReceipt<Result> receipt = response.get();
-      recordOutcome(waits || receipt.result().number() != 0, false);
-      return receipt;
-    } catch (CancellationException e) {
-      throw GroupClient.closedError();
-    } catch (ExecutionException e) {
-      boolean refused =
-          e.getCause() instanceof ConsensusException cause
-              && cause.outcome() == ConsensusException.Outcome.NOT_APPLIED;
-      recordOutcome(wasQueued || !refused, true);
-      throw GroupClient.unwrap(e);
+      return command instanceof Command.Acquire || command instanceof Command.Release
+          ? client.log().submit(command, CALL_TIMEOUT)
+          : client.log().submitIdempotent(command, lease);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
     }
   }
 
-  private synchronized void recordOutcome(boolean mayBeQueued, boolean unavailable) {
-    this.mayBeQueued = mayBeQueued;
-    this.unavailable = unavailable;
-  }
-
-  /** Waits for a hint that the lock was granted. Only a response can start the lease. */
-  private void awaitTurn(long index, long deadlineNanos) throws InterruptedException {
-    try (Watch watch = client.watchAfter(index)) {
-      synchronized (this) {
-        checkOpen();
-        wakeUp = watch::close;
+  private void onResponse(Call call, CompletableFuture<TypedReceipt<Result>> response) {
+    if (call.command() instanceof Command.Acquire) {
+      unavailable = response.isCompletedExceptionally();
+    }
+    if (response.isCompletedExceptionally()) {
+      RuntimeException failure =
+          client.isClosed()
+              ? GroupClient.closedError()
+              : GroupClient.unchecked(response.exceptionNow());
+      update(claim -> claim.onFailure(call, failure));
+    } else {
+      TypedReceipt<Result> receipt = response.resultNow();
+      update(claim -> claim.onResult(call, receipt.result().number()));
+      if (phase() == Phase.WAITING) {
+        client.locks().watchAfter(receipt.index());
       }
-      while (deadlineNanos - clock.nanos() > 0) {
-        Event event = watch.next(Duration.ofNanos(deadlineNanos - clock.nanos()));
-        if (event == null || Change.CODEC.decode(event.payload()).grants(id)) {
-          return;
-        }
-      }
-    } catch (EventsGone e) {
-      // The next response shows whether one of the missed events was the grant.
-      Thread.sleep(GroupClient.RETRY_DELAY);
+    }
+    if (phase() == Phase.WAITING) {
+      responded.complete(true);
     }
   }
 
-  private synchronized Lease grant(long token, long sentNanos) {
-    checkOpen();
-    granted = Lease.start(this, clock, token, lease, sentNanos);
-    return granted;
-  }
-
-  /** Needs no session, so it is not queued behind the application's commands. */
-  CompletableFuture<TypedReceipt<Result>> renew() {
-    return client.log().submitIdempotent(new Command.Renew(lock, id), lease);
-  }
-
-  /** Ends the request from another thread. A holder is notified before the lock is released. */
-  void abort() {
-    Lease held = withdrawUnlessGranted();
-    if (held != null) {
-      GroupClient.awaitAtMost(held.lose(), lease);
-    }
-    release();
-  }
-
-  /** Returns the lease if there is one. Otherwise, makes sure that there will be none. */
-  synchronized @Nullable Lease withdrawUnlessGranted() {
-    if (granted == null) {
-      var unused = startRelease();
-    }
-    return granted;
-  }
-
-  /** Releases the claim. If the group is unavailable, this continues in the background. */
-  void release() {
-    Duration timeout;
-    synchronized (this) {
-      timeout = unavailable ? Duration.ZERO : CALL_TIMEOUT;
-    }
-    GroupClient.awaitAtMost(startRelease(), timeout);
-    client.unregister(this);
-  }
-
-  private synchronized CompletableFuture<Void> startRelease() {
-    if (released == null) {
-      released =
-          mayBeQueued
-              ? GroupClient.start("releasing a lock", this::sendRelease)
-              : CompletableFuture.allOf();
-      wakeUp.run();
-    }
-    return released;
-  }
-
-  private void sendRelease() {
-    try {
-      GroupClient.retry(() -> client.submit(new Command.Release(lock, id)));
-    } catch (ConsensusException e) {
-      GroupClient.LOG.debug("cannot release a lock, so its lease will expire", e);
-    }
-  }
-
-  private void checkOpen() {
-    if (released != null) {
-      throw GroupClient.closedError();
-    }
+  private long elapsedNanos() {
+    return runtime.nanos() - startNanos;
   }
 }

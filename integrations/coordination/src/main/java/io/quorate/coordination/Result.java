@@ -2,6 +2,7 @@
 
 package io.quorate.coordination;
 
+import java.util.List;
 import java.util.SortedMap;
 
 /**
@@ -9,5 +10,6 @@ import java.util.SortedMap;
  *
  * @param number the result of a command, or the index at which a query ran
  * @param entries the entries that a query found
+ * @param locks the locks that a query listed
  */
-record Result(long number, SortedMap<String, Value> entries) {}
+record Result(long number, SortedMap<String, Value> entries, List<LockStatus> locks) {}

@@ -7,15 +7,23 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A linearizable counter that starts at 0. An overflow fails with {@code CommandRejected}. */
 public final class SharedCounter {
   private final GroupClient client;
   private final Table table;
+  private final @Nullable Lease guard;
 
-  SharedCounter(GroupClient client, String name) {
+  SharedCounter(GroupClient client, String name, @Nullable Lease guard) {
+    this.guard = guard;
     this.client = client;
     table = new Table(Table.Kind.COUNTER, name);
+  }
+
+  /** Returns a view of this counter whose writes are {@linkplain SharedMap#guardedBy guarded}. */
+  public SharedCounter guardedBy(Lease lease) {
+    return new SharedCounter(client, table.name(), requireNonNull(lease, "lease"));
   }
 
   /** Returns the current value. */
@@ -30,7 +38,7 @@ public final class SharedCounter {
 
   /** Adds a number, which may be negative, and returns the new value. */
   public long addAndGet(long delta) {
-    return client.submit(new Command.Add(table.name(), delta, Optional.empty()));
+    return submit(new Command.Add(table.name(), delta, Optional.empty()));
   }
 
   /**
@@ -38,22 +46,22 @@ public final class SharedCounter {
    * already scheduled. This counts events in fixed windows, as a rate limit does.
    */
   public long addAndGet(long delta, Duration ttl) {
-    return client.submit(new Command.Add(table.name(), delta, Optional.of(ttl)));
+    return submit(new Command.Add(table.name(), delta, Optional.of(ttl)));
   }
 
   /** Sets the value. */
   public void set(long value) {
-    client.submit(new Command.SetCounter(table.name(), Optional.empty(), value));
+    submit(new Command.SetCounter(table.name(), Optional.empty(), value));
   }
 
   /** Sets the value and returns true if the counter has the expected value. */
   public boolean compareAndSet(long expected, long value) {
-    return client.submit(new Command.SetCounter(table.name(), Optional.of(expected), value)) != 0;
+    return submit(new Command.SetCounter(table.name(), Optional.of(expected), value)) != 0;
   }
 
   /** Resets the counter to 0, cancels its expiry and frees its memory. */
   public void reset() {
-    client.submit(new Command.Put(table, Table.ONLY_KEY, Optional.empty(), Optional.empty()));
+    submit(new Command.Put(table, Table.ONLY_KEY, Optional.empty(), Optional.empty()));
   }
 
   /** Calls the listener with the current value, and after each change. */
@@ -61,5 +69,9 @@ public final class SharedCounter {
     requireNonNull(listener, "listener");
     return Subscription.start(
         client, table, (key, value) -> listener.accept(value.map(Value::number).orElse(0L)));
+  }
+
+  private long submit(Command.Write write) {
+    return client.submit(guard == null ? write : guard.guard(write));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A small linearizable map with string keys. Values are compared by their encoded bytes.
@@ -21,12 +22,19 @@ public final class SharedMap<V> {
   private final Table table;
   private final Codec<V> codec;
   private final Optional<Duration> ttl;
+  private final @Nullable Lease guard;
 
-  SharedMap(GroupClient client, Table table, Codec<V> codec, Optional<Duration> ttl) {
+  SharedMap(
+      GroupClient client,
+      Table table,
+      Codec<V> codec,
+      Optional<Duration> ttl,
+      @Nullable Lease guard) {
     this.client = client;
     this.table = table;
     this.codec = codec;
     this.ttl = ttl;
+    this.guard = guard;
   }
 
   /**
@@ -35,7 +43,18 @@ public final class SharedMap<V> {
    */
   public SharedMap<V> withTtl(Duration ttl) {
     Command.checkTtl(ttl);
-    return new SharedMap<>(client, table, codec, Optional.of(ttl));
+    return new SharedMap<>(client, table, codec, Optional.of(ttl), guard);
+  }
+
+  /**
+   * Returns a view of this map whose writes the group applies only while the lease holds its lock.
+   * Later writes throw {@link io.quorate.api.error.CommandRejected} with the reason {@code
+   * LEASE_ENDED}, so a delayed write cannot overwrite that of the next holder.
+   *
+   * @param lease a lease of the same group, which replaces any earlier guard of this view
+   */
+  public SharedMap<V> guardedBy(Lease lease) {
+    return new SharedMap<>(client, table, codec, ttl, requireNonNull(lease, "lease"));
   }
 
   /** Returns the value of a key, or empty if there is none. */
@@ -55,27 +74,41 @@ public final class SharedMap<V> {
 
   /** Sets the value of a key. */
   public void put(String key, V value) {
-    client.submit(write(key, encode(value)));
+    submit(write(key, encode(value)));
+  }
+
+  /**
+   * Sets the value of a key until the returned entry is closed or this client dies.
+   *
+   * @throws IllegalStateException if this view has a time to live or a guard
+   */
+  public EphemeralEntry<V> putEphemeral(String key, V value) {
+    if (ttl.isPresent() || guard != null) {
+      throw new IllegalStateException(
+          "an ephemeral entry cannot have a time to live or a guard. Use the plain map");
+    }
+    return EphemeralEntry.start(
+        client, new OwnedKey(table.name(), key, client.newId()), codec, value);
   }
 
   /** Sets the value and returns true if the key has no value. */
   public boolean putIfAbsent(String key, V value) {
-    return client.submit(new Command.PutIf(Optional.empty(), write(key, encode(value)))) != 0;
+    return submit(new Command.PutIf(Optional.empty(), write(key, encode(value)))) != 0;
   }
 
   /** Sets the value and returns true if the key has the expected value. */
   public boolean compareAndSet(String key, V expected, V value) {
-    return client.submit(new Command.PutIf(encode(expected), write(key, encode(value)))) != 0;
+    return submit(new Command.PutIf(encode(expected), write(key, encode(value)))) != 0;
   }
 
   /** Removes a key, and returns true if it had a value. */
   public boolean remove(String key) {
-    return client.submit(write(key, Optional.empty())) != 0;
+    return submit(write(key, Optional.empty())) != 0;
   }
 
   /** Removes a key and returns true if it has the expected value. */
   public boolean remove(String key, V expected) {
-    return client.submit(new Command.PutIf(encode(expected), write(key, Optional.empty()))) != 0;
+    return submit(new Command.PutIf(encode(expected), write(key, Optional.empty()))) != 0;
   }
 
   /**
@@ -98,5 +131,9 @@ public final class SharedMap<V> {
 
   private V decode(Value value) {
     return codec.decode(value.bytes());
+  }
+
+  private long submit(Command.Write write) {
+    return client.submit(guard == null ? write : guard.guard(write));
   }
 }

@@ -28,6 +28,7 @@ public final class Subscription implements AutoCloseable {
   private static final Duration REFUSED_DELAY = Duration.ofSeconds(5);
 
   private final GroupClient client;
+  private final GroupClient.Resource resource = this::close;
   private final Table table;
   private final BiConsumer<String, Optional<Value>> listener;
 
@@ -52,8 +53,8 @@ public final class Subscription implements AutoCloseable {
       GroupClient client, Table table, BiConsumer<String, Optional<Value>> listener) {
     Result initial = client.read(table, Optional.empty());
     Subscription subscription = new Subscription(client, table, listener);
-    client.register(subscription, subscription::close);
-    var unused = GroupClient.start("a watch", () -> subscription.run(initial));
+    client.register(subscription.resource);
+    var unused = client.runtime().start("a watch", () -> subscription.run(initial));
     return subscription;
   }
 
@@ -65,7 +66,7 @@ public final class Subscription implements AutoCloseable {
     if (current != null) {
       current.close();
     }
-    client.unregister(this);
+    client.unregister(resource);
   }
 
   private void run(Result initial) {
@@ -75,10 +76,11 @@ public final class Subscription implements AutoCloseable {
       } catch (Closed | InterruptedException e) {
         close();
       } catch (ConsensusException e) {
-        GroupClient.LOG.warn("a watch will read the current state again: {}", e.getMessage());
+        client.warn(
+            "the watch of " + table.name(), "reading the current state again: " + e.getMessage());
         if (!(e instanceof EventsGone)) { // The listener's state is outdated until the next read.
           LockSupport.parkNanos(
-              (GroupClient.isTemporary(e) ? GroupClient.RETRY_DELAY : REFUSED_DELAY).toNanos());
+              (GroupClient.isTemporary(e) ? LeaseTiming.RETRY_DELAY : REFUSED_DELAY).toNanos());
         }
       }
     }

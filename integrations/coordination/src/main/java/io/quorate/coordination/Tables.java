@@ -10,16 +10,22 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The replicated entries and their expiry. Every change is published as an event. */
 final class Tables {
+  /** Leaves a tenth of the group's timers for locks. A change needs a new state machine version. */
+  static final int EXPIRING_MAX = 900_000;
+
   /** An entry, with the name of the timer that removes it. */
   record Row(Value value, Optional<String> timer) {}
 
   private final SortedMap<Table, SortedMap<String, Row>> tables;
+  private long expiring;
 
   Tables(SortedMap<Table, SortedMap<String, Row>> tables) {
     this.tables = tables;
+    tables.values().forEach(rows -> rows.values().forEach(row -> expiring += timersOf(row)));
   }
 
   SortedMap<Table, SortedMap<String, Row>> capture() {
@@ -32,11 +38,10 @@ final class Tables {
     return row(table, key).map(Row::value);
   }
 
-  SortedMap<String, Value> read(Query query) {
+  SortedMap<String, Value> read(Table table, Optional<String> only) {
     SortedMap<String, Value> found = new TreeMap<>();
-    for (String key :
-        query.key().map(Collections::singleton).orElse(rows(query.table()).keySet())) {
-      get(query.table(), key).ifPresent(value -> found.put(key, value));
+    for (String key : only.map(Collections::singleton).orElse(rows(table).keySet())) {
+      get(table, key).ifPresent(value -> found.put(key, value));
     }
     return found;
   }
@@ -89,12 +94,15 @@ final class Tables {
   void write(Table table, String key, byte[] bytes, Optional<String> timer, ApplyContext context) {
     Value value = new Value(bytes, context.index());
     context.publish(Change.CODEC.encode(new Change(table, key, Optional.of(value))));
-    tables.computeIfAbsent(table, unused -> new TreeMap<>()).put(key, new Row(value, timer));
+    Row row = new Row(value, timer);
+    Row old = tables.computeIfAbsent(table, unused -> new TreeMap<>()).put(key, row);
+    expiring += timersOf(row) - timersOf(old);
   }
 
   void remove(Table table, String key, ApplyContext context) {
     SortedMap<String, Row> rows = tables.get(table);
-    if (rows != null && rows.remove(key) != null) {
+    if (rows != null && rows.containsKey(key)) {
+      expiring -= timersOf(rows.remove(key));
       context.publish(Change.CODEC.encode(new Change(table, key, Optional.empty())));
       if (rows.isEmpty()) {
         tables.remove(table);
@@ -115,15 +123,34 @@ final class Tables {
     write(table, Table.ONLY_KEY, Value.encode(value), timer, context);
   }
 
-  private static String scheduleExpiry(
-      Table table, String key, Duration ttl, ApplyContext context) {
+  /** Cancels the timer of an entry that will get another one, or checks that one may be added. */
+  void reserveTimer(Table table, String key, ApplyContext context) {
+    Optional<String> old = row(table, key).flatMap(Row::timer);
+    if (old.isEmpty() && expiring >= EXPIRING_MAX) {
+      throw new CommandRejected(
+          "TOO_MANY_EXPIRING",
+          "the group has reached its limit of "
+              + EXPIRING_MAX
+              + " expiring entries. Remove some, or shorten their time to live");
+    }
+    old.ifPresent(context::cancel);
+  }
+
+  private static int timersOf(@Nullable Row row) {
+    return row != null && row.timer().isPresent() ? 1 : 0;
+  }
+
+  private String scheduleExpiry(Table table, String key, Duration ttl, ApplyContext context) {
+    if (context.version() >= 2) {
+      reserveTimer(table, key, context);
+    }
     String timer = "entry " + context.index();
     Command remove = new Command.Put(table, key, Optional.empty(), Optional.empty());
     context.schedule(timer, context.time().plus(ttl), Command.CODEC.encode(remove));
     return timer;
   }
 
-  private Optional<Row> row(Table table, String key) {
+  Optional<Row> row(Table table, String key) {
     return Optional.ofNullable(rows(table).get(key));
   }
 

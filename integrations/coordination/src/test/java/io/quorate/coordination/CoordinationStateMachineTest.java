@@ -5,11 +5,13 @@ package io.quorate.coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.machine.TestContext;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,8 +20,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -110,6 +115,82 @@ class CoordinationStateMachineTest {
     assertThat(apply(keep)).as("the entry exists").isEqualTo(1);
   }
 
+  @Test
+  void deadParkedWaitersDelayAHandoverOnlyOnce() throws IOException {
+    context.upgrade(machine);
+    IntStream.range(1, 9).forEach(this::acquire);
+    assertThat(apply(new Command.Park("lock", id(1)))).as("the holder is parked").isZero();
+    IntStream.range(2, 9).forEach(claim -> apply(new Command.Park("lock", id(claim))));
+    restoreSnapshot();
+
+    apply(new Command.Release("lock", id(1)));
+    assertThat(apply(new Command.Park("lock", id(2)))).as("parked without a holder").isZero();
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(3);
+    context.pass(replica, LEASE.multipliedBy(2));
+    assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void revokedLeaseRunsOutDespiteRenewals() {
+    context.upgrade(machine);
+    apply(new Command.Revoke("lock", acquire(1)));
+
+    assertThat(
+            secondsUntilGranted(() -> {
+              assertThat(apply(new Command.Renew("lock", id(1)))).isZero();
+              assertThat(apply(new Command.Acquire("lock", id(1), "ann", LEASE, false))).isZero();
+            }))
+        .isEqualTo(15);
+  }
+
+  @Test
+  void ephemeralEntryOutlivesAnOutageAndItsPredecessor() {
+    context.upgrade(machine);
+    var old = new OwnedKey("map", "key", id(1));
+    apply(new Command.KeepEntry(old, new byte[1], true));
+    apply(new Command.KeepEntry(new OwnedKey("map", "key", id(2)), new byte[2], true));
+    apply(new Command.KeepEntry(old, new byte[1], false));
+    apply(new Command.DropEntry(old));
+    for (int outage = 0; outage < 20; outage++) {
+      epochOffset++;
+      context.pass(replica, Duration.ofSeconds(3));
+    }
+
+    context.pass(replica, Duration.ofSeconds(11));
+    assertThat(context.events().size()).as("changes").isEqualTo(2);
+    context.pass(replica, Duration.ofSeconds(1));
+    assertThat(Change.CODEC.decode(context.events().getLast()).value()).isEmpty();
+    assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void expiringEntriesLeaveTimersForLocks() {
+    context.upgrade(machine);
+    var row = new Tables.Row(new Value(new byte[0], 1), Optional.of("timer"));
+    SortedMap<String, Tables.Row> rows = new TreeMap<>();
+    IntStream.range(0, 1000).forEach(key -> rows.put("key" + key, row));
+    SortedMap<Table, SortedMap<String, Tables.Row>> maps = new TreeMap<>();
+    IntStream.range(0, Tables.EXPIRING_MAX / 1000)
+        .forEach(map -> maps.put(new Table(Table.Kind.MAP, "map" + map), rows));
+    var tables = new Tables(maps);
+    Predicate<String> put =
+        key ->
+            tables.put(
+                new Command.Put(maps.firstKey(), key, Optional.of(new byte[0]), Optional.of(LEASE)),
+                context.next());
+
+    assertThatThrownBy(() -> put.test("new")).hasMessageContaining("900000 expiring entries");
+    assertThat(put.test("key1")).isTrue();
+    tables.remove(maps.firstKey(), "key2", context);
+    assertThat(put.test("new")).isFalse();
+  }
+
+  private void restoreSnapshot() throws IOException {
+    var snapshot = new ByteArrayOutputStream();
+    machine.capture().writeTo(snapshot);
+    machine.restore(new ByteArrayInputStream(snapshot.toByteArray()), machine.snapshotVersion());
+  }
+
   /** Renaming a command or reordering components would make existing groups unreadable. */
   @Test
   void storedFormatIsUnchanged() throws IOException {
@@ -182,7 +263,8 @@ class CoordinationStateMachineTest {
         () -> Optional.of(new byte[random.nextInt(2)]).filter(unused -> random.nextBoolean());
     var put =
         new Command.Put(new Table(Table.Kind.MAP, name), "key" + claim % 3, values.get(), ttl);
-    return switch (random.nextInt(7)) {
+    var entry = new OwnedKey(name, put.key(), id(claim));
+    return switch (random.nextInt(10)) {
       case 0 ->
           new Command.Acquire(name, id(claim), "ann", Duration.ofSeconds(1), random.nextBoolean());
       case 1 -> new Command.Renew(name, id(claim));
@@ -190,6 +272,9 @@ class CoordinationStateMachineTest {
       case 3 -> put;
       case 4 -> new Command.PutIf(values.get(), put);
       case 5 -> new Command.Add(name, 1, ttl);
+      case 6 -> new Command.Park(name, id(claim));
+      case 7 -> new Command.KeepEntry(entry, new byte[1], random.nextBoolean());
+      case 8 -> new Command.DropEntry(entry);
       default -> new Command.SetCounter(name, Optional.of(random.nextLong(3)), 0);
     };
   }

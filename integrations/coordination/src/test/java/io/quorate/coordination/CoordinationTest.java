@@ -13,6 +13,7 @@ import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.coordination.guice.CoordinationModule;
+import io.quorate.core.client.ResponseFuture;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
@@ -27,12 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -157,11 +160,12 @@ class CoordinationTest {
     }
     assertThat(lock.holder()).isEmpty();
 
+    Thread caller = Thread.currentThread();
     try (Coordination interrupted =
         withFault(
             "submit",
             call -> {
-              Thread.currentThread().interrupt();
+              caller.interrupt();
               return new CompletableFuture<>();
             })) {
       assertThatThrownBy(interrupted.lock("lock").withLease(LONG)::acquire)
@@ -259,6 +263,7 @@ class CoordinationTest {
       try (Lease next = remote.lock("lock").acquire()) {
         assertThat(events.poll()).isEqualTo("revoked");
       }
+      clock.awaitTimer();
       clock.pass(LONG.dividedBy(4));
       expect("elected");
     }
@@ -320,6 +325,121 @@ class CoordinationTest {
     remote.close();
     assertThatThrownBy(election::leader).isInstanceOf(Closed.class);
     assertThat(Coordination.of(client.log()).election("jobs").leader()).isEmpty();
+  }
+
+  @Test
+  void closingTheClientLeavesTheLockToItsHolder() throws Exception {
+    start("raft", "");
+    Coordination leaving = Coordination.of(client.log());
+    try (Lease lease = leaving.lock("lock").withLease(LONG).acquire()) {
+      lease.onLost(() -> events.add("lost"));
+      leaving.close();
+      assertThat(events).containsExactly("lost");
+      assertThat(remote.lock("lock").tryAcquire(Duration.ZERO)).isEmpty();
+    }
+    assertThat(remote.locks()).isEmpty();
+  }
+
+  @Test
+  void revokedHolderCannotWriteButKeepsOthersOut() throws Exception {
+    start("raft", "");
+    try (Coordination holder = withFaults(RENEW, call -> call);
+        Lease lease = holder.lock("lock").withOwner("ann").withLease(LONG).acquire()) {
+      SharedMap<String> map = holder.map("map").guardedBy(lease).withTtl(LONG);
+      SharedCounter counter = holder.counter("runs").guardedBy(lease);
+      map.put("a", "ann");
+      remote
+          .election("lock")
+          .joinWithLease(
+              "ben",
+              next -> events.add("run " + remote.counter("runs").guardedBy(next).incrementAndGet()),
+              () -> {});
+
+      assertThat(remote.lock("lock").revoke(lease.token() + 1)).isFalse();
+      assertThat(remote.lock("lock").revoke(lease.token())).isTrue();
+      assertThatThrownBy(() -> map.remove("a")).hasMessageContaining("no longer holds lock lock");
+      assertThatThrownBy(counter::incrementAndGet).isInstanceOf(CommandRejected.class);
+      clock.pass(LONG.dividedBy(4));
+      assertThat(lease.isHeld()).isFalse();
+      assertThat(remote.locks())
+          .containsExactly(
+              new LockStatus(
+                  "lock", Optional.of(new Holder("ann", lease.token())), true, List.of("ben")));
+    }
+    expect("run 1");
+    assertThat(remote.map("map").get("a")).contains("ann");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"submit", "read"})
+  void interruptEndsACall(String method) {
+    start("raft", "");
+    try (Coordination stalled =
+        withFaults(
+            method,
+            call -> {
+              Thread.currentThread().interrupt();
+              return new CompletableFuture<>();
+            })) {
+      SharedCounter counter = stalled.counter("calls");
+      assertThatThrownBy(() -> counter.set(counter.get()))
+          .isInstanceOf(method.equals("read") ? Closed.class : Indeterminate.class);
+      assertThatThrownBy(counter::incrementAndGet).isInstanceOf(Closed.class);
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(remote.counter("calls").get()).isZero();
+  }
+
+  @Test
+  void ephemeralEntryIsRestoredAndEndsWithItsClient() throws Exception {
+    start("raft", "");
+    remote.map("workers").watch((key, value) -> events.add(value.orElse("gone")));
+    try (Coordination worker = withFaults(RENEW, call -> call)) {
+      worker.map("workers").putEphemeral("w1", "idle").set("busy");
+      remote.map("workers").remove("w1");
+      clock.pass(LeaseTiming.DEFAULT.dividedBy(4));
+      expect("idle", "busy", "gone", "busy");
+    }
+    assertThat(remote.map("workers").entries()).isEmpty();
+  }
+
+  @Test
+  void idleCandidatesDoNotWriteAndKeepTheirOrder() throws Exception {
+    start("raft", "");
+    AtomicInteger calls = new AtomicInteger();
+    try (Coordination pods =
+        withFaults(
+            "submit",
+            call -> {
+              calls.incrementAndGet();
+              return call;
+            })) {
+      Lease lease = remote.lock("jobs").withLease(LONG).acquire();
+      for (String name : List.of("ann", "ben", "eve")) {
+        pods.election("jobs").withLease(LONG).join(name, token -> events.add(name), () -> {});
+      }
+      clock.pass(LeaseTiming.PARKED_RENEWAL.minusSeconds(1));
+      assertThat(calls).hasValue(3);
+      lease.close();
+      expect("ann");
+    }
+  }
+
+  @Test
+  void blockedCallbackExecutorDoesNotDelayResponses() throws Exception {
+    start("raft", "");
+    var log =
+        faultyLog(
+            "submit",
+            call -> {
+              var response = new ResponseFuture<Object>(neverRun -> {});
+              var unused = call.thenAccept(response::setResult);
+              return response;
+            });
+    try (Coordination blocked = Coordination.of(log);
+        Lease lease = blocked.lock("lock").withLease(LONG).acquire()) {
+      assertThat(lease.isHeld()).isTrue();
+    }
   }
 
   @Test
@@ -412,7 +532,7 @@ class CoordinationTest {
   }
 
   private Coordination withFaults(String name, UnaryOperator<CompletableFuture<?>> fault) {
-    return new Coordination(faultyLog(name, fault), clock);
+    return new Coordination(new GroupClient(faultyLog(name, fault), clock, UUID::randomUUID));
   }
 
   private ReplicatedLog faultyLog(String name, UnaryOperator<CompletableFuture<?>> fault) {

@@ -10,6 +10,7 @@ import java.util.List;
 /** Checks that the tests detect a lock that passes on too early or out of order. */
 final class LockMutantsTest implements MutantSuite {
   private static final String CLOCK = LeaseClock.class.getName();
+  private static final String CLAIM = ClaimState.class.getName();
   private static final String QUEUES = LockQueues.class.getName();
 
   @Override
@@ -22,7 +23,7 @@ final class LockMutantsTest implements MutantSuite {
         detectedBy(
             "renewalEndsTheCountdown",
             SourceMutant.named("confirm a renewal without extending the lease")
-                .replace(QUEUES, "new Claim(claim.owner(), claim.lease(), NONE)", "claim")),
+                .replace(QUEUES, "claim.with(NONE, null)", "claim")),
         detectedBy(
             "recoveryEndsLeasesAndWaitsForUnknownHolders",
             SourceMutant.named("grant right after a recovery")
@@ -30,7 +31,49 @@ final class LockMutantsTest implements MutantSuite {
         detectedBy(
             "grantsInOrderWithRisingTokens",
             SourceMutant.named("grant to the latest waiter")
-                .replace(QUEUES, "firstEntry()", "lastEntry()")));
+                .replace(QUEUES, "sequencedEntrySet()", "sequencedEntrySet().reversed()")),
+        detectedBy(
+            "revokedLeaseRunsOutDespiteRenewals",
+            SourceMutant.named("renew a revoked lease")
+                .replace(QUEUES, " || claim.mark() == Mark.REVOKED", "")),
+        detectedBy(
+            "deadParkedWaitersDelayAHandoverOnlyOnce",
+            SourceMutant.named("grant to a parked waiter")
+                .replace(QUEUES, "wakeParked(lock, context);", "")),
+        MutantCase.story(
+            SourceMutant.named("let entries use all timers")
+                .replace(Tables.class.getName(), "expiring >= EXPIRING_MAX", "false"),
+            CoordinationStateMachineTest.class,
+            "expiringEntriesLeaveTimersForLocks",
+            "to raise a throwable"),
+        simulated(
+            "passed on",
+            SourceMutant.named("release a running job's lock on close")
+                .replace(
+                    CLAIM,
+                    "} else if (phase == Phase.HELD) {",
+                    "} else if (phase == Phase.HELD) { lose(); release(); } else if (false) {")),
+        simulated(
+            "overwrote",
+            SourceMutant.named("apply the write of a deposed holder")
+                .replace(
+                    CoordinationStateMachine.class.getName(), "locks.checkGuard(guarded);", "")),
+        simulated(
+            "passed on",
+            SourceMutant.named("count a lease from the response")
+                .replace(
+                    CLAIM,
+                    "nowNanos - sentNanos < lease.toNanos() / 2",
+                    "(sentNanos = nowNanos) > 0")),
+        simulated(
+            "still waits",
+            SourceMutant.named("stay parked after a handover")
+                .replace(CLAIM, "parking != null", "false")));
+  }
+
+  private static MutantCase simulated(String found, SourceMutant mutant) {
+    return new MutantCase(
+        mutant, new MutantCase.Worlds(LockSimulationTest.OnRaft.class, 1, 100), found);
   }
 
   private static MutantCase detectedBy(String test, SourceMutant mutant) {

@@ -2,28 +2,26 @@
 
 package io.quorate.coordination;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
+import io.quorate.api.watch.Event;
+import io.quorate.api.watch.Watch;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
-import java.util.NavigableMap;
+import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** A clock that only the test advances. One background thread at a time may wait on it. */
-final class ManualClock implements ClientClock {
-  private record Wait(BooleanSupplier done, long deadlineNanos) {}
+/** Real threads with a clock that only the test advances. */
+final class ManualClock implements ClientRuntime {
+  private record Timer(long dueNanos, Runnable task) {}
 
+  private final SystemRuntime threads = new SystemRuntime();
   private final AtomicLong nanos = new AtomicLong();
-  private final NavigableMap<Long, CompletableFuture<Boolean>> timers =
-      new ConcurrentSkipListMap<>();
-  private volatile Wait latest = new Wait(() -> true, 0);
+  private final AtomicInteger running = new AtomicInteger();
+  private final PriorityBlockingQueue<Timer> timers =
+      new PriorityBlockingQueue<>(1, Comparator.comparingLong(Timer::dueNanos));
 
   @Override
   public long nanos() {
@@ -31,49 +29,57 @@ final class ManualClock implements ClientClock {
   }
 
   @Override
-  public boolean await(CountDownLatch latch, long deadlineNanos) {
-    block(new Wait(() -> latch.getCount() == 0, deadlineNanos));
-    return latch.getCount() == 0;
+  public Runnable schedule(long delayNanos, Runnable task) {
+    var timer = new Timer(nanos() + delayNanos, task);
+    if (delayNanos > 0) {
+      timers.add(timer);
+    } else {
+      running.incrementAndGet();
+      threads.execute(task);
+      threads.execute(running::decrementAndGet);
+    }
+    return () -> timers.remove(timer);
   }
 
   @Override
-  public <T> T get(Future<T> future, long deadlineNanos)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    block(new Wait(future::isDone, deadlineNanos));
-    return future.get(0, NANOSECONDS);
+  public CompletableFuture<Void> start(String what, Runnable task) {
+    return threads.start(what, task);
+  }
+
+  @Override
+  public void follow(Watch watch, Consumer<Event> onEvent, Consumer<Throwable> onEnd) {
+    threads.follow(watch, onEvent, onEnd);
   }
 
   /** Returns a future that {@link #pass} completes after a delay. */
   CompletableFuture<?> after(Duration delay) {
-    return timers.computeIfAbsent(nanos() + delay.toNanos(), due -> new CompletableFuture<>());
+    var due = new CompletableFuture<Boolean>();
+    schedule(delay.toNanos(), () -> due.complete(true));
+    return due;
   }
 
-  /** Advances from one deadline to the next, and only while the background thread waits. */
+  /** Advances from one timer to the next, and only while the event loop is idle. */
   void pass(Duration time) {
     long endNanos = nanos() + time.toNanos();
-    while (nanos() < endNanos) {
-      Await.until("a thread waits on the clock", () -> !isOver(latest));
-      long nextNanos = Math.min(endNanos, latest.deadlineNanos());
-      if (timers.isEmpty() || timers.firstKey() >= nextNanos) {
-        nanos.set(nextNanos);
-      } else {
-        nanos.set(timers.firstKey());
-        timers.pollFirstEntry().getValue().complete(true);
+    while (true) {
+      Await.until("the event loop is idle", () -> running.get() == 0);
+      Timer next = timers.peek();
+      if (next == null || next.dueNanos() > endNanos) {
+        nanos.set(endNanos);
+        return;
       }
+      timers.remove(next);
+      nanos.accumulateAndGet(next.dueNanos(), Math::max);
+      execute(next.task());
     }
+  }
+
+  void awaitTimer() {
+    Await.until("a timer is set", () -> !timers.isEmpty());
   }
 
   /** Advances at once, as if the process had been paused. */
   void jump(Duration time) {
     nanos.addAndGet(time.toNanos());
-  }
-
-  private void block(Wait wait) {
-    latest = wait;
-    Await.until("the test advances the clock", () -> isOver(wait));
-  }
-
-  private boolean isOver(Wait wait) {
-    return wait.done().getAsBoolean() || nanos() >= wait.deadlineNanos();
   }
 }

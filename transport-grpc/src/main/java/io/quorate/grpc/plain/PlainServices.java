@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.proto.KvGrpc;
+import io.quorate.grpc.proto.LocksGrpc;
 import io.quorate.grpc.proto.LogGrpc;
 import java.io.InputStream;
 import java.util.List;
@@ -59,7 +60,8 @@ public final class PlainServices extends HandlerRegistry {
   /** Returns true for the methods that check the caller's rights before they read a request. */
   public static boolean needsAccess(String method) {
     return method.startsWith(LogGrpc.SERVICE_NAME + "/")
-        || method.startsWith(KvGrpc.SERVICE_NAME + "/");
+        || method.startsWith(KvGrpc.SERVICE_NAME + "/")
+        || method.startsWith(LocksGrpc.SERVICE_NAME + "/");
   }
 
   /** Finds out whether a group with the given state machine offers one of these services. */

@@ -11,6 +11,7 @@ import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.plain.PlainServices;
 import io.quorate.grpc.proto.HostGrpc;
 import io.quorate.grpc.proto.KvGrpc;
+import io.quorate.grpc.proto.LocksGrpc;
 import io.quorate.grpc.proto.LogGrpc;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
@@ -50,7 +51,9 @@ final class HealthService extends HealthGrpc.HealthImplBase {
     boolean serves = report != null && report.isServed() && !report.isStalled();
     if (ALWAYS_OFFERED.contains(service)) {
       respond(reply, serves);
-    } else if (service.equals(LogGrpc.SERVICE_NAME) || service.equals(KvGrpc.SERVICE_NAME)) {
+    } else if (service.equals(LogGrpc.SERVICE_NAME)
+        || service.equals(KvGrpc.SERVICE_NAME)
+        || service.equals(LocksGrpc.SERVICE_NAME)) {
       ProxyClient proxy =
           serves && handler instanceof ProxyClient.Source source ? source.proxy() : null;
       if (proxy == null) {

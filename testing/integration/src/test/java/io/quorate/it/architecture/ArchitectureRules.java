@@ -84,12 +84,18 @@ final class ArchitectureRules {
     return List.of(
         library("com.google.inject..", "..guice..", root + ".node.."),
         library("jakarta.inject..", "..guice..", root + ".node.."),
-        library("io.grpc..", root + ".grpc..", root + ".samples.kv.grpc", root + ".bench.peers.."),
+        library(
+            "io.grpc..",
+            root + ".grpc..",
+            root + ".samples.kv.grpc",
+            root + ".coordination.grpc",
+            root + ".bench.peers.."),
         library(
             "com.google.protobuf..",
             "..codec..",
             root + ".grpc..",
             root + ".samples.kv.grpc",
+            root + ".coordination.grpc",
             root + ".bench.peers.."),
         library("org.rocksdb..", root + ".rocksdb.."),
         library("software.amazon.awssdk..", root + ".s3.aws.."),
@@ -154,7 +160,7 @@ final class ArchitectureRules {
         .haveNameNotMatching(
             ".*\\.sim\\.cluster\\.BlockingActorHost.*") // Uses threads as coroutines.
         .and()
-        .doNotHaveFullyQualifiedName(root + ".coordination.GroupClient") // Renews leases.
+        .doNotHaveFullyQualifiedName(root + ".coordination.SystemRuntime") // Renews leases.
         .should(haveNoAccess("create no thread", ArchitectureRules::createsThread))
         .as("A5: only the runtime and the adapters create threads")
         .allowEmptyShould(true);

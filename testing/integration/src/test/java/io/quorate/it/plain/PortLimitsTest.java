@@ -102,7 +102,7 @@ final class PortLimitsTest {
         assertThat(HealthGrpc.newBlockingStub(client.channel()).check(request).getStatus())
             .as(service)
             .isEqualTo(
-                store || !service.equals("quorate.v1.Kv")
+                (store || !service.equals("quorate.v1.Kv")) && !service.equals("quorate.v1.Locks")
                     ? ServingStatus.SERVING
                     : ServingStatus.NOT_SERVING);
       }

@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.coordination;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.quorate.api.watch.Event;
+import io.quorate.api.watch.Watch;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Uses platform threads, so that an application that occupies all carriers cannot delay renewals.
+ * They exit when they are idle, because a lease may be closed after its {@link Coordination}.
+ */
+final class SystemRuntime implements ClientRuntime {
+  private static final long FIRST_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final ScheduledThreadPoolExecutor loop;
+  private final Executor workers;
+
+  SystemRuntime() {
+    ThreadFactory threads = Thread.ofPlatform().daemon().name("quorate-coordination-", 1).factory();
+    workers =
+        new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    loop = new ScheduledThreadPoolExecutor(1, threads);
+    loop.setMaximumPoolSize(1); // Otherwise, a thread that times out can get two successors.
+    loop.setKeepAliveTime(1, TimeUnit.SECONDS);
+    loop.allowCoreThreadTimeOut(true);
+    loop.setRemoveOnCancelPolicy(true);
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public Runnable schedule(long delayNanos, Runnable task) {
+    Future<?> timer =
+        loop.schedule(() -> GroupClient.runLogged("a lease task", task), delayNanos, NANOSECONDS);
+    return () -> timer.cancel(false);
+  }
+
+  @Override
+  public void whenDone(CompletableFuture<?> call, Runnable task) {
+    ClientRuntime.super.whenDone(call, task);
+    poll(call, FIRST_POLL_NANOS);
+  }
+
+  /** The application may block the log's callback executor, but {@code get} does not need it. */
+  private void poll(CompletableFuture<?> call, long delayNanos) {
+    var unused =
+        schedule(
+            delayNanos,
+            () -> {
+              try {
+                call.get(0, NANOSECONDS);
+              } catch (TimeoutException | InterruptedException e) {
+                poll(call, delayNanos * 3 / 2);
+              } catch (ExecutionException | CancellationException e) {
+                // The task handles the failure.
+              }
+            });
+  }
+
+  @Override
+  public CompletableFuture<Void> start(String what, Runnable task) {
+    return CompletableFuture.runAsync(() -> GroupClient.runLogged(what, task), workers);
+  }
+
+  @Override
+  public void follow(Watch watch, Consumer<Event> onEvent, Consumer<Throwable> onEnd) {
+    workers.execute(() -> {
+      try {
+        while (true) {
+          onEvent.accept(watch.next());
+        }
+      } catch (RuntimeException | InterruptedException | Error e) {
+        onEnd.accept(e);
+      }
+    });
+  }
+}
