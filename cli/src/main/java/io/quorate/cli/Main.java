@@ -11,6 +11,7 @@ import io.quorate.cli.bench.YcsbCommand;
 import io.quorate.cli.exercise.ExerciseCommands;
 import io.quorate.cli.kv.KvCommands;
 import io.quorate.cli.lock.LockCommand;
+import io.quorate.cli.lock.LocksCommands;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
 import io.quorate.cli.serve.InitCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Command;
       StatusCommand.class,
       KvCommands.class,
       LockCommand.class,
+      LocksCommands.class,
       AdminCommands.class,
       RecoverCommand.class,
       ReplayCommand.class,

@@ -2,8 +2,6 @@
 
 package io.quorate.cli.lock;
 
-import io.quorate.api.error.CommandFailed;
-import io.quorate.api.error.ReadRefused;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
@@ -13,8 +11,6 @@ import io.quorate.coordination.FencedLock;
 import io.quorate.coordination.Lease;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +32,8 @@ import picocli.CommandLine.Parameters;
           + " token in QUORATE_LOCK_TOKEN.",
       "If the lock is lost, the command and its descendants get SIGTERM, and SIGKILL a tenth of"
           + " the lease later. If quorate gets SIGTERM or SIGINT, or the command leaves processes"
-          + " behind, they have one lease to exit. Processes that detach are not stopped.",
+          + " behind, they have one lease to exit. After Ctrl-C, they get no second signal during"
+          + " that time. Processes that detach are not stopped.",
       "Exit status: that of the command, or 75 if --wait has passed, 76 if the lock was lost,"
           + " 127 if the command cannot start, 1 if the group is unavailable or refuses, and 2"
           + " for a usage error."
@@ -109,33 +106,11 @@ public final class LockCommand extends Subcommand {
 
   /** Reads the lock first, so that a wrong or unreachable group is reported without a write. */
   private FencedLock open(Coordination coordination) {
-    try {
-      FencedLock lock = coordination.lock(name).withLease(leaseTime).withOwner(owner());
-      lock.holder()
-          .ifPresent(
-              holder -> err().println("quorate: lock " + name + " is held by " + holder.name()));
+    return LockErrors.explain(() -> {
+      FencedLock lock = coordination.lock(name).withLease(leaseTime);
+      lock.holder().ifPresent(holder -> report("lock " + name + " is held by " + holder.name()));
       return lock;
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usageError(String.valueOf(e.getMessage()));
-    } catch (CommandFailed | ReadRefused e) {
-      if (e instanceof ReadRefused refused
-          && refused.reason() != ReadRefused.Reason.MALFORMED_RESULT) {
-        throw e;
-      }
-      throw CommandException.usageError(
-          "this group runs another state machine. Start a group for locks with"
-              + " 'quorate serve --machine coordination'");
-    }
-  }
-
-  /** Avoids {@code InetAddress.getLocalHost}, which can wait for DNS. */
-  private static String owner() {
-    String process = "process " + ProcessHandle.current().pid();
-    try {
-      return process + " on " + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-    } catch (IOException e) {
-      return process; // Only Linux has this file.
-    }
+    });
   }
 
   private int run(Lease lease) throws InterruptedException {
@@ -146,15 +121,16 @@ public final class LockCommand extends Subcommand {
     if (locale != null) {
       builder.environment().compute("LC_ALL", (key, replaced) -> locale.isEmpty() ? null : locale);
     }
-    try (ProcessTree tree = ProcessTree.start(builder)) {
+    try (ProcessTree tree = ProcessTree.start(builder, this::reportSurvivors)) {
       lease.onLost(() -> tree.stop(leaseTime.dividedBy(10)));
+      int status;
       try {
-        int status = tree.waitFor();
-        if (lease.isHeld()) {
-          return status;
-        }
+        status = tree.waitFor();
       } finally {
-        tree.stop(leaseTime);
+        tree.finish(leaseTime);
+      }
+      if (lease.isHeld()) {
+        return status;
       }
       return fail(
           LOST,
@@ -164,8 +140,21 @@ public final class LockCommand extends Subcommand {
     }
   }
 
+  private void reportSurvivors(String pids) {
+    report(
+        "cannot stop these processes under lock "
+            + name
+            + ": "
+            + pids
+            + ". Waiting until they exit; stop them as their user");
+  }
+
   private int fail(int status, String message) {
-    err().println("quorate: " + FormatUtils.escapeMessage(message));
+    report(message);
     return status;
+  }
+
+  private void report(String message) {
+    err().println("quorate: " + FormatUtils.escapeMessage(message));
   }
 }

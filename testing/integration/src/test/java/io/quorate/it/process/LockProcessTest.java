@@ -3,18 +3,18 @@
 package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.api.Role;
 import io.quorate.coordination.Coordination;
 import io.quorate.coordination.CoordinationStateMachine;
+import io.quorate.coordination.Lease;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,24 +36,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LockProcessTest {
   /** A grandchild of {@code quorate lock} ignores SIGTERM and keeps writing the token. */
   private static final String WRITER =
-      "sh -c 'trap \"\" TERM; echo $QUORATE_LOCK_TOKEN >> writes; echo writing;"
-          + " while sleep 0.05 && echo $QUORATE_LOCK_TOKEN >> writes; do :; done' & wait";
+      "bash -c 'trap \"\" TERM; exec 3<>/dev/tcp/127.0.0.1/$0; while echo $QUORATE_LOCK_TOKEN >&3"
+          + " && read -r reply <&3; do echo $reply; sleep 0.05; done' $0 & wait";
 
-  /** The protected resource, which rejects a write once it has seen a higher token. */
-  private record Resource(List<Long> accepted, List<Long> rejected) {
-    void write(long token) {
-      (accepted.isEmpty() || token >= accepted.getLast() ? accepted : rejected).add(token);
-    }
-  }
-
+  private final FencedResource resource = new FencedResource();
   private final List<TestProcess> processes = new ArrayList<>();
   private final Map<String, TestProcess> replicas = new TreeMap<>();
   @TempDir private Path directory;
   private LocalCluster group;
   private int holders;
 
+  LockProcessTest() throws IOException {}
+
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
+    resource.close();
     processes.forEach(TestProcess::close);
     group.close();
   }
@@ -80,6 +77,78 @@ final class LockProcessTest {
   void rejectsAKeyValueGroup() {
     group = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
     assertThat(run("--", "true").err()).contains("--machine coordination");
+    assertThat(locks("list").err()).contains("--machine coordination");
+  }
+
+  @Test
+  void listsAndRevokesLocks() throws Exception {
+    group = new LocalCluster(directory, "raft", 1, CoordinationStateMachine::new).startAll();
+    try (Coordination coordination = Coordination.of(group.node("n1").log());
+        Lease lease = coordination.lock("job").withLease(Duration.ofMinutes(5)).acquire()) {
+      coordination.election("job").join("ben");
+
+      assertThat(locks("list").out())
+          .containsPattern(
+              "job +held +" + lease.token() + " +process \\d+.*\njob +waiting +- +ben");
+      assertThat(locks("revoke", "job", "--token", "0").code()).isEqualTo(1);
+      assertThat(locks("revoke", "job", "--token", "" + lease.token()).code()).isZero();
+      assertThat(locks("list").out()).contains("revoked");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void signalToTheProcessGroupIsNotRepeated() {
+    startGroup("raft", 1);
+    TestProcess holder =
+        wrapped(
+            List.of("setsid"),
+            "sh",
+            "-c",
+            "trap 'trap - TERM; sleep 1 && echo cleaned; exit' TERM; echo holding; read -r line");
+    holder.awaitLine("holding");
+
+    TestProcess.command("bash", "-c", "kill -TERM -- -" + holder.pid()).run();
+    holder.awaitExit();
+    assertThat(holder.out()).contains("cleaned");
+  }
+
+  @Test
+  @Tag("full")
+  void commandOfAnotherUserKeepsTheLock() throws IOException {
+    startGroup("raft", 1);
+    List<String> limited = List.of("setpriv", "--bounding-set=-kill", "--inh-caps=-all");
+    try (var probe =
+        TestProcess.command("sh", "-c", String.join(" ", limited) + " setpriv --reuid=65534 true")
+            .start()) {
+      assumeTrue(probe.awaitExit() == 0, "this test needs root and setpriv");
+    }
+    TestProcess holder =
+        wrapped(limited, "setpriv", "--reuid=65534", "sh", "-c", "echo holding; read -r line");
+    holder.awaitLine("holding");
+
+    signal("TERM", holder);
+    holder.awaitLine("cannot stop");
+    assertThat(run("--wait", "7s", "--", "true").code()).isEqualTo(75);
+    holder.input("\n");
+    holder.awaitExit();
+    assertThat(run("--wait", "0s", "--", "true").code()).isZero();
+  }
+
+  private TestProcess wrapped(List<String> wrapper, String... command) {
+    List<String> words = new ArrayList<>(wrapper);
+    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.addAll(List.of("-cp", ChildClassPath.classPath(), "io.quorate.cli.Main"));
+    words.addAll(List.of(arguments("--lease", "4s", "--")));
+    words.addAll(List.of(command));
+    processes.add(TestProcess.command(words.toArray(String[]::new)).mergeOutput().start());
+    return processes.getLast();
+  }
+
+  private CliResult locks(String... more) {
+    List<String> words = new ArrayList<>(List.of("locks", "--config", group.config()));
+    words.addAll(1, List.of(more));
+    return CliResult.run(words.toArray(String[]::new));
   }
 
   @Test
@@ -108,7 +177,7 @@ final class LockProcessTest {
     assertThat(holder.awaitExit()).isEqualTo(76);
     replicas.values().forEach(replica -> signal("CONT", replica));
     awaitWriting(waiter);
-    assertThat(resource().rejected()).isEmpty();
+    assertThat(resource.rejected()).isEmpty();
 
     signal("STOP", replicas.get(awaitLeader()));
     pauseHolder(waiter);
@@ -118,47 +187,35 @@ final class LockProcessTest {
     TestProcess next = contend();
     ProcessHandle.of(holder.pid()).ifPresent(ProcessHandle::destroyForcibly);
     awaitWriting(next);
-    assertThat(resource().rejected()).as("without a paused holder, no write is stale").isEmpty();
+    assertThat(resource.rejected()).as("without a paused holder, no write is stale").isEmpty();
     return next;
   }
 
   /** The command of a paused holder keeps writing, and only its token shows that it is stale. */
   private TestProcess pauseHolder(TestProcess holder) {
     signal("STOP", holder);
-    long stale = resource().accepted().getLast();
+    long stale = resource.accepted().getLast();
     TestProcess next = awaitWriting(contend());
-    Await.untilAsserted(() -> assertThat(resource().rejected()).contains(stale));
+    holder.awaitLine("rejected");
     signal("CONT", holder);
     assertThat(holder.awaitExit()).isEqualTo(76);
-    int rejected = resource().rejected().size();
+    int rejected = resource.rejected().size();
     awaitWriting(next);
-    assertThat(resource().rejected())
+    assertThat(resource.rejected())
         .as("only the paused holder is rejected, and its command has stopped")
         .containsOnly(stale)
         .hasSize(rejected);
-    assertThat(resource().accepted().stream().distinct())
+    assertThat(resource.accepted().stream().distinct())
         .as("each holder has a new, higher token")
         .hasSize(holders);
     return next;
   }
 
   private TestProcess awaitWriting(TestProcess holder) {
-    holder.awaitLine("writing");
-    int written = resource().accepted().size();
-    Await.until(() -> resource().accepted().size() > written + 10, holder::output);
+    holder.awaitLine("accepted");
+    int written = resource.accepted().size();
+    Await.until(() -> resource.accepted().size() > written + 10, holder::output);
     return holder;
-  }
-
-  /** Returns the resource after all writes so far, in the order of their arrival. */
-  private Resource resource() {
-    var resource = new Resource(new ArrayList<>(), new ArrayList<>());
-    try {
-      Files.readAllLines(directory.resolve("writes"))
-          .forEach(token -> resource.write(Long.parseLong(token)));
-      return resource;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private void startGroup(String backend, int size) {
@@ -193,7 +250,7 @@ final class LockProcessTest {
     holders++;
     processes.add(
         QuorateJvm.current(directory)
-            .arguments(arguments("--lease", "4s", "--", "sh", "-c", WRITER))
+            .arguments(arguments("--lease", "4s", "--", "sh", "-c", WRITER, "" + resource.port()))
             .mergeOutput()
             .start());
     return processes.getLast();

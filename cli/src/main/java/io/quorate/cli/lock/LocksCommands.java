@@ -1,0 +1,92 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.lock;
+
+import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.CommandGroup;
+import io.quorate.cli.support.FormatUtils;
+import io.quorate.cli.support.GroupConnectionOptions;
+import io.quorate.cli.support.Subcommand;
+import io.quorate.cli.support.Table;
+import io.quorate.coordination.Coordination;
+import io.quorate.coordination.Holder;
+import io.quorate.coordination.LockStatus;
+import io.quorate.node.QuorateClient;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate locks}: finds and breaks stuck locks. */
+@Command(
+    name = "locks",
+    description = "Lists and revokes locks.",
+    subcommands = {LocksCommands.ListLocks.class, LocksCommands.Revoke.class})
+public final class LocksCommands extends CommandGroup {
+  @Command(name = "list", description = "Lists the holders and waiters of all locks and elections.")
+  static final class ListLocks extends Subcommand {
+    @Mixin private GroupConnectionOptions group;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect();
+          Coordination coordination = Coordination.of(client.log())) {
+        // Any release can answer this, so it tells another state machine from an old one.
+        LockErrors.explain(coordination.lock("any")::holder);
+        var table = new Table("LOCK", "STATE", "TOKEN", "OWNER");
+        for (LockStatus lock : coordination.locks()) {
+          String state = lock.revoked() ? "revoked" : "held";
+          lock.holder()
+              .ifPresent(holder ->
+                  table.add(lock.name(), state, Long.toString(holder.token()), holder.name()));
+          lock.waiters().forEach(waiter -> table.add(lock.name(), "waiting", "-", waiter));
+        }
+        table.print(out());
+        return 0;
+      }
+    }
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Ends a holder's lease.",
+      footer = {
+        "",
+        "The lock passes on when the holder has released it, or its lease has run out."
+      })
+  static final class Revoke extends Subcommand {
+    @Mixin private GroupConnectionOptions group;
+
+    @Parameters(paramLabel = "<name>", description = "The name of the lock.")
+    private String name;
+
+    @Option(
+        names = "--token",
+        required = true,
+        paramLabel = "<number>",
+        description = "The holder's fencing token, from 'quorate locks list'.")
+    private long token;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect();
+          Coordination coordination = Coordination.of(client.log())) {
+        Optional<Holder> holder = LockErrors.explain(() -> coordination.lock(name).holder());
+        if (holder.isEmpty() || !coordination.lock(name).revoke(token)) {
+          throw CommandException.failed(
+              "token " + token + " does not hold lock " + name + ". Run 'quorate locks list'");
+        }
+        out()
+            .println(
+                FormatUtils.escapeControlCharacters(
+                    "Revoked the lease of "
+                        + holder.get().name()
+                        + ". Lock "
+                        + name
+                        + " passes on when it is released or expires."));
+        return 0;
+      }
+    }
+  }
+}
