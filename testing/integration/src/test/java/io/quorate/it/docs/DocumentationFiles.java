@@ -51,7 +51,7 @@ public final class DocumentationFiles {
   }
 
   /** Returns the content of the first fenced code block of a page that contains the given text. */
-  static String codeBlock(String page, String containing) {
+  public static String codeBlock(String page, String containing) {
     return Pattern.compile("(?ms)^```\\w*\n(.*?)^```$")
         .matcher(read(page))
         .results()
