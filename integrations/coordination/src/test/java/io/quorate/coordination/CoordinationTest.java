@@ -341,6 +341,26 @@ class CoordinationTest {
   }
 
   @Test
+  void threadThatWaitsForItsOwnLockGetsAWarning() throws Exception {
+    start("raft", "");
+    var system = new SystemRuntime();
+    var observed =
+        Proxies.of(
+            ClientRuntime.class,
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("start")) {
+                events.add((String) arguments[0]);
+              }
+              return method.invoke(system, arguments);
+            });
+    try (var nested = new Coordination(new GroupClient(client.log(), observed, UUID::randomUUID));
+        Lease outer = nested.lock("lock").withLease(LONG).acquire()) {
+      assertThat(nested.lock("lock").tryAcquire(Duration.ofMillis(200))).isEmpty();
+      expect("logging");
+    }
+  }
+
+  @Test
   void revokedHolderCannotWriteButKeepsOthersOut() throws Exception {
     start("raft", "");
     try (Coordination holder = withFaults(RENEW, call -> call);
@@ -357,7 +377,7 @@ class CoordinationTest {
 
       assertThat(remote.lock("lock").revoke(lease.token() + 1)).isFalse();
       assertThat(remote.lock("lock").revoke(lease.token())).isTrue();
-      assertThatThrownBy(() -> map.remove("a")).hasMessageContaining("no longer holds lock lock");
+      assertThatThrownBy(() -> map.remove("a")).hasMessageContaining("does not hold lock lock");
       assertThatThrownBy(counter::incrementAndGet).isInstanceOf(CommandRejected.class);
       clock.pass(LONG.dividedBy(4));
       assertThat(lease.isHeld()).isFalse();

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Checks the promises of {@code docs/using/coordination.md} in a simulated run. */
 final class LockChecker {
@@ -21,7 +23,7 @@ final class LockChecker {
 
   /** The commands between two recoveries. */
   private static final class Era {
-    final Map<Long, Long> timesByIndex = new HashMap<>();
+    final NavigableMap<Long, Long> timesByIndex = new TreeMap<>();
     long firstNanos = Long.MAX_VALUE;
     long lastNanos;
 
@@ -46,7 +48,8 @@ final class LockChecker {
   byte[] apply(StateMachine machine, byte[] command, ApplyContext context) {
     Era era = eraOf(context.index());
     Long known = era.timesByIndex.putIfAbsent(context.index(), context.timeNanos());
-    era.forked |= known != null && known != context.timeNanos();
+    era.forked |=
+        known == null ? context.index() < era.timesByIndex.lastKey() : known != context.timeNanos();
     if (known == null || known != context.timeNanos()) {
       era.firstNanos = Math.min(era.firstNanos, world.now());
       era.lastNanos = world.now();

@@ -73,7 +73,7 @@ final class LockMutantsTest implements MutantSuite {
 
   private static MutantCase simulated(String found, SourceMutant mutant) {
     return new MutantCase(
-        mutant, new MutantCase.Worlds(LockSimulationTest.OnRaft.class, 1, 100), found);
+        mutant, new MutantCase.Worlds(LockSimulationTest.OnRaft.class, 5, 100), found);
   }
 
   private static MutantCase detectedBy(String test, SourceMutant mutant) {

@@ -3,6 +3,7 @@
 package io.quorate.coordination;
 
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.typed.TypedReceipt;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.sim.clock.SimClock;
@@ -22,10 +23,13 @@ final class SimulatedRuntime implements ClientRuntime {
 
   private final World world;
   private final SimClock clock;
+  private final Runnable onToken;
   private long pausedUntilNanos;
   private boolean dead;
 
-  SimulatedRuntime(World world, SimRandom random) {
+  /** The callback runs just before the process handles a response with a token. */
+  SimulatedRuntime(World world, SimRandom random, Runnable onToken) {
+    this.onToken = onToken;
     this.world = world;
     clock =
         new SimClock(world, random.between(1, 1L << 40), 0, random.between(-1, 1) * DRIFT_PPM_MAX);
@@ -64,6 +68,18 @@ final class SimulatedRuntime implements ClientRuntime {
           } else if (!dead && !cancelled.get()) {
             task.run();
           }
+        });
+  }
+
+  @Override
+  public void whenDone(CompletableFuture<?> call, Runnable task) {
+    var unused =
+        call.whenComplete((response, failure) -> {
+          if (response instanceof TypedReceipt<?> receipt
+              && ((Result) receipt.result()).number() > 1) {
+            onToken.run();
+          }
+          execute(task);
         });
   }
 

@@ -37,7 +37,7 @@ final class SimulatedWorker {
     this.checker = checker;
     world = cluster.world();
     random = world.random("worker/" + name);
-    faultIntervalNanos = random.logBetween(10 * SECOND, 100 * SECOND);
+    faultIntervalNanos = random.logBetween(15 * SECOND, 200 * SECOND);
     logs = workload.addClient(cluster, name, ClientOptions.DEFAULT);
     current = new Incarnation();
     scheduleFault();
@@ -63,7 +63,7 @@ final class SimulatedWorker {
   }
 
   private void injectFault(long nanos) {
-    switch (random.below(7)) {
+    switch (random.below(8)) {
       case 0, 1 -> current.runtime.pause(nanos);
       case 2, 3 -> disconnect(nanos);
       case 4 -> current.send(new Command.Revoke(LockChecker.LOCK, checker.latestToken()));
@@ -94,13 +94,19 @@ final class SimulatedWorker {
   }
 
   private final class Incarnation {
-    private final SimulatedRuntime runtime = new SimulatedRuntime(world, random);
+    private final SimulatedRuntime runtime = new SimulatedRuntime(world, random, this::maybePause);
     private final LogClient log = logs.get();
     private final GroupClient client =
         new GroupClient(log, runtime, () -> new UUID(random.nextLong(), random.nextLong()));
 
     Incarnation() {
       requestLater();
+    }
+
+    private void maybePause() {
+      if (faulty && random.chance(0.08)) {
+        runtime.pause(random.between(SECOND, 18 * SECOND));
+      }
     }
 
     private void requestLater() {
@@ -142,12 +148,15 @@ final class SimulatedWorker {
       finished |= !faulty;
       long endNanos = world.now() + random.logBetween(50 * MILLI, 8 * SECOND);
       work(request, checker.enter(name, lease, duration, runtime), endNanos);
+      if (faulty && random.chance(0.2)) {
+        injectFault(random.between(0, 2 * duration.toNanos()));
+      }
     }
 
     /** The job ignores the loss of its lease, like one that is stuck in a blocking call. */
     private void work(LockRequest request, LockChecker.Job job, long endNanos) {
       job.observe();
-      if (random.chance(0.2)) {
+      if (world.now() >= endNanos || random.chance(0.2)) {
         send(job.saveCursor());
       }
       if (world.now() < endNanos) {
