@@ -90,7 +90,7 @@ public final class Candidate implements AutoCloseable {
 
     @Override
     public CompletableFuture<?> stopped() {
-      return GroupClient.atMost(
+      return SystemRuntime.atMost(
           finished, Thread.currentThread().equals(thread) ? Duration.ZERO : lock.lease());
     }
   }

@@ -99,6 +99,6 @@ final class EntryRenewer implements GroupClient.Resource {
 
   @Override
   public synchronized CompletableFuture<?> stopped() {
-    return GroupClient.atMost(requireNonNull(dropped), CALL_TIMEOUT);
+    return SystemRuntime.atMost(requireNonNull(dropped), CALL_TIMEOUT);
   }
 }

@@ -2,8 +2,6 @@
 
 package io.quorate.coordination;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
@@ -16,7 +14,6 @@ import io.quorate.api.error.ResultDropped;
 import io.quorate.api.typed.TypedLog;
 import io.quorate.api.typed.TypedReceipt;
 import io.quorate.api.watch.Watch;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -198,12 +195,6 @@ final class GroupClient {
     } catch (RuntimeException | Error e) {
       LOG.error("{} failed", what, e);
     }
-  }
-
-  /** Limits the wait for cleanup work, which continues after the timeout. */
-  static CompletableFuture<?> atMost(CompletableFuture<?> work, Duration timeout) {
-    return work.handle((result, failure) -> true)
-        .completeOnTimeout(false, timeout.toNanos(), NANOSECONDS);
   }
 
   /** Returns true if the same call may succeed later. */

@@ -26,7 +26,7 @@ final class LeaseTiming {
   static void check(Duration lease) {
     if (lease.compareTo(Duration.ofSeconds(1)) < 0 || lease.compareTo(Duration.ofMinutes(5)) > 0) {
       throw new IllegalArgumentException(
-          "a lease must be between 1 second and 5 minutes. It is renewed automatically, so it"
+          "a lease must be between 1 second and 5 minutes. Renewals extend it, so it"
               + " can be shorter than the work");
     }
   }

@@ -52,7 +52,7 @@ public final class LockEncoding {
     String digits = claim.replace("-", "").toLowerCase(Locale.ROOT);
     if (!CLAIM.matcher(digits).matches()) {
       throw new IllegalArgumentException(
-          "claim must be a UUID. Generate a random one for each attempt");
+          "claim must be a UUID. Generate a random one, and use it until Release");
     }
     return UUID.nameUUIDFromBytes((digits + lock).getBytes(UTF_8));
   }

@@ -179,9 +179,9 @@ final class LockQueues {
           "LEASE_ENDED",
           "token "
               + guard.token()
-              + " no longer holds lock "
+              + " does not hold lock "
               + guard.lock()
-              + ", so nothing was written");
+              + " in this group, so nothing was written");
     }
   }
 

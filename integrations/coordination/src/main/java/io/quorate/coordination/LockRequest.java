@@ -117,7 +117,7 @@ final class LockRequest implements GroupClient.Resource {
     if (held == null) {
       return awaitRelease();
     }
-    var notified = GroupClient.atMost(held.notified(), lease);
+    var notified = SystemRuntime.atMost(held.notified(), lease);
     // The holder cannot release the lock while it waits here.
     return caller.equals(Thread.currentThread())
         ? notified
@@ -125,7 +125,7 @@ final class LockRequest implements GroupClient.Resource {
   }
 
   private CompletableFuture<?> awaitRelease() {
-    return GroupClient.atMost(released, unavailable ? Duration.ZERO : CALL_TIMEOUT);
+    return SystemRuntime.atMost(released, unavailable ? Duration.ZERO : CALL_TIMEOUT);
   }
 
   String lock() {

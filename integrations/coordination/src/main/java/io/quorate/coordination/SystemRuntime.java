@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -91,5 +92,11 @@ final class SystemRuntime implements ClientRuntime {
         onEnd.accept(e);
       }
     });
+  }
+
+  /** Limits the wait for cleanup work, which continues after the timeout. */
+  static CompletableFuture<?> atMost(CompletableFuture<?> work, Duration timeout) {
+    return work.handle((result, failure) -> true)
+        .completeOnTimeout(false, timeout.toNanos(), NANOSECONDS);
   }
 }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** The plain gRPC service for locks. This package is internal. */
+/** Internal: the plain gRPC service for locks. */
 @NullMarked
 package io.quorate.coordination.grpc;
 
