@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.quorate.grpc.proto.LockClaim;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.grpc.proto.PutRequest;
 import io.quorate.grpc.proto.StatusRequest;
@@ -29,7 +30,8 @@ final class WireSignatures {
           PeerHello.getDescriptor().getFile(),
           PutRequest.getDescriptor().getFile(),
           StatusRequest.getDescriptor().getFile(),
-          SubmitRequest.getDescriptor().getFile());
+          SubmitRequest.getDescriptor().getFile(),
+          LockClaim.getDescriptor().getFile());
 
   private final List<String> lines = new ArrayList<>();
 
