@@ -32,7 +32,7 @@ public final class LocksCommands extends CommandGroup {
     public Integer call() {
       try (QuorateClient client = group.connect();
           Coordination coordination = Coordination.of(client.log())) {
-        // Any release can answer this, so it tells another state machine from an old one.
+        // Any release can answer this, so it distinguishes another state machine from an old one.
         LockErrors.explain(coordination.lock("any")::holder);
         var table = new Table("LOCK", "STATE", "TOKEN", "OWNER");
         for (LockStatus lock : coordination.locks()) {

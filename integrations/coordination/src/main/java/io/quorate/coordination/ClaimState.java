@@ -32,6 +32,14 @@ final class ClaimState {
     DONE
   }
 
+  /** What a waiter sends next. */
+  private enum Step {
+    ACQUIRE,
+    PARK,
+    /** Renews after a handover. The group waits briefly, and an Acquire may need a session. */
+    RENEW
+  }
+
   record Call(Command command, long sentNanos, long number) {}
 
   private final String lock;
@@ -51,8 +59,7 @@ final class ClaimState {
   /** The last {@code Park}, until there is a reason to renew. */
   private @Nullable Call parking;
 
-  private boolean woken;
-  private boolean mayPark;
+  private Step step = Step.ACQUIRE;
   private boolean mayBeQueued;
   private boolean warned;
   private int lateGrants;
@@ -115,18 +122,16 @@ final class ClaimState {
     }
     boolean waits = nowNanos < waitNanos;
     sendAtNanos = Math.min(waitNanos, nowNanos + LeaseTiming.renewalNanos(lease));
-    if (waits && woken) {
-      // The group waits only briefly, and an Acquire would first have to open a session.
-      woken = false;
-      mayPark = true;
+    if (waits && step == Step.RENEW) {
+      step = Step.PARK;
       return call(new Command.Renew(lock, id));
     }
-    if (waits && mayPark) {
-      mayPark = false;
+    if (waits && step == Step.PARK) {
+      step = Step.ACQUIRE;
       parking = call(new Command.Park(lock, id));
       return parking;
     }
-    mayPark = true;
+    step = Step.PARK;
     parking = null;
     pending = call(new Command.Acquire(lock, id, owner, lease, waits));
     return pending;
@@ -178,7 +183,7 @@ final class ClaimState {
       onEventsMissed();
     } else if (parking != null) {
       sendAfter(Duration.ZERO);
-      woken = true;
+      step = Step.RENEW;
     }
   }
 
@@ -278,8 +283,7 @@ final class ClaimState {
 
   private void sendAfter(Duration delay) {
     sendAtNanos = nowNanos + delay.toNanos();
-    woken = false;
-    mayPark = false;
+    step = Step.ACQUIRE;
     parking = null;
   }
 

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Elects one of an application's instances, in the order in which they joined. The leader holds the
- * {@link FencedLock} of the same name, and is independent of the group's own leader.
+ * Elects one of an application's instances, in the order in which they joined. Unresponsive
+ * instances are skipped. The leader holds the {@link FencedLock} of the same name, and is
+ * independent of the group's own leader.
  */
 public final class LeaderElection {
   /** The callback for a candidate that has become the leader. */
