@@ -55,14 +55,14 @@ final class ConcurrentRequestChecks {
 
   /** The accumulated results of all rounds of one concurrency check. */
   private final class RaceResults {
-    private final long startNanos = System.nanoTime();
+    private final long startNanos = client.activeNanos();
     private int rounds;
     private int multiWinnerRounds;
     private int lostWriteRounds;
     private int noWinnerRounds;
 
     boolean hasMoreRounds() {
-      long spentNanos = System.nanoTime() - startNanos;
+      long spentNanos = client.activeNanos() - startNanos;
       return rounds < options.rounds()
           && (rounds < ROUNDS_MIN || spentNanos < options.raceTime().toNanos());
     }

@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,7 @@ final class ProbeClient {
   private static final long SPACING_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
 
   private static final long SPACING_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long TURN_MILLIS = 50;
   private static final int DELETE_BATCH_SIZE = 64;
   private static final int DELETE_PASSES = 3;
 
@@ -56,7 +61,13 @@ final class ProbeClient {
   private long stalledNanos;
 
   private long timeoutNanos;
-  private final TreeSet<String> written = new TreeSet<>();
+
+  /** The keys of this client and its forks, which hold {@link #turn} to add one. */
+  private final Set<String> written;
+
+  private final ReentrantLock turn;
+  private boolean overloaded;
+  private long queuedNanos;
   private final Map<String, Long> lastWriteNanos = new HashMap<>();
   private long spacingNanos;
   private int round;
@@ -71,6 +82,29 @@ final class ProbeClient {
     this.prefix = prefix;
     this.timeoutNanos = options.attemptTimeout().toNanos();
     this.timeMaxNanos = options.timeMax().toNanos();
+    this.written = new TreeSet<>();
+    this.turn = new ReentrantLock(true);
+  }
+
+  private ProbeClient(ProbeClient parent) {
+    this.nanoClock = parent.nanoClock;
+    this.store = parent.store;
+    this.prefix = parent.key("");
+    this.timeoutNanos = parent.timeoutNanos;
+    this.timeMaxNanos = parent.timeMaxNanos;
+    this.written = parent.written;
+    this.turn = parent.turn;
+  }
+
+  /** Returns true if a request was throttled, or all requests of one step failed. */
+  boolean sawOverload() {
+    return overloaded;
+  }
+
+  /** Returns a client for another thread, with its own keys. */
+  ProbeClient fork() {
+    useFreshKeys();
+    return new ProbeClient(this);
   }
 
   /**
@@ -137,22 +171,15 @@ final class ProbeClient {
     List<ObjectResult> results = submitAndWait(requests);
     if (results.stream().allMatch(ObjectResult::isTransient)) {
       stalledNanos += nanoClock.getAsLong() - startNanos;
+      overloaded = true;
     }
+    overloaded |= results.stream().anyMatch(ObjectResult.Throttled.class::isInstance);
     return results;
   }
 
   private List<ObjectResult> submitAndWait(List<ObjectRequest> requests) {
     awaitRateLimit(requests);
-    List<CompletableFuture<ObjectResult>> responses = new ArrayList<>();
-    for (ObjectRequest request : requests) {
-      if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
-        written.add(request.key());
-      }
-      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-      responses.add(response);
-      store.submit(request, timeoutNanos(request), response::complete);
-    }
-    List<ObjectResult> results = responses.stream().map(CompletableFuture::join).toList();
+    List<ObjectResult> results = submit(requests).stream().map(CompletableFuture::join).toList();
     updateRateLimit(requests, results);
     boolean unclear = results.stream().allMatch(ObjectResult.Unclear.class::isInstance);
     if (!unclear) {
@@ -165,6 +192,41 @@ final class ProbeClient {
       timeoutNanos = Math.min(2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4));
     }
     return results;
+  }
+
+  /**
+   * Sends requests, and keeps the other forks waiting until they are done or {@link #TURN_MILLIS}
+   * have passed. Other load would spread out the requests of a race, which then finds fewer faults.
+   */
+  private List<CompletableFuture<ObjectResult>> submit(List<ObjectRequest> requests) {
+    List<CompletableFuture<ObjectResult>> responses = new ArrayList<>();
+    long startNanos = System.nanoTime();
+    turn.lock();
+    try {
+      queuedNanos += System.nanoTime() - startNanos;
+      for (ObjectRequest request : requests) {
+        if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
+          written.add(request.key());
+        }
+        CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+        responses.add(response);
+        store.submit(request, timeoutNanos(request), response::complete);
+      }
+      CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+          .get(TURN_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      // The caller waits for the rest.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      turn.unlock();
+    }
+    return responses;
+  }
+
+  /** Returns a monotonic time that stands still while this client waits for its turn. */
+  long activeNanos() {
+    return System.nanoTime() - queuedNanos;
   }
 
   /**

@@ -3,6 +3,8 @@
 package io.quorate.s3.probe;
 
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.s3.probe.ProbeClient.CheckFailedException;
 import io.quorate.s3.probe.ProbeClient.InconclusiveException;
 import io.quorate.s3.probe.ProbeReport.CheckResult;
@@ -11,14 +13,19 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Tests whether a store provides the guarantees that the backend needs, using temporary keys that
- * it deletes afterwards. A probe blocks for about as long as its three concurrency checks take, or
- * longer if the store does not respond.
+ * it deletes afterwards.
+ *
+ * <p>The checks run in parallel, because each needs many round trips. A check that is inconclusive
+ * or may have overloaded the store is repeated alone.
  */
 public final class StoreProbe {
   private static final int NONCE_BYTES = 8;
@@ -30,11 +37,6 @@ public final class StoreProbe {
   private static final int ATTEMPTS_MAX = 8;
 
   private StoreProbe() {}
-
-  /** Tests one requirement and returns a summary of what it observed. */
-  private interface Check {
-    String run() throws CheckFailedException, InconclusiveException;
-  }
 
   /**
    * Probes a store.
@@ -48,7 +50,7 @@ public final class StoreProbe {
   /**
    * Probes a store and reports progress.
    *
-   * @param onStart called before each requirement is checked
+   * @param onStart called before the probe waits for the result of each requirement
    */
   public static ProbeReport run(
       ObjectStore store, String prefix, ProbeOptions options, Consumer<StoreRequirement> onStart) {
@@ -66,45 +68,71 @@ public final class StoreProbe {
     new SecureRandom().nextBytes(nonce);
     String scratch = prefix + HexFormat.of().formatHex(nonce) + "/";
     ProbeClient client = new ProbeClient(store, scratch, options, nanoClock);
-    SequentialRequestChecks sequential = new SequentialRequestChecks(client);
-    ConcurrentRequestChecks races = new ConcurrentRequestChecks(client, options);
+    var parallel = startInParallel(client, options);
     List<CheckResult> results = new ArrayList<>();
     for (StoreRequirement requirement : StoreRequirement.values()) {
-      Check check =
-          switch (requirement) {
-            case READ_AFTER_WRITE -> sequential::checkReadAfterWrite;
-            case LARGE_OBJECTS -> sequential::checkLargeObjects;
-            case CREATE_ONLY -> sequential::checkCreateOnly;
-            case COMPARE_AND_SET -> sequential::checkCompareAndSet;
-            case ETAGS -> sequential::checkEtags;
-            case CONDITIONAL_READ -> sequential::checkConditionalRead;
-            case ATOMIC_CREATE -> races::checkAtomicCreate;
-            case ATOMIC_REPLACE -> races::checkAtomicReplace;
-            case WHOLE_READS -> races::checkAtomicReads;
-            case LIST -> sequential::checkList;
-          };
       onStart.accept(requirement);
-      CheckResult result = runCheck(requirement, check, client);
+      Optional<CheckResult> first =
+          parallel.isEmpty() ? Optional.empty() : parallel.get(requirement.ordinal()).join();
+      CheckResult result =
+          first.orElseGet(() -> {
+            parallel.forEach(CompletableFuture::join);
+            return runCheck(requirement, client, options, ATTEMPTS_MAX);
+          });
       results.add(result);
       if (requirement == StoreRequirement.READ_AFTER_WRITE
           && result.verdict() == CheckStatus.UNKNOWN) {
         // Skip the remaining checks, which would also time out because the store is unavailable.
+        parallel.stream()
+            .flatMap(started -> started.join().stream())
+            .filter(finished -> finished.verdict() == CheckStatus.BROKEN)
+            .forEach(results::add);
         break;
       }
     }
     return new ProbeReport(List.copyOf(results), client.cleanUp());
   }
 
+  /** Starts all checks, or none if the store fails a simple read or write. */
+  private static List<CompletableFuture<Optional<CheckResult>>> startInParallel(
+      ProbeClient client, ProbeOptions options) {
+    try {
+      client.sendWithRetries(new ObjectRequest.Get(client.key("absent"), null));
+      client.sendOnce(new ObjectRequest.Put(client.key("present"), new byte[1]));
+    } catch (InconclusiveException e) {
+      return List.of();
+    }
+    ExecutorService threads = ThreadPools.cached("s3-check");
+    List<CompletableFuture<Optional<CheckResult>>> results = new ArrayList<>();
+    for (StoreRequirement requirement : StoreRequirement.values()) {
+      ProbeClient fork = client.fork();
+      results.add(
+          CompletableFuture.supplyAsync(() -> tryCheck(requirement, fork, options), threads));
+    }
+    threads.shutdown();
+    return results;
+  }
+
+  /** Runs a check once. Returns empty if it must be repeated. A violation always counts. */
+  private static Optional<CheckResult> tryCheck(
+      StoreRequirement requirement, ProbeClient fork, ProbeOptions options) {
+    CheckResult result = runCheck(requirement, fork, options, 1);
+    boolean passed = result.verdict() == CheckStatus.KEPT && !fork.sawOverload();
+    return passed || result.verdict() == CheckStatus.BROKEN
+        ? Optional.of(result)
+        : Optional.empty();
+  }
+
   private static CheckResult runCheck(
-      StoreRequirement requirement, Check check, ProbeClient client) {
+      StoreRequirement requirement, ProbeClient client, ProbeOptions options, int attempts) {
     long startNanos = System.nanoTime();
     CheckStatus verdict = CheckStatus.UNKNOWN;
     String detail = "";
     boolean refused = false;
-    for (int attempt = 1; attempt <= ATTEMPTS_MAX && verdict == CheckStatus.UNKNOWN; attempt++) {
+    for (int attempt = 1; attempt <= attempts && verdict == CheckStatus.UNKNOWN; attempt++) {
       client.useFreshKeys();
       try {
-        detail = check.run();
+        detail = check(requirement, client, options);
         verdict = CheckStatus.KEPT;
       } catch (CheckFailedException e) {
         detail = String.valueOf(e.getMessage());
@@ -120,5 +148,25 @@ public final class StoreProbe {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     return new CheckResult(
         requirement, verdict, detail, millis, refused && verdict == CheckStatus.UNKNOWN);
+  }
+
+  /** Tests one requirement and returns a summary of what it observed. */
+  private static String check(
+      StoreRequirement requirement, ProbeClient client, ProbeOptions options)
+      throws CheckFailedException, InconclusiveException {
+    var sequential = new SequentialRequestChecks(client);
+    var races = new ConcurrentRequestChecks(client, options);
+    return switch (requirement) {
+      case READ_AFTER_WRITE -> sequential.checkReadAfterWrite();
+      case LARGE_OBJECTS -> sequential.checkLargeObjects();
+      case CREATE_ONLY -> sequential.checkCreateOnly();
+      case COMPARE_AND_SET -> sequential.checkCompareAndSet();
+      case ETAGS -> sequential.checkEtags();
+      case CONDITIONAL_READ -> sequential.checkConditionalRead();
+      case ATOMIC_CREATE -> races.checkAtomicCreate();
+      case ATOMIC_REPLACE -> races.checkAtomicReplace();
+      case WHOLE_READS -> races.checkAtomicReads();
+      case LIST -> sequential.checkList();
+    };
   }
 }

@@ -68,7 +68,8 @@ public final class ValidatingObjectStore implements ObjectStore {
 
   /**
    * Checks whether the group's root manifest exists, and probes the store if it does not. This call
-   * blocks for up to a few seconds if the store is unresponsive, plus the duration of the probe.
+   * blocks for up to a few seconds if the store is unresponsive, plus the wait for another
+   * replica's probe and the duration of its own.
    *
    * @return the reason why the store is unusable, or empty if it is usable or the check was
    *     inconclusive
@@ -87,10 +88,7 @@ public final class ValidatingObjectStore implements ObjectStore {
           return Optional.empty();
         }
         case ObjectResult.Absent absent -> {
-          log.info(
-              "checking that {} meets the consistency requirements before creating the group",
-              location);
-          return probe();
+          return probeUnlessAnotherReplicaDoes();
         }
         case ObjectResult.Refused rejection -> {
           if (refused) {
@@ -105,18 +103,46 @@ public final class ValidatingObjectStore implements ObjectStore {
     return Optional.empty();
   }
 
+  private Optional<String> probeUnlessAnotherReplicaDoes() {
+    var marker = new ProbeMarker(store, scratchPrefix);
+    if (!marker.tryCreate()) {
+      log.info("waiting for another replica to check {} and create the group", location);
+      if (marker.awaitRoot(rootKey, System::nanoTime)) {
+        verified = true;
+        return Optional.empty();
+      }
+    }
+    log.info(
+        "checking that {} meets the consistency requirements before creating the group", location);
+    try {
+      return probe();
+    } finally {
+      marker.delete();
+    }
+  }
+
   /** Returns true if the store has violated a requirement, so that another start cannot help. */
   public boolean isUnsafe() {
     return failure != null;
   }
 
   private synchronized Optional<String> probe() {
-    ProbeReport report = StoreProbe.run(store, scratchPrefix, options.withLongerTimeouts(probes++));
+    ProbeReport report =
+        StoreProbe.run(
+            store, scratchPrefix, options.withLongerTimeouts(probes++), this::logProgress);
     Optional<String> refusal = report.rejectionReason(location);
     verified = refusal.isEmpty();
     lastResult = refusal.orElse("");
     failure = report.failed() ? lastResult : null;
     return report.failed() || report.refused() ? refusal : Optional.empty();
+  }
+
+  private void logProgress(StoreRequirement requirement) {
+    log.info(
+        "bucket check {} of {}: whether {}",
+        requirement.ordinal() + 1,
+        StoreRequirement.values().length,
+        requirement.description());
   }
 
   @Override

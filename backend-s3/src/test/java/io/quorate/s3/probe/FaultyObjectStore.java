@@ -57,7 +57,7 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   @Override
-  public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+  public synchronized void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
     if (isCheckThenAct(request)) {
       checkThenAct(request, listener);
       return;

@@ -17,6 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -247,5 +252,58 @@ final class StoreProbeTest {
 
     assertThat(report.rejectionReason("orders").orElseThrow())
         .contains("the store check timed out");
+  }
+
+  @Test
+  void checksRunInParallel() {
+    ObjectStore store = new FaultyObjectStore(Defect.NONE);
+    Set<Thread> writers = ConcurrentHashMap.newKeySet();
+    var allHaveWritten =
+        new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
+    ObjectStore waiting =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            if (!request.mutates() || request.key().endsWith("/present")) {
+              store.submit(request, timeoutNanos, listener);
+              return;
+            }
+            var unused =
+                allHaveWritten.thenRun(() -> store.submit(request, timeoutNanos, listener));
+            writers.add(Thread.currentThread());
+            if (writers.size() == StoreRequirement.values().length) {
+              allHaveWritten.complete(true);
+            }
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    assertThat(StoreProbe.run(waiting, "probe/", SHORT).passed()).isTrue();
+    assertThat(allHaveWritten).isCompletedWithValue(true);
+  }
+
+  @Test
+  void laterErrorDoesNotHideAViolation() {
+    ObjectStore store = new FaultyObjectStore(Defect.NONE);
+    AtomicInteger racers = new AtomicInteger();
+    ObjectStore rarelyUnsafe =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            switch (request.key().contains("race-create") ? racers.incrementAndGet() : 0) {
+              case 2 -> listener.onDone(new ObjectResult.Stored("second winner"));
+              case 30 -> listener.onDone(new ObjectResult.Unclear("500 InternalError"));
+              case 50 -> listener.onDone(new ObjectResult.Throttled());
+              default -> store.submit(request, timeoutNanos, listener);
+            }
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    assertThat(StoreProbe.run(rarelyUnsafe, "probe/", SHORT).failed()).isTrue();
   }
 }

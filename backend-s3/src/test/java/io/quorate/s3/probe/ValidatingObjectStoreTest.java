@@ -10,6 +10,9 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.probe.FaultyObjectStore.Defect;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,5 +118,43 @@ final class ValidatingObjectStoreTest {
                 assertThat(refused.what())
                     .contains("is unsafe and could lose acknowledged commands"));
     assertThat(unfit.keys()).doesNotContain(ROOT);
+  }
+
+  @Test
+  void waitsForTheProbeOfAnotherReplica() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+    assertThat(new ProbeMarker(store, "orders/probe/").tryCreate()).isTrue();
+    List<String> keys = new ArrayList<>();
+    ObjectStore observed =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            keys.add(request.key());
+            if (keys.size() == 6) {
+              call(store, CREATE_ROOT);
+            }
+            store.submit(request, timeoutNanos, listener);
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    assertThat(probing(observed).checkAtStartup()).isEmpty();
+    assertThat(keys).containsOnly(ROOT, "orders/probe/.checking");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 20", "false, 5"})
+  void stopsWaitingIfTheOtherReplicaCreatesNoGroup(boolean crashed, long waitedSeconds) {
+    var marker = new ProbeMarker(new FaultyObjectStore(Defect.NONE), "orders/probe/");
+    assertThat(marker.tryCreate()).isTrue();
+    if (!crashed) {
+      marker.delete();
+    }
+    var seconds = new AtomicLong(-5);
+
+    assertThat(marker.awaitRoot(ROOT, () -> seconds.addAndGet(5) * 1_000_000_000)).isFalse();
+    assertThat(seconds).hasValue(waitedSeconds);
   }
 }

@@ -149,6 +149,7 @@ final class ArchitectureRules {
             root + ".disk..",
             root + ".s3.request..",
             root + ".s3.aws..",
+            root + ".s3.probe..",
             root + ".s3.endpoint..",
             root + ".s3.folder..",
             root + ".sim.contract..",
