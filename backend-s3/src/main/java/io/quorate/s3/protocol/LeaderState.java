@@ -301,6 +301,7 @@ final class LeaderState implements AppendPipeline.Listener {
 
   /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
+    outage.probeIfNeeded(now, out);
     switch (state.phase()) {
       case WAIT_LEASE -> sendHeartbeats(now, out);
       case LEADING, DRAINING -> {
@@ -356,7 +357,8 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /** Records a client's request that only a leader can serve. */
-  void onClientRequest() {
+  void onClientRequest(Now now) {
+    outage.onClientRequest(now);
     bucketHeartbeats.onClientRequest();
   }
 

@@ -257,7 +257,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   public void onClientRequest(Now now) {
     LeaderState leaderState = leadership;
     if (leaderState != null) {
-      leaderState.onClientRequest();
+      leaderState.onClientRequest(now);
     } else {
       followerState.onClientRequest(now);
     }

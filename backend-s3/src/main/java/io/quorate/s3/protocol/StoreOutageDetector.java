@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol;
 
+import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.s3.protocol.append.AppendPipeline;
 import io.quorate.s3.protocol.store.RootReader;
@@ -17,12 +18,33 @@ final class StoreOutageDetector {
   private final RootReader reader;
   private final AppendPipeline pipeline;
   private final long timeoutNanos;
+  private final ReachabilityProbe probe;
+  private long clientsWaitUntilNanos = Long.MIN_VALUE;
 
   StoreOutageDetector(StoreContext store, AppendPipeline pipeline) {
     this.requests = store.requests();
     this.reader = store.reader();
     this.pipeline = pipeline;
     this.timeoutNanos = store.context().config().timing().stepDownAfter().toNanos();
+    this.probe = new ReachabilityProbe(store, this::retryNow);
+  }
+
+  void onClientRequest(Now now) {
+    clientsWaitUntilNanos = now.monotonicNanos() + timeoutNanos;
+  }
+
+  /**
+   * Looks for the end of an outage. Idle groups do not probe, because a process may host thousands.
+   */
+  void probeIfNeeded(Now now, Effects out) {
+    if (!pipeline.isEmpty() || now.monotonicNanos() < clientsWaitUntilNanos) {
+      probe.poll(now, out);
+    }
+  }
+
+  private void retryNow(Now now, Effects out) {
+    pipeline.retryNow(now, out);
+    reader.retryNow(now, out);
   }
 
   /**

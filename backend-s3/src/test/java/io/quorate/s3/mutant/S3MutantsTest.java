@@ -14,6 +14,7 @@ import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.ResumedEpochScenariosTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
+import io.quorate.s3.scenario.StoreOutageScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
 import io.quorate.s3.scenario.UnreachablePeersTest;
 import io.quorate.s3.world.BucketLossSimulation;
@@ -174,6 +175,38 @@ final class S3MutantsTest implements MutantSuite {
             S3ScenariosTest.class,
             "anIsolatedLeaderDoesNotImposeItsResults",
             "halted unexpectedly"),
+        story(
+            SourceMutant.named("let writes wait for their backoff after an outage")
+                .replace(
+                    "io.quorate.s3.protocol.StoreOutageDetector",
+                    "pipeline.retryNow(now, out);",
+                    ""),
+            StoreOutageScenariosTest.class,
+            "writesResumeSoonAfterAnOutage",
+            "resumed in time"),
+        story(
+            SourceMutant.named("let reads wait for their backoff after an outage")
+                .replace(
+                    "io.quorate.s3.protocol.StoreOutageDetector", "reader.retryNow(now, out);", ""),
+            StoreOutageScenariosTest.class,
+            "readsResumeSoonAfterAnOutage",
+            "resumed in time"),
+        story(
+            SourceMutant.named("probe a throttling store")
+                .replace(
+                    "io.quorate.s3.protocol.store.StoreRequestTracker",
+                    "!(result instanceof ObjectResult.Unclear)",
+                    "isDefinite(result)"),
+            StoreOutageScenariosTest.class,
+            "throttlingStoreGetsNoProbes",
+            "probes"),
+        story(
+            SourceMutant.named("probe the store of an idle group")
+                .replace(
+                    "io.quorate.s3.protocol.StoreOutageDetector", "!pipeline.isEmpty()", "true"),
+            StoreOutageScenariosTest.class,
+            "idleGroupSendsNoProbes",
+            "probes"),
         story(
             SourceMutant.named("ignore a store outage during a transfer")
                 .replace(

@@ -67,7 +67,7 @@ public enum FaultScenario {
       3,
       5,
       "The object store is unreachable for 5 s.",
-      "Only S3 needs the store, and its retries back off during the outage.");
+      "Only S3 needs the store, and its leader probes for the end of the outage.");
 
   final int replicas;
   final Duration duration;

@@ -71,6 +71,10 @@ public final class AppendPipeline {
 
     boolean durable;
     boolean readingBack;
+
+    /** The number of reads that were started. Only the last one is retried. */
+    int readBacks;
+
     boolean resendScheduled;
     long lastSentNanos;
 
@@ -246,6 +250,21 @@ public final class AppendPipeline {
         && oldest.attemptsInFlight == 0;
   }
 
+  /**
+   * Repeats the writes after an outage, without waiting for their timeout or backoff. A large write
+   * in progress is not repeated, because it may be the reason why other requests timed out.
+   */
+  public void retryNow(Now now, Effects out) {
+    for (InFlightSlot slot : inFlight) {
+      if (!isResolved(slot) && (slot.bytes.length < LARGE_BYTES || slot.attemptsInFlight == 0)) {
+        slot.attempts = 1; // Restart the backoff, in case the store now throttles.
+        slot.resendScheduled = false;
+        slot.readingBack = false;
+        send(slot, now, out);
+      }
+    }
+  }
+
   private void send(InFlightSlot slot, Now now, Effects out) {
     S3Config.Requests config = context.config().requests();
     boolean hedged = config.hedge() && latency.hedgeDelayNanos() != Long.MAX_VALUE;
@@ -322,9 +341,10 @@ public final class AppendPipeline {
       return;
     }
     slot.readingBack = true;
+    int number = ++slot.readBacks;
     requests.sendWithRetries(
         new ObjectRequest.Get(slot.key, null),
-        () -> !isResolved(slot),
+        () -> !isResolved(slot) && number == slot.readBacks,
         (result, sentNanos, then, effects) -> {
           slot.readingBack = false;
           if (result instanceof ObjectResult.Found found) {

@@ -106,6 +106,13 @@ public final class RootReader {
     }
   }
 
+  /** Repeats the read in progress, without waiting for its timeout or backoff. */
+  public void retryNow(Now now, Effects out) {
+    if (inFlight) {
+      send(now, out);
+    }
+  }
+
   private void begin(Now now, Effects out) {
     List<ReadCallback> empty = waiting;
     waiting = queued;

@@ -46,6 +46,10 @@ public final class StoreRequestTracker {
   private final StoreLivenessTracker writes = new StoreLivenessTracker();
   private long latencyNanos;
   private long lastId;
+
+  /** When the first request after the store's last response was sent. */
+  private long silentSinceNanos = Long.MAX_VALUE;
+
   private @Nullable String lastError;
   private @Nullable String warning;
 
@@ -80,6 +84,11 @@ public final class StoreRequestTracker {
   /** Returns the latency of the slowest recent request. */
   public long latencyNanos() {
     return latencyNanos;
+  }
+
+  /** Returns true if all requests have gone unanswered for the timeout of a first attempt. */
+  public boolean isStoreSilent(Now now) {
+    return silentSinceNanos <= now.monotonicNanos() - timeoutNanos(1, timeoutMinNanos);
   }
 
   /** Returns the backoff after the given failed attempt. Attempts are numbered from 1. */
@@ -130,6 +139,7 @@ public final class StoreRequestTracker {
       Now now,
       Effects out) {
     lastId++;
+    silentSinceNanos = Math.min(silentSinceNanos, now.monotonicNanos());
     pending.put(lastId, new PendingRequest(request, now.monotonicNanos(), handler));
     out.object(lastId, request, timeoutNanos(attempt, minNanos));
   }
@@ -261,6 +271,9 @@ public final class StoreRequestTracker {
     }
     if (isDefinite(result)) {
       latencyNanos = Math.max(now.monotonicNanos() - done.sentNanos, latencyNanos / 2);
+    }
+    if (!(result instanceof ObjectResult.Unclear)) {
+      silentSinceNanos = Long.MAX_VALUE;
     }
     // A successful probe must not hide that other requests fail.
     boolean probe = done.request.key().startsWith(probePrefix);
