@@ -13,12 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single benchmark run on one replica group. It consists of a warm-up, a measurement with a fault
- * injected halfway through, and a check of the recorded history.
+ * A single benchmark run on one replica group. It consists of a warm-up, a measurement, a fault,
+ * and a check of the recorded history.
  */
 final class BenchmarkRun {
   private static final int RECOVERY_SECONDS_MAX = 30;
-  private static final int SETTLE_PERIODS_MAX = 3;
+  private static final Duration LOAD_BEFORE_FAULT = Duration.ofMillis(50);
+  private static final Duration BACKGROUND_WORK_MAX = Duration.ofSeconds(1);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** The maximum duration of a temporary fault. The fault ends earlier if the run does. */
@@ -29,6 +30,21 @@ final class BenchmarkRun {
   private final ClusterUnderTest group;
   private final ComparisonRunner.Progress progress;
   private volatile @Nullable LoadGenerator workload;
+  private final ResourceUsage.Meter meter;
+  private long latencyNanos;
+  private long epochBefore;
+  private SortedMap<String, Long> countsBefore = new TreeMap<>();
+  private @Nullable Measurement measurement;
+
+  private record Measurement(
+      long nanos,
+      ThroughputTimeline timeline,
+      String fault,
+      SortedMap<String, Long> counts,
+      OptionalLong leaderChanges,
+      double perSecondBeforeFault,
+      double putsPerBatch,
+      ResourceUsage usage) {}
 
   BenchmarkRun(
       String contender,
@@ -39,87 +55,96 @@ final class BenchmarkRun {
     this.options = options;
     this.group = group;
     this.progress = progress;
+    this.meter = new ResourceUsage.Meter(group, options.deployment().dataDirectory());
   }
 
-  /** Waits for a leader and starts the load. */
+  /** Waits for a leader, and prepares the load. */
   void start() {
     progress.onPhase(contender, "the leader is " + group.awaitLeader());
     workload = new LoadGenerator(options, group.target(), group.driver(options));
-    workload().start();
+    workload().open();
+    CustomWorkloadSpec custom = options.customMachine();
+    if (custom != null) {
+      custom.setUp(group.target());
+    }
+    group.setWaiting(true);
   }
 
   private LoadGenerator workload() {
     return Objects.requireNonNull(workload, "the run has not started");
   }
 
-  void warmUp(Duration duration) throws InterruptedException {
-    runLoad("warming up", duration, Duration.ZERO);
+  long answered() {
+    return workload().answered();
+  }
+
+  long compileMillis() {
+    return group.compileMillis();
+  }
+
+  /** Returns the mean latency of the last turn. */
+  long latencyNanos() {
+    return latencyNanos;
+  }
+
+  /** Runs the load for one turn. The work that is unfinished at its end extends the turn. */
+  void takeTurn(String phase, Duration length, Duration after) throws InterruptedException {
+    long before = answered();
+    runLoad(phase, length, after);
+    workload().drain();
+    group.setWaiting(true);
+    workload().stopClock(BackgroundWork.awaitEnd(group.processes(), BACKGROUND_WORK_MAX));
+    meter.stop();
+    latencyNanos = length.toNanos() * options.clients() / Math.max(1, answered() - before);
+  }
+
+  void startMeasuring() {
+    epochBefore = group.epoch();
+    countsBefore = group.counters();
+    meter.reset();
+    workload().setMeasuring(true);
+  }
+
+  /** Measures the fault, if any, while no other group has load, and then stops the load. */
+  void finishMeasuring(Duration duration) throws InterruptedException {
+    LoadGenerator load = workload();
+    double rateBefore = load.measured() * 1e9 / load.measuredNanos();
+    load.endNormalOperation();
+    // Read the replicas' counters before injecting the fault. Reading them during the failover
+    // would increase the measured downtime.
+    double putsPerBatch = putsPerBatch(countsSince(countsBefore));
+    double compilerShare = meter.compilerShare();
+    String fault =
+        options.fault() == CompareOptions.Fault.NONE ? RunResult.NO_FAULT : runWithFault(duration);
+    load.setMeasuring(false);
+    long nanos = load.measuredNanos();
+    ThroughputTimeline timeline = load.timeline();
+    meter.stop();
+    measurement =
+        new Measurement(
+            nanos,
+            timeline,
+            fault,
+            countsSince(countsBefore),
+            epochsSince(epochBefore),
+            rateBefore,
+            putsPerBatch,
+            meter.read(compilerShare));
+    load.stop(LoadGenerator.DRAIN_TIMEOUT);
+    group.setWaiting(true);
   }
 
   /**
-   * Warms up a new replica group in a JVM that has already been warmed up. Starting a group
-   * deoptimizes some code, so the warm-up period is extended while the JIT compiler is busy.
-   */
-  void warmUpUntilCompilerIdle(Duration period) throws InterruptedException {
-    // Most compilation happens at the start, so half periods detect its end sooner.
-    Duration step = period.dividedBy(2);
-    warmUp(step);
-    for (int i = 1; i < 2 * SETTLE_PERIODS_MAX; i++) {
-      long before = group.compileMillis();
-      warmUp(step);
-      if (SteadyStateDetector.isCompilerIdle(group.compileMillis() - before, step)) {
-        return;
-      }
-    }
-  }
-
-  /**
-   * Runs the workload until it reaches a steady state. Returns false if the time limit is reached
-   * first.
-   */
-  boolean warmUpUntilSteady(int secondsMax) throws InterruptedException {
-    SteadyStateDetector detector = new SteadyStateDetector();
-    for (int remaining = secondsMax; ; remaining--) {
-      detector.sample(workload().answered(), group.compileMillis());
-      if (detector.isSteady() || remaining == 0) {
-        return detector.isSteady();
-      }
-      runLoad("warming up", SECOND, Duration.ofSeconds(remaining - 1L));
-    }
-  }
-
-  /**
-   * Measures performance for the given duration, then stops the workload and checks the recorded
-   * history.
+   * Checks the recorded history, and then overloads the group if that is planned.
    *
    * @param warmedUp false if the warm-up did not reach a steady state
    */
-  RunResult measure(Duration duration, boolean warmedUp, OverloadPlan overload)
-      throws InterruptedException {
-    LoadGenerator load = workload();
-    long epochBefore = group.epoch();
-    SortedMap<String, Long> before = group.counters();
-    ResourceUsage.Meter meter =
-        new ResourceUsage.Meter(
-            group::cpuNanos, group.isInProcess(), options.deployment().dataDirectory());
-    long start = System.nanoTime();
-    load.setMeasuring(true);
-    Duration half = duration.dividedBy(2);
-    runLoad("measuring", half, half);
-    double rateBefore = load.measured() * 1e9 / (System.nanoTime() - start);
-    // Read the replicas' counters before injecting the fault. Reading them during the failover
-    // would increase the measured downtime.
-    double putsPerBatch = putsPerBatch(countsSince(before));
-    String fault = runWithFault(half);
-    load.setMeasuring(false);
-    long measuredNanos = System.nanoTime() - start;
-    ThroughputTimeline timeline = load.timeline();
-    ResourceUsage usage = meter.read();
-    SortedMap<String, Long> counts = countsSince(before);
-    OptionalLong leaderChanges = epochsSince(epochBefore);
+  RunResult verify(boolean warmedUp, OverloadPlan overload) throws InterruptedException {
+    Measurement measured = Objects.requireNonNull(measurement);
     progress.onPhase(contender, "checking the history");
-    HistoryValidationResult verdict = load.stopAndVerify(group);
-    CallStatistics calls = load.statistics(measuredNanos, timeline);
+    group.setWaiting(false);
+    HistoryValidationResult verdict = workload().verify(group);
+    CallStatistics calls = workload().statistics(measured.nanos, measured.timeline);
     List<BurstResult> bursts =
         overload.multiples().isEmpty() || !verdict.passed()
             ? List.of()
@@ -129,46 +154,43 @@ final class BenchmarkRun {
         contender,
         group.describe(),
         calls,
-        fault,
-        counts,
-        leaderChanges,
-        rateBefore,
-        putsPerBatch,
+        measured.fault,
+        measured.counts,
+        measured.leaderChanges,
+        measured.perSecondBeforeFault,
+        measured.putsPerBatch,
         options.store().prices(),
         verdict,
-        usage,
+        measured.usage,
         warmedUp,
         bursts);
   }
 
   /**
-   * Injects the fault, if any, and runs the load until responses resume. Returns the fault's
-   * description.
+   * Injects the fault, and runs the load until responses resume. Returns the fault's description.
    */
   private String runWithFault(Duration duration) throws InterruptedException {
-    String fault = RunResult.NO_FAULT;
-    if (options.fault() != CompareOptions.Fault.NONE) {
-      workload().startGapTracking();
-      fault = group.injectFault(options.fault());
-      workload().onFaultInjected();
-      progress.onPhase(contender, fault);
-    }
-    Duration remaining = duration;
+    runLoad("measuring", LOAD_BEFORE_FAULT, Duration.ZERO); // The group may be asleep.
+    workload().startGapTracking();
+    String fault = group.injectFault(options.fault());
+    workload().onFaultInjected();
+    progress.onPhase(contender, fault);
+    Duration remaining = duration.dividedBy(5);
     if (options.fault().isTemporary()) {
-      Duration faulty = Collections.min(List.of(duration, FAULT_MAX));
-      remaining = Collections.max(List.of(duration.minus(faulty), SECOND));
+      Duration faulty = Collections.min(List.of(duration.dividedBy(2), FAULT_MAX));
+      remaining = Collections.max(List.of(remaining, SECOND));
       runLoad("measuring", faulty, remaining);
       // Ending the fault before the failover would report the fault's length as the pause.
       awaitRecovery(FAULT_MAX.minus(faulty));
       progress.onPhase(contender, group.heal());
     }
-    runLoad("measuring", remaining, Duration.ZERO);
     awaitRecovery(Duration.ofSeconds(RECOVERY_SECONDS_MAX));
+    runLoad("measuring", remaining, Duration.ZERO);
     return fault;
   }
 
   private void awaitRecovery(Duration timeout) throws InterruptedException {
-    Duration step = SECOND.dividedBy(4);
+    Duration step = SECOND.dividedBy(20);
     for (long i = 0; i < timeout.dividedBy(step) && workload().isAwaitingRecovery(); i++) {
       runLoad("waiting for recovery", step, Duration.ZERO);
     }
@@ -178,7 +200,12 @@ final class BenchmarkRun {
    * Runs the load for {@code length} and reports progress every second. {@code after} is the
    * duration of later phases, which is added to the reported remaining time.
    */
-  private void runLoad(String phase, Duration length, Duration after) throws InterruptedException {
+  void runLoad(String phase, Duration length, Duration after) throws InterruptedException {
+    if (!workload().isRunning()) {
+      group.setWaiting(false);
+      meter.start();
+      workload().resume();
+    }
     long end = System.nanoTime() + length.toNanos();
     for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
       long start = System.nanoTime();

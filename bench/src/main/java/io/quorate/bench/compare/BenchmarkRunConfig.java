@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param callers how the clients wait for results
  * @param connections the number of separate client instances, or 0 for each contender's default
  * @param applyNanos the time that the built-in state machine takes per command
+ * @param otherBuild the directory of another build of Quorate, or an empty string
  */
 public record BenchmarkRunConfig(
     Layout layout,
@@ -24,7 +25,8 @@ public record BenchmarkRunConfig(
     String reads,
     CallerMode callers,
     int connections,
-    long applyNanos) {
+    long applyNanos,
+    String otherBuild) {
   private static final String BOUNDED = "bounded:";
 
   /** The mode that uses in-process replicas, fsync and linearizable reads. */
@@ -68,7 +70,7 @@ public record BenchmarkRunConfig(
 
   /** Creates a configuration that uses {@link CallerMode#CALLBACK}. */
   public BenchmarkRunConfig(Layout layout, Durability durability, String reads) {
-    this(layout, durability, reads, CallerMode.CALLBACK, 0, 0);
+    this(layout, durability, reads, CallerMode.CALLBACK, 0, 0, "");
   }
 
   ClientSettings clientSettings() {

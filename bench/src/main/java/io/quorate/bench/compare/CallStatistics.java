@@ -12,6 +12,7 @@ import org.HdrHistogram.Histogram;
  * @param latenciesBeforeFault the latencies up to the fault; empty without a fault
  * @param indeterminate the number of calls with an unknown outcome
  * @param refused the number of calls that were definitely not applied
+ * @param rejected the number of completed calls that the state machine rejected
  * @param gapNanos the longest time without a response after the fault; 0 without a fault
  * @param total the number of calls in the whole run, including the warm-up
  * @param firstError the message of the first failed call, or an empty string
@@ -23,6 +24,7 @@ public record CallStatistics(
     Histogram latenciesBeforeFault,
     long indeterminate,
     long refused,
+    long rejected,
     long gapNanos,
     ThroughputTimeline timeline,
     long total,
@@ -41,6 +43,10 @@ public record CallStatistics(
   /** Returns the highest latency in milliseconds. */
   public double maxMillis() {
     return latencies.getMaxValue() / 1e6;
+  }
+
+  public double rejectedPercent() {
+    return perCall(100.0 * rejected);
   }
 
   double perCall(double total) {

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterResources implements AutoCloseable {
   private static final FaultConfig ALL_THROTTLED = new FaultConfig(1, 1, 0, 0, 0, 0, 1, 0);
 
+  /** The default burst allowance would outlast a round. This one only absorbs slow requests. */
+  private static final String SUSTAINED_PUT_BURST = "4";
+
   private final CompareOptions options;
   private final Path directory;
   private final ReplicaProxyManager links = new ReplicaProxyManager();
@@ -36,7 +39,8 @@ final class ClusterResources implements AutoCloseable {
 
   /** Allocates the resources for the group. This method must be called only once. */
   ClusterUnderTestConfig allocate(String contender, int extraPorts) throws IOException {
-    ClusterUnderTestConfig.Store store = contender.equals("s3") ? openStore() : null;
+    ClusterUnderTestConfig.Store store =
+        ContenderRegistry.systemOf(contender).equals("s3") ? openStore() : null;
     List<Integer> free = FreePorts.find(options.replicas() * (1 + extraPorts));
     List<Integer> ports = free.subList(0, options.replicas());
     List<List<Integer>> extra = new ArrayList<>();
@@ -47,6 +51,9 @@ final class ClusterResources implements AutoCloseable {
     // Remove the data-dir override, because the group's temporary directory was already created
     // under it.
     settings.remove("quorate.data-dir");
+    if (store != null && options.ratePerSecond() == 0) {
+      settings.putIfAbsent("quorate.s3.put-burst", SUSTAINED_PUT_BURST);
+    }
     if (bucket != null) {
       // Remove the prefix override, because the group's unique key prefix already starts with it.
       settings.remove("quorate.s3.prefix");

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import java.util.List;
 import java.util.SortedMap;
 
 /** A running group of replicas under test. */
@@ -40,10 +41,18 @@ interface ClusterUnderTest extends AutoCloseable {
     return 0;
   }
 
-  /** Returns the JIT compilation time of this process and of the replicas' processes. */
+  /** Returns the JIT compilation time of the replicas in other processes. */
   default long compileMillis() {
-    return JvmUtils.compileMillis();
+    return 0;
   }
+
+  /** Returns the ids of the local processes that run the replicas. */
+  default List<Long> processes() {
+    return List.of();
+  }
+
+  /** See {@link Contender#setWaiting}. */
+  default void setWaiting(boolean waiting) {}
 
   /** Returns the workload driver for the group's state machine. */
   default WorkloadDriver driver(CompareOptions options) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param warmup duration of the load before each measurement
  * @param autoWarmup whether a cold JVM is warmed up to a steady state, rather than for {@code
  *     warmup}
- * @param duration measurement period; the fault is injected halfway through
+ * @param duration measured time of each contender in a round, before the fault
  * @param clients maximum number of outstanding calls
  * @param ratePerSecond calls per second, or 0 for a closed loop
  * @param payloadBytes size of a command
@@ -84,7 +84,7 @@ public record CompareOptions(
     }
   }
 
-  /** The fault that is injected halfway through a run. */
+  /** The fault that is injected at the end of a round. */
   public enum Fault {
     /** The leader stops abruptly, without notifying its peers. */
     KILL_LEADER,
@@ -140,6 +140,10 @@ public record CompareOptions(
     require(!warmup.isNegative(), "--warmup must not be negative");
     require(repeat >= 1, "--repeat must be at least 1, was " + repeat);
     validateCombination(backends, fault, store, mode);
+    require(
+        mode.otherBuild().isEmpty()
+            || (fault != Fault.STALL_DISK && fault != Fault.PARTITION_LEADER),
+        "--fault " + fault.optionValue() + " is not supported for another build. Remove --build");
     boolean noPeers = Collections.disjoint(backends, ContenderRegistry.PEERS);
     require(
         noPeers || deployment.roundTrip().isZero(),

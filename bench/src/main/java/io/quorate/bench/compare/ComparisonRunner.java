@@ -4,14 +4,18 @@ package io.quorate.bench.compare;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 
 /**
  * Runs all contenders under the same load and fault. An initial round warms up the JVM, and its
- * results are discarded. Each measured round reverses the order of the previous one, so that
- * changes in machine performance affect all contenders equally.
+ * results are discarded. Each round starts new groups, so that the rounds are independent samples.
  */
 public final class ComparisonRunner {
 
@@ -23,13 +27,13 @@ public final class ComparisonRunner {
      */
     default void onSweepPoint(String option, String value) {}
 
-    /** Called before each run. Round 0 is the discarded warm-up round. */
-    default void run(String contender, int round, int rounds) {}
+    /** Called before contenders start together. Round 0 is the discarded warm-up round. */
+    default void run(List<String> contenders, int round, int rounds) {}
 
     /** Called when a run enters a new phase. */
     void onPhase(String contender, String what);
 
-    /** Called after each second of load. */
+    /** Called after each turn, and at least once per second of load. */
     void onSecond(String contender, String phase, long remainingSeconds, long callsPerSecond);
   }
 
@@ -50,7 +54,7 @@ public final class ComparisonRunner {
    * The duration of the warm-up round. It is just long enough to load and compile the code that
    * handles the fault.
    */
-  private static final Duration DISCARDED_DURATION = Duration.ofSeconds(1);
+  private static final Duration DISCARDED_DURATION = Duration.ofMillis(300);
 
   private final CompareOptions options;
   private final Progress progress;
@@ -73,57 +77,108 @@ public final class ComparisonRunner {
     this.groups = groups;
   }
 
-  /** Runs all contenders and returns their results in execution order. */
+  /** Runs all contenders and returns their results round by round. */
   public List<RunResult> run() throws InterruptedException {
     return run(OverloadPlan.NONE);
   }
 
   List<RunResult> run(OverloadPlan overload) throws InterruptedException {
     List<RunResult> results = new ArrayList<>();
+    List<List<String>> cohorts = cohorts(overload);
     for (int round = options.hasWarmUpRound() ? 0 : 1; round <= options.repeat(); round++) {
-      for (String contender :
-          round > 0 && round % 2 == 0 ? options.backends().reversed() : options.backends()) {
-        progress.run(contender, round, options.repeat());
-        RunResult result = runOne(contender, round == 0, round == 0 ? OverloadPlan.NONE : overload);
-        // Report a safety violation even if it occurs in the discarded warm-up round.
-        if (round > 0 || !result.verdict().passed()) {
-          results.add(result);
-        }
+      List<RunResult> ofRound = new ArrayList<>();
+      for (List<String> cohort : round > 0 && round % 2 == 0 ? cohorts.reversed() : cohorts) {
+        progress.run(cohort, round, options.repeat());
+        List<String> order = new ArrayList<>(cohort);
+        Collections.rotate(order, 1 - round);
+        ofRound.addAll(runTogether(order, round, overload));
       }
+      ofRound.sort(
+          Comparator.comparingInt(result -> options.backends().indexOf(result.contender())));
+      // Report a safety violation even if it occurs in the discarded warm-up round.
+      if (round == 0) {
+        ofRound.removeIf(result -> result.verdict().passed());
+      }
+      results.addAll(ofRound);
     }
     return results;
   }
 
-  private RunResult runOne(String contender, boolean discarded, OverloadPlan overload)
+  /**
+   * Returns the contenders that take turns with each other. Pauses would distort a load that
+   * follows a schedule, and would refill the PUT limit of S3.
+   */
+  private List<List<String>> cohorts(OverloadPlan overload) {
+    boolean scheduled = options.ratePerSecond() > 0 || !overload.multiples().isEmpty();
+    Map<String, List<String>> cohorts = new LinkedHashMap<>();
+    for (String name : options.backends()) {
+      boolean alone = scheduled || ContenderRegistry.systemOf(name).equals("s3");
+      cohorts.computeIfAbsent(alone ? name : "", unused -> new ArrayList<>()).add(name);
+    }
+    return List.copyOf(cohorts.values());
+  }
+
+  private List<RunResult> runTogether(List<String> cohort, int round, OverloadPlan overload)
       throws InterruptedException {
-    progress.onPhase(contender, "starting");
-    // Collect the garbage from the previous run's history check now. Collecting it during the
+    // Collect the garbage from the previous history check now. Collecting it during the
     // measurement could pause the JVM for longer than a failover takes.
     JvmUtils.collectGarbage();
+    boolean discarded = round == 0;
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
+    Duration duration = discarded ? DISCARDED_DURATION : options.duration();
+    List<BenchmarkRun> runs = new ArrayList<>();
     try (ShutdownGuard guard = new ShutdownGuard()) {
-      BenchmarkRun run =
-          new BenchmarkRun(contender, effective, groups.start(contender, effective), progress);
-      guard.setCleanup(run::stop);
-      run.start();
-      warmUp(run, contender, discarded);
-      return run.measure(
-          discarded ? DISCARDED_DURATION : options.duration(), !cold.contains(contender), overload);
+      try {
+        for (String name : cohort) {
+          progress.onPhase(name, "starting");
+          runs.add(new BenchmarkRun(name, effective, groups.start(name, effective), progress));
+        }
+      } finally {
+        guard.setCleanup(() -> stopAll(runs));
+      }
+      runs.forEach(BenchmarkRun::start);
+      Rotation rotation = new Rotation(runs, new SplittableRandom(options.seed() + round));
+      warmUp(rotation, cohort, discarded);
+      runs.forEach(BenchmarkRun::startMeasuring);
+      rotation.load("measuring", duration);
+      for (BenchmarkRun run : runs) {
+        run.finishMeasuring(duration);
+      }
+      List<RunResult> results = new ArrayList<>();
+      for (BenchmarkRun run : runs) {
+        results.add(
+            run.verify(!cold.containsAll(cohort), discarded ? OverloadPlan.NONE : overload));
+      }
+      return results;
     }
   }
 
-  private void warmUp(BenchmarkRun run, String contender, boolean discarded)
+  private static void stopAll(List<BenchmarkRun> runs) {
+    if (!runs.isEmpty()) {
+      try {
+        runs.getFirst().stop();
+      } finally {
+        stopAll(runs.subList(1, runs.size()));
+      }
+    }
+  }
+
+  private void warmUp(Rotation rotation, List<String> cohort, boolean discarded)
       throws InterruptedException {
     boolean newProcesses = options.mode().layout() == BenchmarkRunConfig.Layout.PROCESS;
-    boolean slow = newProcesses || ContenderRegistry.PEERS.contains(contender);
+    int secondsMax = 0;
+    for (String name : cohort) {
+      boolean slow = newProcesses || !ContenderRegistry.BACKENDS.contains(name);
+      secondsMax += slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX;
+    }
     if (!options.autoWarmup()) {
-      run.warmUp(options.warmup());
+      rotation.load("warming up", options.warmup());
     } else if (!discarded && !newProcesses) {
-      run.warmUpUntilCompilerIdle(options.warmup());
-    } else if (run.warmUpUntilSteady(slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX)) {
-      cold.remove(contender);
+      rotation.warmUpUntilCompilerIdle(options.warmup());
+    } else if (rotation.warmUpUntilSteady(secondsMax)) {
+      cold.removeAll(cohort);
     } else {
-      cold.add(contender);
+      cold.addAll(cohort);
     }
   }
 }

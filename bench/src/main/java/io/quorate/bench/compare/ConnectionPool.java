@@ -41,6 +41,11 @@ public final class ConnectionPool implements LoadClient {
   }
 
   @Override
+  public CompletableFuture<?> writeInOrder(byte[] command) {
+    return connections.getFirst().writeInOrder(command);
+  }
+
+  @Override
   public CompletableFuture<byte[]> read(int client, byte[] query) {
     return connectionOf(client).read(client / connections.size(), query);
   }

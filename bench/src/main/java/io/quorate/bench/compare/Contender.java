@@ -24,6 +24,15 @@ public interface Contender {
   /** Throws {@link RunFailedException} if the external program is missing. */
   default void checkInstalled() {}
 
+  /**
+   * Reports whether another contender has its turn, during which polling threads must sleep.
+   *
+   * @return true if the contender has such threads, so that its other processes need this call too
+   */
+  default boolean setWaiting(boolean waiting) {
+    return false;
+  }
+
   /** Describes the contender's configuration for the report. */
   ContenderDescription describe(ClusterUnderTestConfig setup);
 

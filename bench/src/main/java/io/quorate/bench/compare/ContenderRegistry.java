@@ -5,6 +5,8 @@ package io.quorate.bench.compare;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.StartException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -32,9 +34,31 @@ public final class ContenderRegistry {
    */
   private static final Map<String, Contender> LOADED = new ConcurrentHashMap<>();
 
+  private static final String OTHER_BUILD = "@other";
   private static final int START_ATTEMPTS = 3;
 
   private ContenderRegistry() {}
+
+  /**
+   * Gives each contender a unique name, such as {@code raft}, {@code raft@2} or {@code raft@other}.
+   */
+  public static List<String> names(List<String> backends, List<String> peers, boolean otherBuild) {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < backends.size(); i++) {
+      int number = Collections.frequency(backends.subList(0, i + 1), backends.get(i));
+      names.add(backends.get(i) + (number == 1 ? "" : "@" + number));
+    }
+    if (otherBuild) {
+      backends.stream().distinct().forEach(backend -> names.add(backend + OTHER_BUILD));
+    }
+    peers.stream().distinct().forEach(names::add);
+    return names;
+  }
+
+  /** Returns the backend or peer that a contender runs. */
+  static String systemOf(String name) {
+    return name.replaceFirst("@.*", "");
+  }
 
   /**
    * Validates the backend settings and checks access to the bucket before any replica is started.
@@ -45,8 +69,8 @@ public final class ContenderRegistry {
     for (String name : options.backends()) {
       if (BACKENDS.contains(name) && options.deployment().runningGroup() == null) {
         new QuorateContender(name).check(options);
-      } else if (name.equals(ETCD)) {
-        named(name).checkInstalled();
+      } else if (name.equals(ETCD) || name.endsWith(OTHER_BUILD)) {
+        named(name, options.mode()).checkInstalled();
       }
     }
     if (options.store().url() != null && options.backends().contains("s3")) {
@@ -60,9 +84,12 @@ public final class ContenderRegistry {
    * @throws RunFailedException if the jars of a third-party library are missing; the message names
    *     the expected directory
    */
-  static Contender named(String name) {
+  static Contender named(String name, BenchmarkRunConfig mode) {
+    if (name.endsWith(OTHER_BUILD)) {
+      return new OtherBuild(mode.otherBuild());
+    }
     return LOADED.computeIfAbsent(
-        name,
+        systemOf(name),
         each ->
             PEERS.contains(each) ? ThirdPartyClassLoader.load(each) : new QuorateContender(each));
   }

@@ -3,8 +3,12 @@
 package io.quorate.bench.compare;
 
 import io.quorate.api.statemachine.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -15,11 +19,18 @@ import java.util.stream.Stream;
  * Function<RandomGenerator, byte[]>}, so it needs no dependency on this module.
  *
  * @param queriesClass the query generator, or an empty string if there are no reads
+ * @param setupClass the commands that create the initial state, or an empty string
  * @param jars the class path of these classes
  */
 public record CustomWorkloadSpec(
-    String machineClass, String commandsClass, String queriesClass, String jars) {
+    String machineClass,
+    String commandsClass,
+    String queriesClass,
+    String setupClass,
+    String jars) {
   private static final int SIZE_SAMPLES = 100;
+  private static final int SETUP_IN_FLIGHT_MAX = 1024;
+  private static final int SETUP_BYTES_IN_FLIGHT_MAX = 4 << 20;
 
   /**
    * Checks that all classes can be loaded.
@@ -29,6 +40,9 @@ public record CustomWorkloadSpec(
   public CustomWorkloadSpec {
     UserClassResolver.load("--machine", machineClass, StateMachine.class, jars);
     UserClassResolver.load("--commands", commandsClass, Function.class, jars);
+    if (!setupClass.isEmpty()) {
+      UserClassResolver.load("--setup", setupClass, Iterable.class, jars);
+    }
     if (!queriesClass.isEmpty()) {
       UserClassResolver.load("--queries", queriesClass, Function.class, jars);
     }
@@ -45,6 +59,34 @@ public record CustomWorkloadSpec(
         bytes / SIZE_SAMPLES,
         BenchmarkStateMachine.COMMAND_BYTES,
         CompareOptions.PAYLOAD_BYTES_MAX);
+  }
+
+  /** Applies the setup commands in order, and fails if one of them does. */
+  void setUp(LoadClient target) {
+    if (setupClass.isEmpty()) {
+      return;
+    }
+    Iterable<?> commands = UserClassResolver.create("--setup", setupClass, Iterable.class, jars);
+    List<CompletableFuture<?>> sent = new ArrayList<>();
+    long bytes = 0;
+    try {
+      for (Object element : commands) {
+        if (!(element instanceof byte[] command)) {
+          throw new IllegalArgumentException("it must implement Iterable<byte[]>, without nulls");
+        }
+        sent.add(target.writeInOrder(command));
+        bytes += command.length;
+        if (sent.size() == SETUP_IN_FLIGHT_MAX || bytes >= SETUP_BYTES_IN_FLIGHT_MAX) {
+          sent.forEach(CompletableFuture::join);
+          sent.clear();
+          bytes = 0;
+        }
+      }
+      sent.forEach(CompletableFuture::join);
+    } catch (RuntimeException | LinkageError e) {
+      Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+      throw new RunFailedException("--setup: " + setupClass + " failed: " + cause, e);
+    }
   }
 
   StateMachine newMachine() {

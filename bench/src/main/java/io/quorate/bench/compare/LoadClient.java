@@ -45,4 +45,9 @@ public interface LoadClient extends AutoCloseable {
   /** Fails outstanding calls and releases resources. */
   @Override
   void close();
+
+  /** Sends a command that takes effect after those of earlier calls to this method. */
+  default CompletableFuture<?> writeInOrder(byte[] command) {
+    return CompletableFuture.completedFuture(writeAndWait(0, command));
+  }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.error.ConsensusException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,18 +37,21 @@ final class LoadGenerator {
    */
   private static final long ERROR_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
+
   private final CompareOptions options;
   private final LoadClient target;
   private final WorkloadDriver driver;
   private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final List<Client> clients = new ArrayList<>();
-  private final CountDownLatch clientsStopped;
+  private volatile CountDownLatch clientsStopped = new CountDownLatch(0);
   private final @Nullable ScheduledExecutorService timer;
   private final ConcurrentHistogram latencies =
       new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(2), 3);
   private final LongAdder answered = new LongAdder();
   private final LongAdder measured = new LongAdder();
   private final LongAdder indeterminate = new LongAdder();
+  private final LongAdder rejected = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final ThroughputRecorder throughput;
   private final AtomicLong lastResponseNanos = new AtomicLong();
@@ -57,15 +61,15 @@ final class LoadGenerator {
   private volatile @Nullable RuntimeException fatalError;
   private volatile boolean measuring;
   private volatile boolean trackingGap;
-  private volatile boolean stopping;
+  private volatile boolean stopping = true;
+  private boolean stopped; // Guarded by this.
   private volatile long answeredAtFault = -1;
 
   LoadGenerator(CompareOptions options, LoadClient target, WorkloadDriver driver) {
     this.driver = driver;
     this.options = options;
     this.target = target;
-    this.clientsStopped = new CountDownLatch(options.clients());
-    this.throughput = new ThroughputRecorder(options.duration());
+    this.throughput = new ThroughputRecorder(options.duration().multipliedBy(2));
     this.timer =
         options.ratePerSecond() == 0
             ? null
@@ -73,14 +77,29 @@ final class LoadGenerator {
                 task -> Thread.ofPlatform().name("load-timer").daemon().unstarted(task));
   }
 
-  /** Opens the connection to the system under test and sends the first call of each client. */
-  void start() {
+  /** Opens the connection to the system under test. */
+  void open() {
     target.open(options.clients());
     SplittableRandom random = new SplittableRandom(options.seed());
     for (int i = 0; i < options.clients(); i++) {
       clients.add(new Client(i, random.split()));
     }
+    throughput.pause(System.nanoTime());
+  }
+
+  boolean isRunning() {
+    return !stopping;
+  }
+
+  /** Lets each caller send calls until {@link #drain} or {@link #stop}. */
+  synchronized void resume() {
+    if (stopped) {
+      throw new RunFailedException("the comparison was interrupted");
+    }
+    clientsStopped = new CountDownLatch(options.clients());
+    stopping = false;
     startedNanos = System.nanoTime();
+    throughput.resume(startedNanos);
     lastResponseNanos.set(startedNanos);
     for (Client client : clients) {
       if (options.mode().callers() == BenchmarkRunConfig.CallerMode.BLOCKING) {
@@ -88,6 +107,33 @@ final class LoadGenerator {
       } else {
         client.scheduleNextCall();
       }
+    }
+  }
+
+  /** Waits for the calls in flight, and sends no more. */
+  void drain() throws InterruptedException {
+    stopping = true;
+    if (!clientsStopped.await(DRAIN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+      throw new RunFailedException(
+          "a call got no response within "
+              + DRAIN_TIMEOUT.toSeconds()
+              + " s, although there was no fault");
+    }
+  }
+
+  /** Excludes the time from the given instant until {@link #resume} from the measurement. */
+  void stopClock(long nanos) {
+    throughput.pause(nanos);
+  }
+
+  long measuredNanos() {
+    return throughput.elapsedNanos(System.nanoTime());
+  }
+
+  /** Keeps the latencies so far apart from those during the fault. */
+  void endNormalOperation() {
+    if (options.fault() != CompareOptions.Fault.NONE) {
+      latenciesBeforeFault = latencies.copy();
     }
   }
 
@@ -101,7 +147,6 @@ final class LoadGenerator {
 
   /** Starts tracking the longest time without a response. */
   void startGapTracking() {
-    latenciesBeforeFault = latencies.copy();
     long now = System.nanoTime();
     throughput.recordFault(now);
     lastResponseNanos.set(now);
@@ -128,7 +173,10 @@ final class LoadGenerator {
    * recorded as incomplete.
    */
   void stop(Duration timeout) throws InterruptedException {
-    stopping = true;
+    synchronized (this) {
+      stopped = true;
+      stopping = true;
+    }
     if (!clientsStopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       // Calls that are still in flight are treated as indeterminate by the history check.
       recordResponse(System.nanoTime());
@@ -139,9 +187,8 @@ final class LoadGenerator {
     }
   }
 
-  /** Stops the workload and checks the recorded history. */
-  HistoryValidationResult stopAndVerify(ClusterUnderTest group) throws InterruptedException {
-    stop(Duration.ofSeconds(60));
+  /** Checks the recorded history. Must be called after {@link #stop}. */
+  HistoryValidationResult verify(ClusterUnderTest group) {
     check();
     if (answered() == 0 && !firstError().isEmpty()) {
       throw new RunFailedException("all calls failed. The first error was: " + firstError());
@@ -183,6 +230,7 @@ final class LoadGenerator {
         latenciesBeforeFault,
         indeterminate.sum(),
         refused.sum(),
+        rejected.sum(),
         longestGapNanos.get(),
         timeline,
         clients.stream().mapToLong(client -> client.total).sum(),
@@ -193,6 +241,12 @@ final class LoadGenerator {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return cause instanceof ConsensusException refusal
         && refusal.outcome() == ConsensusException.Outcome.NOT_APPLIED;
+  }
+
+  /** Compares class names, because another build has its own copy of the class. */
+  static boolean isRejection(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause != null && cause.getClass().getName().equals(CommandRejected.class.getName());
   }
 
   private void recordResponse(long now) {
@@ -284,8 +338,12 @@ final class LoadGenerator {
       try {
         onSuccess(due, read ? target.read(id, request).join() : target.writeAndWait(id, request));
       } catch (CompletionException e) {
-        onFailure(e);
-        LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
+        if (isExpected(e)) {
+          onRejection(due);
+        } else {
+          onFailure(e);
+          LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
+        }
       }
     }
 
@@ -315,6 +373,9 @@ final class LoadGenerator {
         if (failure == null) {
           onSuccess(due, result);
           scheduleNextCall();
+        } else if (isExpected(failure)) {
+          onRejection(due);
+          scheduleNextCall();
         } else {
           onFailure(failure);
           CompletableFuture.delayedExecutor(
@@ -334,6 +395,22 @@ final class LoadGenerator {
     private void onSuccess(long due, byte[] result) {
       long now = System.nanoTime();
       calls.end(now, driver.onResult(key, read, result));
+      recordCompletion(due, now);
+    }
+
+    /** The built-in state machines never reject the benchmark's commands. */
+    private boolean isExpected(Throwable failure) {
+      return options.customMachine() != null && isRejection(failure);
+    }
+
+    private void onRejection(long due) {
+      long now = System.nanoTime();
+      calls.fail(now, /* notApplied= */ false); // There is no result for the history check.
+      rejected.add(measuring ? 1 : 0);
+      recordCompletion(due, now);
+    }
+
+    private void recordCompletion(long due, long now) {
       answered.increment();
       recordResponse(now);
       if (measuring) {

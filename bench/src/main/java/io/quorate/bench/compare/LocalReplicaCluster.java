@@ -80,7 +80,7 @@ final class LocalReplicaCluster implements ClusterUnderTest {
   /** Starts the replicas without waiting for a leader. */
   static ClusterUnderTest start(String name, CompareOptions options) {
     try {
-      Contender contender = ContenderRegistry.named(name);
+      Contender contender = ContenderRegistry.named(name, options.mode());
       ClusterResources resources = new ClusterResources(options);
       try {
         return new LocalReplicaCluster(
@@ -124,8 +124,23 @@ final class LocalReplicaCluster implements ClusterUnderTest {
 
   @Override
   public long compileMillis() {
-    return JvmUtils.compileMillis()
-        + replicas.values().stream().mapToLong(Replica::compileMillis).sum();
+    return replicas.values().stream().mapToLong(Replica::compileMillis).sum();
+  }
+
+  @Override
+  public List<Long> processes() {
+    return replicas.values().stream().map(Replica::processId).distinct().toList();
+  }
+
+  @Override
+  public void setWaiting(boolean waiting) {
+    if (contender.setWaiting(waiting)) {
+      for (Replica replica : replicas.values()) {
+        if (replica instanceof ProcessReplica process) {
+          process.setWaiting(waiting);
+        }
+      }
+    }
   }
 
   @Override

@@ -78,7 +78,7 @@ final class OpenLoop {
 
     private synchronized void complete(long latencyNanos, @Nullable Throwable failure) {
       completed++;
-      if (failure == null) {
+      if (failure == null || LoadGenerator.isRejection(failure)) {
         latencies.recordValue(Math.max(0, latencyNanos));
       } else if (LoadGenerator.isNotApplied(failure)) {
         refused++;

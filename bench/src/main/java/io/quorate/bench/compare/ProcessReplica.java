@@ -283,4 +283,13 @@ final class ProcessReplica implements Replica {
       throw new RunFailedException(name + " is not responding. See " + log, e);
     }
   }
+
+  @Override
+  public long processId() {
+    return process.pid();
+  }
+
+  void setWaiting(boolean waiting) {
+    var unused = request(waiting ? ReplicaMain.WAIT : ReplicaMain.PROCEED, TIMEOUT_SECONDS);
+  }
 }

@@ -9,6 +9,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.GroupConfig;
@@ -107,12 +108,17 @@ final class QuorateContender implements Contender {
   public Replica start(ClusterUnderTestConfig setup, int node) {
     StallableDisk disk = new StallableDisk();
     CustomWorkloadSpec custom = setup.customMachine();
+    QuorateConfig config = config(setup, node, setup.dialPorts().get(node - 1));
+    StateMachine machine = custom == null ? setup.machine() : custom.newMachine();
+    // The wrappers implement interfaces that differ between builds.
     return new LocalReplica(
-        QuorateNode.start(
-            config(setup, node, setup.dialPorts().get(node - 1)),
-            custom == null ? setup.machine() : custom.newMachine(),
-            disk::wrap,
-            network -> setup.isProxied() ? new ProxiedNetwork(network) : network),
+        setup.mode().otherBuild().isEmpty()
+            ? QuorateNode.start(
+                config,
+                machine,
+                disk::wrap,
+                network -> setup.isProxied() ? new ProxiedNetwork(network) : network)
+            : QuorateNode.start(config, machine),
         disk,
         custom != null);
   }

@@ -80,6 +80,11 @@ final class QuorateLoadClient implements LoadClient {
   }
 
   @Override
+  public CompletableFuture<?> writeInOrder(byte[] command) {
+    return log.submit(command);
+  }
+
+  @Override
   public CompletableFuture<byte[]> read(int client, byte[] query) {
     return log.read(query, reads);
   }

@@ -57,6 +57,11 @@ public interface Replica {
    */
   default void check() {}
 
+  /** Returns the id of the replica's process. */
+  default long processId() {
+    return ProcessHandle.current().pid();
+  }
+
   /** Returns the JIT compilation time of the replica's process, or 0 for an in-process replica. */
   default long compileMillis() {
     return 0;

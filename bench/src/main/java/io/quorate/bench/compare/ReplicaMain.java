@@ -25,6 +25,8 @@ public final class ReplicaMain {
   static final String COMPILE_TIME = "compile-time";
   static final String STALL_DISK = "stall-disk";
   static final String RESUME_DISK = "free-disk";
+  static final String WAIT = "wait";
+  static final String PROCEED = "proceed";
   private static final String DONE = "done";
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -50,7 +52,8 @@ public final class ReplicaMain {
           node,
           setup.contender(),
           ProcessHandle.current().pid());
-      serve(ContenderRegistry.named(setup.contender()).start(setup, node), responses);
+      Contender contender = ContenderRegistry.named(setup.contender(), setup.mode());
+      serve(contender, contender.start(setup, node), responses);
       status = 0;
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);
@@ -62,22 +65,25 @@ public final class ReplicaMain {
     }
   }
 
-  private static void serve(Replica replica, PrintStream responses) throws IOException {
+  private static void serve(Contender contender, Replica replica, PrintStream responses)
+      throws IOException {
     BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       int blank = line.indexOf(' ');
-      String answer = handleRequest(replica, line.substring(blank + 1));
+      String answer = handleRequest(contender, replica, line.substring(blank + 1));
       responses.println(RESPONSE_PREFIX + line.substring(0, blank) + " " + answer);
       responses.flush();
     }
   }
 
-  private static String handleRequest(Replica replica, String request) throws IOException {
+  private static String handleRequest(Contender contender, Replica replica, String request)
+      throws IOException {
     replica.check();
     return switch (request) {
       case CLIENT_STATS -> Base64.getEncoder().encodeToString(replica.clientStats());
       case COMPILE_TIME -> Long.toString(JvmUtils.compileMillis());
+      case WAIT, PROCEED -> String.valueOf(contender.setWaiting(request.equals(WAIT)));
       case STALL_DISK -> {
         replica.stallDisk();
         yield DONE;

@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 
 /**
  * Resource usage during the measurement period. Disk and loopback values cover the whole machine.
@@ -23,6 +24,7 @@ import java.util.function.LongSupplier;
  * @param loopbackBytes total size of those packets
  * @param allocatedBytes heap allocation by all threads of this process; empty if the replicas run
  *     in separate processes
+ * @param compilerShare time that the JIT compilers worked before the fault, per measured time
  */
 public record ResourceUsage(
     long cpuNanos,
@@ -31,7 +33,8 @@ public record ResourceUsage(
     OptionalLong diskFlushes,
     OptionalLong loopbackPackets,
     OptionalLong loopbackBytes,
-    OptionalLong allocatedBytes) {
+    OptionalLong allocatedBytes,
+    double compilerShare) {
 
   /** Returns the CPU time that this process has used, or 0 if the JVM does not report it. */
   public static long processCpuNanos() {
@@ -41,72 +44,101 @@ public record ResourceUsage(
         : 0;
   }
 
-  /** Measures resource usage since its creation. Not thread-safe. */
+  /** Adds up the resource usage of a group's turns. Not thread-safe. */
   static final class Meter {
     private static final long NANOS_PER_TICK = 10_000_000;
 
-    private final LongSupplier replicas;
-    private final boolean inProcess;
-    private final long cpuNanosBefore;
-    private final BlockDeviceStats device;
-    private final BlockDeviceStats.Counts deviceBefore;
-    private final LoopbackTrafficStats loopbackBefore;
-    private final long busyBefore;
-    private final long allocatedBefore;
-    private final long startNanos = System.nanoTime();
-
-    /**
-     * Starts measuring.
-     *
-     * @param replicas supplies the CPU time of the replicas' processes, including those that have
-     *     exited
-     * @param inProcess whether the replicas run in this process
-     * @param files a directory on the disk that they write to
-     */
-    Meter(LongSupplier replicas, boolean inProcess, Path files) {
-      this.replicas = replicas;
-      this.inProcess = inProcess;
-      device = BlockDeviceStats.forDirectory(files);
-      deviceBefore = device.readCounts();
-      loopbackBefore = LoopbackTrafficStats.now();
-      cpuNanosBefore = cpuNanos();
-      busyBefore = busyNanos();
-      allocatedBefore = allocated();
+    private enum Counter {
+      TIME,
+      CPU,
+      BUSY,
+      COMPILER,
+      DISK_BYTES,
+      FLUSHES,
+      PACKETS,
+      BYTES,
+      ALLOCATED
     }
 
-    ResourceUsage read() {
-      long cpu = cpuNanos() - cpuNanosBefore;
-      long busy = busyNanos();
+    private final ClusterUnderTest group;
+    private final BlockDeviceStats device;
+    private final Map<Counter, Long> totals = new EnumMap<>(Counter.class);
+
+    /** The values at the start of the current turn. Empty between turns. */
+    private Map<Counter, Long> started = Map.of();
+
+    /** Creates a stopped meter. {@code files} is a directory on the disk of the replicas. */
+    Meter(ClusterUnderTest group, Path files) {
+      this.group = group;
+      device = BlockDeviceStats.forDirectory(files);
+    }
+
+    void start() {
+      started = sample();
+    }
+
+    void stop() {
+      update();
+      started = Map.of();
+    }
+
+    void reset() {
+      update();
+      totals.clear();
+    }
+
+    double compilerShare() {
+      update();
+      return total(Counter.COMPILER).orElse(0) * 1e6 / total(Counter.TIME).orElse(1);
+    }
+
+    ResourceUsage read(double compilerShare) {
+      long cpu = total(Counter.CPU).orElse(0);
       double capacity =
-          (double) (System.nanoTime() - startNanos) * Runtime.getRuntime().availableProcessors();
-      OptionalDouble others =
-          busy < 0 || busyBefore < 0
-              ? OptionalDouble.empty()
-              : OptionalDouble.of(
-                  Math.clamp((busy - busyBefore - cpu) / Math.max(1, capacity), 0, 1));
-      BlockDeviceStats.Counts deviceNow = device.readCounts();
-      LoopbackTrafficStats loopbackNow = LoopbackTrafficStats.now();
-      long bytes = allocated();
-      OptionalLong allocated =
-          bytes < 0 || !inProcess ? OptionalLong.empty() : OptionalLong.of(bytes - allocatedBefore);
+          (double) total(Counter.TIME).orElse(1) * Runtime.getRuntime().availableProcessors();
       return new ResourceUsage(
           cpu,
-          others,
-          difference(deviceNow.writtenBytes(), deviceBefore.writtenBytes()),
-          difference(deviceNow.flushes(), deviceBefore.flushes()),
-          difference(loopbackNow.packets(), loopbackBefore.packets()),
-          difference(loopbackNow.bytes(), loopbackBefore.bytes()),
-          allocated);
+          total(Counter.BUSY).stream()
+              .mapToDouble(busy -> Math.clamp((busy - cpu) / capacity, 0, 1))
+              .findAny(),
+          total(Counter.DISK_BYTES),
+          total(Counter.FLUSHES),
+          total(Counter.PACKETS),
+          total(Counter.BYTES),
+          total(Counter.ALLOCATED),
+          compilerShare);
     }
 
-    private static OptionalLong difference(OptionalLong now, OptionalLong before) {
-      return now.isPresent() && before.isPresent()
-          ? OptionalLong.of(now.getAsLong() - before.getAsLong())
-          : OptionalLong.empty();
+    private OptionalLong total(Counter counter) {
+      Long total = totals.get(counter);
+      return total == null ? OptionalLong.empty() : OptionalLong.of(total);
     }
 
-    private long cpuNanos() {
-      return processCpuNanos() + replicas.getAsLong();
+    private void update() {
+      if (!started.isEmpty()) {
+        Map<Counter, Long> now = sample();
+        started.forEach(
+            (key, old) -> totals.merge(key, now.getOrDefault(key, old) - old, Long::sum));
+        started = now;
+      }
+    }
+
+    /** Reads the counters that are available. */
+    private Map<Counter, Long> sample() {
+      Map<Counter, Long> values = new EnumMap<>(Counter.class);
+      BlockDeviceStats.Counts disk = device.readCounts();
+      LoopbackTrafficStats loopback = LoopbackTrafficStats.now();
+      values.put(Counter.DISK_BYTES, disk.writtenBytes().orElse(-1));
+      values.put(Counter.FLUSHES, disk.flushes().orElse(-1));
+      values.put(Counter.PACKETS, loopback.packets().orElse(-1));
+      values.put(Counter.BYTES, loopback.bytes().orElse(-1));
+      values.put(Counter.COMPILER, JvmUtils.compileMillis() + group.compileMillis());
+      values.put(Counter.CPU, processCpuNanos() + group.cpuNanos());
+      values.put(Counter.BUSY, busyNanos());
+      values.put(Counter.ALLOCATED, group.isInProcess() ? allocated() : -1);
+      values.values().removeIf(value -> value < 0);
+      values.put(Counter.TIME, System.nanoTime());
+      return values;
     }
 
     private static long allocated() {

@@ -171,6 +171,11 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     }
 
     @Override
+    public boolean setWaiting(boolean waiting) {
+      return peer.setWaiting(waiting);
+    }
+
+    @Override
     public int extraPorts() {
       return peer.extraPorts();
     }

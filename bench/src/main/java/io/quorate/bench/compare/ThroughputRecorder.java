@@ -23,6 +23,9 @@ final class ThroughputRecorder {
   private volatile long faultNanos;
   private volatile boolean hasFault;
 
+  /** The elapsed time at which the clock was paused, or -1 while it runs. */
+  private volatile long pausedAtNanos = -1;
+
   /**
    * Creates a recorder that covers the measurement period plus {@link #EXTRA_NANOS}. Later
    * responses are ignored.
@@ -34,6 +37,21 @@ final class ThroughputRecorder {
 
   void start(long now) {
     startNanos = now;
+    pausedAtNanos = Math.min(pausedAtNanos, 0);
+  }
+
+  void pause(long now) {
+    pausedAtNanos = Math.max(0, elapsedNanos(now));
+  }
+
+  void resume(long now) {
+    startNanos = now - elapsedNanos(now);
+    pausedAtNanos = -1;
+  }
+
+  /** Returns the time since {@link #start}, without the pauses. */
+  long elapsedNanos(long now) {
+    return pausedAtNanos < 0 ? now - startNanos : pausedAtNanos;
   }
 
   void recordFault(long now) {
@@ -50,7 +68,7 @@ final class ThroughputRecorder {
 
   /** Returns the response counts of all intervals that have ended by {@code now}. */
   ThroughputTimeline timelineUntil(long now) {
-    long whole = Math.min(responses.length(), (now - startNanos) / INTERVAL_NANOS);
+    long whole = Math.min(responses.length(), elapsedNanos(now) / INTERVAL_NANOS);
     List<Long> counts = new ArrayList<>();
     for (int i = 0; i < whole; i++) {
       counts.add(responses.get(i));

@@ -23,13 +23,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json the content of {@code results.json}
  * @param page the content of {@code report.html}
+ * @param markdown the content of {@code summary.md}
  * @param summary the terminal table of the main metrics, ending with a newline
  * @param table the terminal table of all metrics, ending with a newline
  * @param advice the notes and recommendation that follow either table
  * @param problems descriptions of the failures, if any
  */
 public record ComparisonReport(
-    String json, String page, String summary, String table, String advice, List<String> problems) {
+    String json,
+    String page,
+    String markdown,
+    String summary,
+    String table,
+    String advice,
+    List<String> problems) {
   /** Makes an immutable copy of the list. */
   public ComparisonReport {
     problems = List.copyOf(problems);
@@ -60,11 +67,15 @@ public record ComparisonReport(
     return render(results.root(), baseline);
   }
 
-  /** Returns a copy of this report that also has the fault matrix. */
-  public ComparisonReport with(FaultMatrix matrix, @Nullable SavedResults baseline)
+  /** Returns a copy of this report that also has the command line and the fault matrix. */
+  public ComparisonReport with(
+      List<String> arguments, @Nullable FaultMatrix matrix, @Nullable SavedResults baseline)
       throws IOException {
     ObjectNode root = (ObjectNode) ResultsJson.parse(json);
-    root.set(FaultMatrixSection.FIELD, FaultMatrixSection.toJson(matrix));
+    arguments.forEach(root.putArray("arguments")::add);
+    if (matrix != null) {
+      root.set(FaultMatrixSection.FIELD, FaultMatrixSection.toJson(matrix));
+    }
     return render(root, baseline);
   }
 
@@ -87,6 +98,7 @@ public record ComparisonReport(
     return new ComparisonReport(
         ResultsJson.write(root),
         HtmlReport.render(root, changes),
+        MarkdownSummary.render(root, problems),
         ComparisonTable.render(root, false) + suffix + matrixText(root, false),
         ComparisonTable.render(root, true) + suffix + matrixText(root, true),
         advice(root),
@@ -95,7 +107,15 @@ public record ComparisonReport(
 
   private static String matrixText(JsonNode root, boolean verbose) {
     JsonNode matrix = root.get(FaultMatrixSection.FIELD);
-    return matrix == null ? "" : "\n" + new FaultMatrixSection(matrix).text(verbose);
+    if (matrix == null) {
+      return "";
+    }
+    var section = new FaultMatrixSection(matrix);
+    String text =
+        verbose
+            ? section.text(true)
+            : section.title() + "\n" + ComparisonTable.formatTable(section.longPauses(false));
+    return "\n" + text + FaultMatrixSection.CAVEAT + "\n";
   }
 
   private static String advice(JsonNode root) {
@@ -130,13 +150,14 @@ public record ComparisonReport(
   }
 
   /**
-   * Writes {@code report.html}, {@code results.json} and the raw latency histogram of each run, as
-   * {@code <contender>-<run>.hgrm}.
+   * Writes {@code report.html}, {@code summary.md}, {@code results.json} and the raw latency
+   * histogram of each run, as {@code <contender>-<run>.hgrm}.
    */
   public void write(Path directory, List<ParameterSweepResult> runs) throws IOException {
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("results.json"), json);
     Files.writeString(directory.resolve("report.html"), page);
+    Files.writeString(directory.resolve("summary.md"), markdown);
     for (int i = 0; i < runs.size(); i++) {
       ParameterSweepResult run = runs.get(i);
       Path file = directory.resolve(run.measured().contender() + "-" + (i + 1) + ".hgrm");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.TextTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -33,23 +34,44 @@ final class ComparisonTable {
             .forEach(point -> text.append('\n').append(allMetrics(root, point.asText())));
       }
     } else {
-      text.append(verbose ? allMetrics(root, "") : mainMetrics(root));
+      text.append(verbose ? allMetrics(root, "") : formatTable(mainMetrics(root, "")));
     }
-    int rounds = root.at("/options/repeat").asInt();
-    if (rounds > 1) {
-      text.append("Means of ").append(rounds).append(" rounds ± 95% confidence interval.\n");
-    }
+    text.append(describeError(root)).append('\n');
     RunWarnings.formatAll(root).forEach(sentence -> text.append(sentence).append('\n'));
     return text.toString();
   }
 
-  private static String mainMetrics(JsonNode root) {
-    JsonNode table = root.get("table");
+  static String describeError(JsonNode root) {
+    int rounds = root.at("/options/repeat").asInt();
+    return rounds > 1
+        ? "Means of " + rounds + " rounds, with 95% confidence intervals."
+        : "Only one round was run, so the margin of error is unknown.";
+  }
+
+  /** Returns the throughput ratios, which are more precise than the throughputs themselves. */
+  static Optional<Line> ratios(List<JsonNode> rows) {
+    return rows.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            line(
+                "throughput relative to " + rows.getFirst().get("contender").asText(),
+                rows,
+                row -> row.has("ratio") ? MeanEstimate.read(row.get("ratio")).format("") : "-"));
+  }
+
+  static Line tolerance(JsonNode root, List<JsonNode> rows) {
+    return line(FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(root, row));
+  }
+
+  static List<Line> mainMetrics(JsonNode root, String point) {
+    List<JsonNode> table = RunAggregator.rowsAt(root, point);
     List<Line> lines = new ArrayList<>();
     lines.add(line("", table, row -> row.get("contender").textValue()));
+    ratios(table).ifPresent(lines::add);
     for (Metric metric : Metric.summary(root)) {
       lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
     }
+    lines.add(tolerance(root, table));
     lines.add(
         line(
             "history check",
@@ -58,7 +80,7 @@ final class ComparisonTable {
                 RunAggregator.isReference(row)
                     ? SKIPPED
                     : row.at("/history/good").booleanValue() ? "passed" : "FAILED"));
-    return formatTable(lines);
+    return lines;
   }
 
   private static String allMetrics(JsonNode root, String point) {
@@ -70,6 +92,8 @@ final class ComparisonTable {
             table,
             row -> row.get("contender").textValue()));
     lines.add(line("durability", table, row -> row.get("durability").textValue()));
+    lines.add(tolerance(root, table));
+    ratios(table).ifPresent(lines::add);
     for (Metric metric : Metric.ALL) {
       if (anyHas(table, metric.key())) {
         lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
@@ -93,8 +117,13 @@ final class ComparisonTable {
     List<Line> lines = new ArrayList<>();
     lines.add(
         new Line(
-            root.at("/sweep/option").textValue(),
+            ReportNumberFormatter.sweptName(root),
             RunAggregator.names(RunAggregator.rowsAt(root, root.at("/sweep/points/0").asText()))));
+    for (JsonNode point : root.at("/sweep/points")) {
+      List<JsonNode> rows = RunAggregator.rowsAt(root, point.asText());
+      Stream.concat(ratios(rows).stream(), Stream.of(tolerance(root, rows)))
+          .forEach(line -> lines.add(new Line(point.asText() + ": " + line.title, line.cells)));
+    }
     for (Metric metric : Metric.ofSweep(root)) {
       for (JsonNode point : root.at("/sweep/points")) {
         lines.add(
@@ -122,12 +151,7 @@ final class ComparisonTable {
   /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
   static String formatCell(JsonNode row, Metric metric) {
     JsonNode of = row.get("figures").get(metric.key());
-    return of == null
-        ? "-"
-        : (ReportNumberFormatter.withUnit(of.get("mean"), metric.unit())
-                + " "
-                + ReportNumberFormatter.formatMarginOfError(of))
-            .strip();
+    return of == null ? "-" : metric.estimate(of).format(metric.unit());
   }
 
   private static String formatCount(JsonNode row, String field) {

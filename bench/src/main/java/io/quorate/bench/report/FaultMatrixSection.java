@@ -17,6 +17,16 @@ public final class FaultMatrixSection {
   /** The field of {@code results.json}. */
   static final String FIELD = "faultMatrix";
 
+  static final String CAVEAT =
+      "A measured failover takes longer, because the simulation has one caller and almost no CPU"
+          + " cost.";
+
+  /** The shortest pause that a summary shows. */
+  private static final int PAUSE_MILLIS_MIN = 500;
+
+  /** A backend is clearly worse than another if its median pause is this many times as long. */
+  private static final int WORSE_FACTOR = 2;
+
   private static final String COUNTS_TITLE =
       "Simulated work per command, without batching, on three replicas";
 
@@ -81,6 +91,70 @@ public final class FaultMatrixSection {
     return String.join("\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(counts()));
   }
 
+  /** Returns a table of the faults that cause a noticeable pause. */
+  List<ComparisonTable.Line> longPauses(boolean described) {
+    List<ComparisonTable.Line> lines =
+        new ArrayList<>(List.of(new ComparisonTable.Line("", backends())));
+    for (JsonNode row : matrix.get("rows")) {
+      if (backends().stream().anyMatch(name -> median(row, name) >= PAUSE_MILLIS_MIN)) {
+        lines.add(
+            new ComparisonTable.Line(
+                row.get("fault").asText()
+                    + (described ? ": " + row.get("description").asText() : ""),
+                row.get("cells").valueStream().map(FaultMatrixSection::formatCell).toList()));
+      }
+    }
+    return lines;
+  }
+
+  /**
+   * Names the faults in which one contender is clearly worse, and those that have no such fault.
+   */
+  List<String> recommend(List<String> contenders) {
+    List<String> names = backends().stream().filter(contenders::contains).toList();
+    List<String> robust = new ArrayList<>(names);
+    List<String> sentences = new ArrayList<>();
+    for (JsonNode row : matrix.get("rows")) {
+      long best = names.stream().mapToLong(name -> median(row, name)).min().orElse(0);
+      List<String> worse =
+          names.stream()
+              .filter(name -> median(row, name) >= Math.max(PAUSE_MILLIS_MIN, WORSE_FACTOR * best))
+              .toList();
+      if (!worse.isEmpty()) {
+        robust.removeAll(worse);
+        sentences.add(
+            "In %s, %s, instead of %s."
+                .formatted(
+                    row.get("fault").asText(),
+                    ReportNumberFormatter.joinWithAnd(
+                        worse.stream()
+                            .map(name -> name + " pauses for " + seconds(median(row, name)))
+                            .toList()),
+                    seconds(best)));
+      }
+    }
+    if (!sentences.isEmpty() && !robust.isEmpty()) {
+      sentences.addFirst(
+          "Among %s, choose %s if the following simulated faults matter to you."
+              .formatted(
+                  ReportNumberFormatter.joinWithAnd(names),
+                  ReportNumberFormatter.joinWithOr(robust)));
+    }
+    return sentences;
+  }
+
+  private static String seconds(long millis) {
+    return MeanEstimate.of(millis / 1e3).format("s");
+  }
+
+  private List<String> backends() {
+    return matrix.get("backends").valueStream().map(JsonNode::asText).toList();
+  }
+
+  private long median(JsonNode row, String backend) {
+    return row.get("cells").get(backends().indexOf(backend)).get("medianMillis").asLong();
+  }
+
   /** Returns the tables of {@code docs/learning/protocol-differences.md}. */
   public String markdown() {
     List<List<String>> times = new ArrayList<>(List.of(header("fault")));
@@ -101,7 +175,8 @@ public final class FaultMatrixSection {
         "p",
         title()
             + ". The simulator runs the production code with default settings in virtual time. Open"
-            + " a cell for the command that replays its worst seed.",
+            + " a cell for the command that replays its worst seed. "
+            + CAVEAT,
         "class",
         "note");
     html.open("div", "class", "scroll", "tabindex", "0").open("table").open("thead").open("tr");
@@ -113,7 +188,10 @@ public final class FaultMatrixSection {
       html.textElement("span", row.get("explanation").asText(), "class", "range").close();
       for (JsonNode cell : row.get("cells")) {
         long millis = cell.get("medianMillis").asLong();
-        html.open("td", "class", millis >= 5000 ? "outage" : millis >= 500 ? "pause" : "value");
+        html.open(
+            "td",
+            "class",
+            millis >= 5000 ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value");
         html.open("details").textElement("summary", formatCell(cell));
         html.textElement("code", cell.get("replay").asText()).close().close();
       }
@@ -123,7 +201,7 @@ public final class FaultMatrixSection {
     return html.textElement("h3", COUNTS_TITLE).table(counts()).closeLine().toString();
   }
 
-  private String title() {
+  String title() {
     int seeds = matrix.get("seeds").asInt();
     return "Simulated time without a commit, in ms: median (worst) of "
         + seeds
@@ -164,7 +242,7 @@ public final class FaultMatrixSection {
             .toList());
   }
 
-  private static String markdownTable(List<List<String>> rows) {
+  static String markdownTable(List<List<String>> rows) {
     List<String> lines = new ArrayList<>();
     rows.forEach(row -> lines.add("| " + String.join(" | ", row) + " |\n"));
     lines.add(1, "|---".repeat(rows.getFirst().size()) + "|\n");

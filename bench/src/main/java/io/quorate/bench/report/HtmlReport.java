@@ -97,7 +97,7 @@ final class HtmlReport {
       parts.add(options.get("replicas") + " replicas");
     }
     if (options.has("clients")) {
-      parts.add(options.get("clients") + " clients");
+      parts.add(options.get("clients") + " callers");
     }
     if (options.get("ratePerSecond").intValue() > 0) {
       parts.add(

@@ -4,6 +4,9 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.Arrays;
 import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
@@ -14,6 +17,9 @@ import org.apache.commons.math3.stat.StatUtils;
  * @param error the half-width of the 95% confidence interval; infinite for a single run
  */
 public record MeanEstimate(double mean, double error) {
+  /** The relative error above which an interval is too skewed for the ± notation. */
+  private static final double SYMMETRIC_MAX = 0.3;
+
   /** Estimates the mean from at least one sample. */
   public static MeanEstimate of(double... samples) {
     double mean = Arrays.stream(samples).average().orElseThrow();
@@ -42,5 +48,47 @@ public record MeanEstimate(double mean, double error) {
       // rounding.
       value.put("error", Metric.round(error < mean * 1e-9 ? 0 : error));
     }
+  }
+
+  /** Formats the mean with the digits that its error supports, or with two if that is unknown. */
+  String formatMean(String unit) {
+    BigDecimal rounded;
+    if (error == 0) {
+      rounded = Metric.round(mean);
+    } else if (Double.isInfinite(error)) {
+      rounded = new BigDecimal(mean, new MathContext(2)).stripTrailingZeros();
+    } else {
+      int scale = Math.max(coarse(error).scale(), -(int) Math.floor(Math.log10(mean)));
+      rounded = new BigDecimal(mean).setScale(scale, RoundingMode.HALF_EVEN);
+    }
+    return ReportNumberFormatter.withUnit(rounded, unit);
+  }
+
+  /**
+   * Formats the confidence interval, or returns an empty string if there is none. A wide one is
+   * computed for the logarithm of the mean (the delta method), because no metric can be negative.
+   */
+  String formatInterval() {
+    if (error == 0 || Double.isInfinite(error)) {
+      return "";
+    }
+    if (error <= SYMMETRIC_MAX * mean) {
+      return "±" + ReportNumberFormatter.formatNumber(coarse(error));
+    }
+    double factor = Math.exp(error / mean);
+    return "(%s–%s)"
+        .formatted(
+            ReportNumberFormatter.formatNumber(coarse(mean / factor)),
+            ReportNumberFormatter.formatNumber(coarse(mean * factor)));
+  }
+
+  String format(String unit) {
+    return (formatMean(unit) + " " + formatInterval()).strip();
+  }
+
+  /** Rounds to one significant digit, or to two if the first is 1 or 2. */
+  private static BigDecimal coarse(double value) {
+    int scale = -(int) Math.floor(Math.log10(value / 3));
+    return new BigDecimal(value).setScale(scale, RoundingMode.HALF_EVEN);
   }
 }

@@ -149,7 +149,7 @@ record Metric(
               "longest gap after the fault",
               "ms",
               Direction.LESS,
-              "Longest time after the fault in which no client received a response.",
+              "Longest time after the fault in which no caller received a response.",
               NoiseThreshold.TAIL,
               true,
               run ->
@@ -277,6 +277,27 @@ record Metric(
               false,
               run -> 100 * run.measured().costs().othersShare().orElse(NONE)),
           new Metric(
+              "compilerPercent",
+              "% of the time with JIT compilation",
+              "",
+              Direction.NEITHER,
+              "Compilation time of all JVMs before the fault, relative to the measured time.",
+              NoiseThreshold.EXTREME,
+              false,
+              run -> 100 * run.measured().costs().compilerShare()),
+          new Metric(
+              "rejectedPercent",
+              "% rejected by the state machine",
+              "",
+              Direction.NEITHER,
+              "Share of the completed calls that ended with CommandRejected.",
+              NoiseThreshold.EXTREME,
+              false,
+              run ->
+                  run.options().customMachine() == null
+                      ? NONE
+                      : run.measured().calls().rejectedPercent()),
+          new Metric(
               "indeterminate",
               "calls of unknown outcome",
               "",
@@ -287,7 +308,7 @@ record Metric(
               run -> run.measured().calls().indeterminate()),
           new Metric(
               "refused",
-              "rejected calls",
+              "refused calls",
               "",
               Direction.NEITHER,
               "Number of failed calls that definitely had no effect.",
@@ -427,6 +448,13 @@ record Metric(
     return run.options().deployment().runningGroup() != null;
   }
 
+  /** Reads this metric's entry in a table row. Counts and computed costs keep their digits. */
+  MeanEstimate estimate(JsonNode entry) {
+    MeanEstimate estimate = MeanEstimate.read(entry);
+    boolean exact = isExact() || (better == Direction.NEITHER && !entry.has("error"));
+    return exact ? new MeanEstimate(estimate.mean(), 0) : estimate;
+  }
+
   boolean isLatency() {
     return title.startsWith("latency");
   }
@@ -455,6 +483,7 @@ record Metric(
             "p50Millis",
             "p99Millis",
             "gapMillis",
+            "rejectedPercent",
             "cpuSecondsPerMillion",
             "dollarsPerMonthAt1000",
             "dollarsPerIdleMonth")

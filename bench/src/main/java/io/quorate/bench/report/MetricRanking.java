@@ -15,8 +15,10 @@ final class MetricRanking {
    */
   private static final int WARM_UP_GAIN_MAX = 10;
 
-  /** The highest probability of ranking any contender above an equally good one. */
-  private static final double FALSE_WINNER_RATE = 0.05;
+  /**
+   * The probability of a false winner in one metric. The recommendation uses three, which makes 5%.
+   */
+  private static final double FALSE_WINNER_RATE = 0.05 / 3;
 
   private final JsonNode root;
   private final Metric metric;
@@ -42,6 +44,7 @@ final class MetricRanking {
   private boolean isEligible(JsonNode row) {
     return metric.better() != Metric.Direction.NEITHER
         && !RunAggregator.isReference(row)
+        && !FailureTolerance.isWeaker(root, row)
         && row.get("figures").has(metric.key())
         && row.at("/history/good").booleanValue()
         && !(metric.isLatency() && RunWarnings.missedRate(row))
@@ -81,11 +84,6 @@ final class MetricRanking {
     return !mayCatchUp
         && difference.isSignificant()
         && (difference.logRatio() > 0) == (metric.better() == Metric.Direction.MORE);
-  }
-
-  /** Returns the smallest ratio between the two best rows that would have been significant. */
-  double detectableFactor() {
-    return Math.exp(test(rows.get(0), rows.get(1)).margin());
   }
 
   /** Tests one pair, with the Bonferroni correction for the number of pairs. */

@@ -24,9 +24,11 @@ final class MetricTables {
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
     html.open("div", "id", "summary");
     openTable("Summary" + ReportNumberFormatter.atPoint(root, point), rows);
+    ComparisonTable.ratios(rows).ifPresent(this::appendLine);
     for (Metric metric : Metric.summary(root)) {
       appendMetricRow(metric.title(), "", rows, metric);
     }
+    appendLine(ComparisonTable.tolerance(root, rows));
     html.open("tr").textElement("th", "history check", "scope", "row");
     for (JsonNode row : rows) {
       boolean good = row.at("/history/good").booleanValue();
@@ -57,7 +59,7 @@ final class MetricTables {
     }
     List<String> points = root.at("/sweep/points").valueStream().map(JsonNode::asText).toList();
     openTable(
-        "By " + root.at("/sweep/option").textValue(),
+        "By " + ReportNumberFormatter.sweptName(root),
         RunAggregator.rowsAt(root, points.getFirst()));
     for (Metric metric : Metric.ofSweep(root)) {
       for (String point : points) {
@@ -90,6 +92,7 @@ final class MetricTables {
                 .valueStream()
                 .map(JsonNode::asText)
                 .collect(Collectors.joining("; ")));
+    ComparisonTable.ratios(rows).ifPresent(this::appendLine);
     for (Metric metric : Metric.ALL) {
       if (ComparisonTable.anyHas(rows, metric.key())) {
         appendMetricRow(metric.title(), metric.meaning(), rows, metric);
@@ -112,10 +115,7 @@ final class MetricTables {
     html.open("table").open("caption").text(caption);
     html.textElement(
             "span",
-            (root.at("/options/repeat").asInt() > 1
-                    ? "Mean ± 95% confidence interval."
-                    : "Only one round was run, so the margin of error is unknown.")
-                + " ★ best, or tied for best",
+            ComparisonTable.describeError(root) + " ★ best, or tied for best",
             "class",
             "range")
         .close();
@@ -126,6 +126,12 @@ final class MetricTables {
 
   private void closeTable() {
     html.close().close().closeLine();
+  }
+
+  private void appendLine(ComparisonTable.Line line) {
+    html.open("tr").textElement("th", line.title(), "scope", "row");
+    line.cells().forEach(cell -> html.textElement("td", cell, "class", "value"));
+    html.closeLine();
   }
 
   private void appendTextRow(String title, List<JsonNode> rows, Function<JsonNode, String> text) {
@@ -165,9 +171,10 @@ final class MetricTables {
         row.get("contender").textValue(),
         "data-figure",
         metric.key());
-    html.text(ReportNumberFormatter.withUnit(value.get("mean"), metric.unit()));
-    if (!ReportNumberFormatter.formatMarginOfError(value).isEmpty()) {
-      html.textElement("span", ReportNumberFormatter.formatMarginOfError(value), "class", "range");
+    MeanEstimate estimate = metric.estimate(value);
+    html.text(estimate.formatMean(metric.unit()));
+    if (!estimate.formatInterval().isEmpty()) {
+      html.textElement("span", estimate.formatInterval(), "class", "range");
     }
     html.close();
   }

@@ -4,7 +4,9 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Generates the report's recommendation from the rankings. */
 final class RecommendationGenerator {
@@ -26,49 +28,50 @@ final class RecommendationGenerator {
     String at = ReportNumberFormatter.atPoint(root, point);
     List<String> sentences = new ArrayList<>();
     if (rows.getFirst().get("runs").size() == 1) {
-      sentences.add("A single round is not enough to determine a winner. Pass '--repeat 4'.");
+      sentences.add("A single round is not enough to determine a winner. Pass '--repeat 6'.");
     } else {
-      addRecommendation(
-          sentences, "throughput" + at, new MetricRanking(root, rows, Metric.throughput(root)));
-      addRecommendation(
-          sentences,
-          "low latency" + at,
-          new MetricRanking(root, rows, Metric.steady(root, "p50Millis")));
-      addRecommendation(
-          sentences, "fast failover" + at, new MetricRanking(root, rows, Metric.of("gapMillis")));
+      addWinners(sentences, root, rows, at);
     }
-    for (JsonNode row : rows) {
-      if (row.get("figures").has("requestsPerThousand")) {
-        sentences.add(
-            "To run on a single machine or without persistent disks, choose "
-                + row.get("contender").textValue()
-                + ".");
-      }
+    List<JsonNode> buckets = rows.stream().filter(FailureTolerance::usesBucket).toList();
+    if (root.has(FaultMatrixSection.FIELD)) {
+      List<JsonNode> quorums = rows.stream().filter(row -> !buckets.contains(row)).toList();
+      sentences.addAll(
+          new FaultMatrixSection(root.get(FaultMatrixSection.FIELD))
+              .recommend(RunAggregator.names(quorums)));
     }
+    if (!buckets.isEmpty()) {
+      sentences.add(
+          "To run on a single machine or without persistent disks, choose "
+              + ReportNumberFormatter.joinWithOr(RunAggregator.names(buckets))
+              + ".");
+    }
+    FailureTolerance.caveat(root, rows).ifPresent(sentences::add);
     return sentences;
   }
 
-  private static void addRecommendation(
-      List<String> sentences, String goal, MetricRanking ranking) {
-    if (ranking.rows().size() < 2) {
-      return;
+  /** Adds one sentence for all goals that have the same winners. */
+  private static void addWinners(
+      List<String> sentences, JsonNode root, List<JsonNode> rows, String at) {
+    Map<List<String>, List<String>> goalsByWinners = new LinkedHashMap<>();
+    for (var goal :
+        List.of(
+            Map.entry("throughput", "perSecond"),
+            Map.entry("low latency", "p50Millis"),
+            Map.entry("fast failover", "gapMillis"))) {
+      var ranking = new MetricRanking(root, rows, Metric.steady(root, goal.getValue()));
+      if (ranking.rows().size() > 1) {
+        List<String> winners =
+            RunAggregator.names(rows.stream().filter(ranking.winners()::contains).toList());
+        goalsByWinners.computeIfAbsent(winners, unused -> new ArrayList<>()).add(goal.getKey());
+      }
     }
-    List<String> winners = RunAggregator.names(ranking.winners());
-    String sentence =
-        winners.isEmpty()
-            ? "For " + goal + ", there is no clear winner."
-            : "For "
-                + goal
-                + ", choose "
-                + ReportNumberFormatter.joinWithOr(winners)
-                + (winners.size() > 1 ? " (no clear difference)." : ".");
-    double factor = ranking.detectableFactor();
-    if (winners.size() != 1 && factor > 1 && Double.isFinite(factor)) {
-      sentence +=
-          " Smallest detectable ratio: "
-              + ReportNumberFormatter.formatNumber(Metric.round(factor))
-              + ".";
-    }
-    sentences.add(sentence);
+    goalsByWinners.forEach((winners, goals) ->
+        sentences.add(
+            "For "
+                + ReportNumberFormatter.joinWithAnd(goals)
+                + at
+                + (winners.isEmpty()
+                    ? ", there is no clear winner."
+                    : ", choose " + ReportNumberFormatter.joinWithOr(winners) + ".")));
   }
 }

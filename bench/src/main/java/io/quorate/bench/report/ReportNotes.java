@@ -11,6 +11,8 @@ final class ReportNotes {
   /** The CPU usage of other processes, in percent, that triggers a warning. */
   private static final int BUSY_PERCENT = 10;
 
+  private static final int COMPILER_PERCENT_MAX = 25;
+
   private ReportNotes() {}
 
   /** Returns warnings about conditions that make the results unreliable. */
@@ -28,8 +30,18 @@ final class ReportNotes {
               + " standard' or '--s3 URL'.");
     }
     double others = 0;
+    List<String> compiling = new ArrayList<>();
     for (JsonNode row : root.get("table")) {
       others = Math.max(others, row.at("/figures/cpuPercentOfOthers/max").asDouble());
+      if (row.at("/figures/compilerPercent/median").asDouble() > COMPILER_PERCENT_MAX) {
+        compiling.add(row.get("contender").asText());
+      }
+    }
+    if (!compiling.isEmpty()) {
+      warnings.add(
+          "The JIT compiler had not settled for %s. Pass a longer --warmup."
+              .formatted(
+                  ReportNumberFormatter.joinWithAnd(compiling.stream().distinct().toList())));
     }
     if (others >= BUSY_PERCENT) {
       warnings.add(
@@ -54,20 +66,13 @@ final class ReportNotes {
                   ReportNumberFormatter.withUnit(disk.get("syncP99Millis"), "ms")));
     }
     JsonNode options = root.get("options");
-    notes.add(
-        options.has("connections")
-            ? "Connections: the callers are spread over %s separate client(s)."
-                .formatted(options.get("connections"))
-            : "Connections: all callers share one client%s; see --connections."
-                .formatted(
-                    root.get("table").findValuesAsText("contender").contains("ratis")
-                        ? " (for Ratis, see its settings)"
-                        : ""));
+    notes.addFirst(describeWorkload(root));
     if (options.has("rttMillis")) {
       notes.add(
           "Network: "
               + ReportNumberFormatter.withUnit(options.get("rttMillis"), "ms")
-              + " round trip added between replicas.");
+              + " round trip added between replicas. The callers and the object store are not"
+              + " delayed.");
     }
     if (List.of("standard", "express").contains(embeddedLatency(root))) {
       notes.add(
@@ -75,8 +80,26 @@ final class ReportNotes {
                   + " --s3.")
               .formatted(embeddedLatency(root)));
     }
+    if (options.has("otherBuild")) {
+      notes.add("Other build: " + options.get("otherBuild").asText() + ".");
+    }
     notes.add(describeHistoryCheck(root));
     return notes;
+  }
+
+  private static String describeWorkload(JsonNode root) {
+    JsonNode options = root.get("options");
+    boolean ratis = root.get("table").findValuesAsText("contender").contains("ratis");
+    int rate = options.path("ratePerSecond").asInt();
+    return "Workload: %s caller(s) on %s client(s)%s, %s, %s B per command%s, %s%% reads."
+        .formatted(
+            options.path("clients").asText("N"),
+            options.path("connections").asInt(1),
+            ratis && !options.has("connections") ? " (more for Ratis)" : "",
+            rate == 0 ? "at full speed" : ReportNumberFormatter.formatNumber(rate) + " calls/s",
+            options.path("payloadBytes").asText("N"),
+            options.has("stateMachine") ? " for " + options.get("stateMachine").asText() : "",
+            options.path("readPercent").asInt());
   }
 
   /** Describes how much of the history was checked and which checks were skipped. */
@@ -112,6 +135,16 @@ final class ReportNotes {
     List<String> notes = warnings(root);
     notes.addAll(RunWarnings.formatAll(root));
     notes.addAll(describeSetup(root));
+    JsonNode options = root.get("options");
+    if (!options.has("runningGroup")) {
+      notes.add(
+          "Deployment: all replicas and callers shared one %s, with durability %s and fault %s."
+              .formatted(
+                  options.path("layout").asText().equals("local") ? "JVM" : "machine",
+                  options.path("durability").asText(),
+                  options.path("fault").asText()));
+    }
+    notes.add("Costs are calculated from list prices, for the zones of one region.");
     if (embeddedLatency(root).equals("standard")) {
       notes.add(
           "The simulated S3 latency has a median of 30 ms per PUT. Third-party"
@@ -121,8 +154,8 @@ final class ReportNotes {
     }
     if (root.at("/options/ratePerSecond").intValue() == 0) {
       notes.add(
-          "Each client waits for a response before its next call, so an outage counts"
-              + " as only one slow call per client. Pass '--rate N' to send N calls per"
+          "Each caller waits for a response before its next call, so an outage counts"
+              + " as only one slow call per caller. Pass '--rate N' to send N calls per"
               + " second and include queueing time in the latency.");
     }
     return notes;
@@ -131,7 +164,7 @@ final class ReportNotes {
   /**
    * Returns the latency model of the embedded object store, or an empty string if it was not used.
    */
-  private static String embeddedLatency(JsonNode root) {
+  static String embeddedLatency(JsonNode root) {
     return ComparisonTable.anyHas(root.get("table"), "requestsPerThousand")
             && !root.get("options").has("runningGroup")
             && root.at("/options/s3").asText().equals("embedded")

@@ -65,18 +65,13 @@ final class ReportNumberFormatter {
         : "%s (%s–%s)".formatted(median, formatNumber(min), formatNumber(max));
   }
 
-  /**
-   * Formats the margin of error, for example {@code ±1,204}. Returns an empty string if there is
-   * none.
-   */
-  static String formatMarginOfError(JsonNode value) {
-    return value.path("error").asDouble() == 0
-        ? ""
-        : "±" + formatNumber(value.get("error").decimalValue());
-  }
-
   /** Returns a suffix such as " at clients 64", or an empty string if there is no sweep. */
   static String atPoint(JsonNode root, String point) {
-    return point.isEmpty() ? "" : " at " + root.at("/sweep/option").textValue() + " " + point;
+    return point.isEmpty() ? "" : " at " + sweptName(root) + " " + point;
+  }
+
+  /** Returns the name of the swept value. The option {@code clients} counts callers. */
+  static String sweptName(JsonNode root) {
+    return root.at("/sweep/option").textValue().replace("clients", "callers");
   }
 }

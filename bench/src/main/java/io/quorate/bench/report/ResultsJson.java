@@ -108,6 +108,7 @@ public final class ResultsJson {
 
   /** Adds the findings and notes, which are derived from the results table. */
   static void addFindingsAndNotes(ObjectNode root) {
+    RunAggregator.addRatios(root);
     WinnerSelector.fill(root.putArray("findings"), root);
     ReportNotes.all(root).forEach(root.putArray("notes")::add);
   }
@@ -132,6 +133,9 @@ public final class ResultsJson {
     if (options.mode().connections() > 0) {
       node.put("connections", options.mode().connections());
     }
+    if (!options.mode().otherBuild().isEmpty()) {
+      node.put("otherBuild", options.mode().otherBuild());
+    }
     if (options.autoWarmup()) {
       node.put("autoWarmup", true);
     }
@@ -151,6 +155,9 @@ public final class ResultsJson {
       node.put("stateMachine", machine.machineClass());
       node.put("commands", machine.commandsClass());
       node.put("queries", machine.queriesClass());
+      if (!machine.setupClass().isEmpty()) {
+        node.put("setup", machine.setupClass());
+      }
     }
   }
 

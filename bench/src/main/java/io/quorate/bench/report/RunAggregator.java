@@ -9,6 +9,7 @@ import io.quorate.bench.compare.ContenderRegistry;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.commons.math3.stat.StatUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,21 @@ final class RunAggregator {
         of.put("min", values.get(0));
         of.put("max", values.get(values.size() - 1));
         MeanEstimate.of(values.stream().mapToDouble(BigDecimal::doubleValue).toArray()).write(of);
+      }
+    }
+  }
+
+  /** Adds each row's throughput relative to the first contender, from the ratios within rounds. */
+  static void addRatios(JsonNode root) {
+    Metric metric = Metric.throughput(root);
+    for (JsonNode row : root.get("table")) {
+      double[] first = samples(root, rowsAt(root, row.get("point").asText()).getFirst(), metric);
+      double[] own = samples(root, row, metric);
+      if (StatUtils.min(first) > 0 && StatUtils.min(own) > 0) {
+        RelativeDifference paired = RelativeDifference.paired(first, own, 0.05);
+        double ratio = Math.exp(paired.logRatio());
+        new MeanEstimate(ratio, ratio * paired.margin())
+            .write(((ObjectNode) row).putObject("ratio"));
       }
     }
   }

@@ -47,6 +47,11 @@ final class RunWarnings {
     addRateWarning(warnings, runs);
     addPutLimitWarning(warnings, runs);
     addErrorWarning(warnings, runs);
+    if (row.at("/figures/rejectedPercent/median").asDouble() >= 99) {
+      warnings.add(
+          "the state machine rejected nearly all calls; pass --setup if they need an initial"
+              + " state");
+    }
     if (runs.stream().anyMatch(run -> run.get("answered").longValue() == 0)) {
       warnings.add(EMPTY_ROUND + ", so its latency is understated; use a longer --duration");
     }

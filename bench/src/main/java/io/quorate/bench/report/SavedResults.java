@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** A {@code results.json} from an earlier comparison, possibly of an earlier release. */
 public final class SavedResults {
   private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
+
+  private static final String PUT_BURST_KEY = "quorate.s3.put-burst";
 
   private final Path file;
   private final ObjectNode root;
@@ -49,6 +52,7 @@ public final class SavedResults {
     new ResultsTypeValidator(file).validate(root);
     try {
       upgrade(root);
+      recordPutBurst(root);
       // Earlier releases chose their winners by another rule.
       ResultsJson.addFindingsAndNotes(root);
       // Validate the results by rendering them, which fails if a required field is missing.
@@ -96,6 +100,18 @@ public final class SavedResults {
     }
   }
 
+  /** Earlier releases measured S3 with its burst allowance, so a new run against them must too. */
+  private static void recordPutBurst(ObjectNode root) {
+    JsonNode burst = root.required("table").findValue(PUT_BURST_KEY);
+    ObjectNode settings = root.withObjectProperty("options").withObjectProperty("settings");
+    if (burst != null
+        && root.findValue("compilerPercent") == null
+        && root.at("/options/ratePerSecond").asInt() == 0
+        && !settings.has("s3.put-burst")) {
+      settings.set(PUT_BURST_KEY, burst);
+    }
+  }
+
   private static boolean hasPutLimit(Stream<String> keys) {
     return keys.anyMatch(key -> key.endsWith("s3.max-puts-per-second"));
   }
@@ -130,9 +146,11 @@ public final class SavedResults {
    * already specify a limit.
    */
   public void copyPutLimit(Map<String, String> settings) {
-    JsonNode limit = root.at("/options/settings").get(CostModel.PUT_LIMIT_KEY);
-    if (limit != null && !hasPutLimit(settings.keySet().stream())) {
-      settings.put(CostModel.PUT_LIMIT_KEY, limit.asText());
+    for (String key : List.of(CostModel.PUT_LIMIT_KEY, PUT_BURST_KEY)) {
+      JsonNode saved = root.at("/options/settings").get(key);
+      if (saved != null && settings.keySet().stream().noneMatch(key::endsWith)) {
+        settings.put(key, saved.asText());
+      }
     }
   }
 

@@ -32,7 +32,7 @@ final class WinnerSelector {
   enum Goal {
     CORRECTNESS("Wrong history", "Failed history check"),
     THROUGHPUT("Most commands a second", "Highest throughput"),
-    SINGLE_CLIENT("Lowest latency for a lone caller", "Lowest latency with one client"),
+    SINGLE_CLIENT("Lowest latency for a lone caller", "Lowest latency with one caller"),
     P50("Lowest latency under this load, for most calls", "Lowest p50 latency"),
     P99("Lowest latency under this load, for all but one call in a hundred", "Lowest p99 latency"),
     FAILOVER("Shortest gap after the fault", "Fastest failover"),
@@ -161,6 +161,7 @@ final class WinnerSelector {
               + ReportNumberFormatter.joinWithAnd(leaders)
               + ".");
     }
+    FailureTolerance.caveat(root, RunAggregator.rowsAt(root, at)).ifPresent(warnings::add);
     JsonNode best = ranking.rows().getFirst().get("figures");
     JsonNode gap = best.at("/gapMillis/mean");
     if (metric.isLatency()
@@ -170,7 +171,7 @@ final class WinnerSelector {
       warnings.add(
           "This percentile does not reflect the outage of "
               + ReportNumberFormatter.withUnit(gap, "ms")
-              + ", because an outage delays only one call per client.");
+              + ", because an outage delays only one call per caller.");
     }
     if (!warnings.isEmpty()) {
       finding.put("caution", String.join(" ", warnings));
@@ -192,7 +193,7 @@ final class WinnerSelector {
     }
     if (!contenders.isEmpty()) {
       add(Goal.LOW_LOAD_COST, List.copyOf(contenders), String.join(" ", byBreakEven.values()))
-          .put("caution", "Estimated from list prices; see the Costs section.");
+          .put("caution", "Estimated from list prices within one region; see the Costs section.");
     }
   }
 

@@ -9,8 +9,10 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +23,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs whole comparisons against a fake group with injected bugs. */
 @Tag("full")
@@ -92,7 +96,57 @@ final class ComparisonRunnerTest {
             .run();
 
     assertThat(String.join("", started)).isEqualTo("ab" + "abbaabba");
-    assertThat(results).extracting(RunResult::contender).isEqualTo(started.subList(2, 10));
+    assertThat(results).extracting(RunResult::contender).isEqualTo(List.of("abababab".split("")));
+  }
+
+  @ParameterizedTest
+  @EnumSource(BenchmarkRunConfig.CallerMode.class)
+  void contendersTakeTurnsExceptForS3(BenchmarkRunConfig.CallerMode callers)
+      throws InterruptedException {
+    var mode =
+        new BenchmarkRunConfig(
+            BenchmarkRunConfig.Layout.LOCAL,
+            BenchmarkRunConfig.Durability.FSYNC,
+            "linearizable",
+            callers,
+            0,
+            0,
+            "");
+    CompareOptions options =
+        OptionsBuilder.of("a", "s3", "b")
+            .timing(Duration.ZERO, Duration.ofMillis(500))
+            .clients(CLIENTS)
+            .keys(16)
+            .ratePerSecond(0)
+            .fault(CompareOptions.Fault.NONE)
+            .mode(mode)
+            .options();
+    Map<String, FakeGroup> groups = new HashMap<>();
+    List<String> turns = new ArrayList<>();
+    var progress =
+        new SilentProgress() {
+          @Override
+          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
+            turns.add(contender);
+            groups.forEach(
+                (name, group) -> assertThat(group.waiting).isEqualTo(!name.equals(contender)));
+          }
+        };
+
+    List<RunResult> results =
+        new ComparisonRunner(
+                options,
+                progress,
+                (name, unused) -> {
+                  groups.values().removeIf(group -> group.thread.isShutdown());
+                  return groups.computeIfAbsent(name, key -> new FakeGroup(InjectedBug.NONE));
+                })
+            .run();
+
+    assertThat(String.join("", turns)).matches("(ab|ba){2,}(s3)+");
+    assertThat(results).extracting(RunResult::contender).isEqualTo(options.backends());
+    assertThat(results)
+        .allMatch(result -> result.verdict().passed() && result.calls().firstError().isEmpty());
   }
 
   @Test
@@ -121,13 +175,16 @@ final class ComparisonRunnerTest {
                     "linearizable",
                     BenchmarkRunConfig.CallerMode.BLOCKING,
                     0,
-                    0))
+                    0,
+                    ""))
             .options();
     LoadGenerator workload = new LoadGenerator(options, group, new CounterWorkloadDriver(options));
     try (group) {
-      workload.start();
+      workload.open();
+      workload.resume();
       group.awaitCommands(20);
-      assertThat(workload.stopAndVerify(group).passed()).isTrue();
+      workload.stop(LoadGenerator.DRAIN_TIMEOUT);
+      assertThat(workload.verify(group).passed()).isTrue();
     }
     assertThat(group.callers).hasSizeBetween(1, CLIENTS).allMatch(Thread::isVirtual);
   }
@@ -253,6 +310,7 @@ final class ComparisonRunnerTest {
     private boolean stale;
     private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
     private long epoch = 7;
+    private volatile boolean waiting;
 
     FakeGroup(InjectedBug bug) {
       this.bug = bug;
@@ -269,7 +327,13 @@ final class ComparisonRunnerTest {
       applied.acquireUninterruptibly(count);
     }
 
+    @Override
+    public void setWaiting(boolean isWaiting) {
+      waiting = isWaiting;
+    }
+
     private byte[] applyCommand(byte[] command) {
+      assertThat(waiting).as("a call outside the group's turn").isFalse();
       commands++;
       applied.release();
       if (commands == FAULTY_COMMAND && bug == InjectedBug.LOSE) {

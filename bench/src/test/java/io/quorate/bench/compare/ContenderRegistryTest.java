@@ -72,7 +72,7 @@ final class ContenderRegistryTest {
 
   @Test
   void loadsLibraryInIsolationAndReportsVersion() {
-    Contender jraft = ContenderRegistry.named("jraft");
+    Contender jraft = ContenderRegistry.named("jraft", BenchmarkRunConfig.DEFAULT);
 
     assertThat(jraft.describe(setup("jraft", new TreeMap<>())).settings())
         .contains("SOFAJRaft 1.4.", "election timeout 1000 ms");
@@ -86,13 +86,17 @@ final class ContenderRegistryTest {
     settings.put("quorate.raft.heartbeat-interval", "40 ms");
 
     assertThat(
-            ContenderRegistry.named("raft").describe(setup("raft", settings)).effectiveSettings())
+            ContenderRegistry.named("raft", BenchmarkRunConfig.DEFAULT)
+                .describe(setup("raft", settings))
+                .effectiveSettings())
         .containsEntry("quorate.raft.heartbeat-interval", "40 ms")
         .containsEntry("quorate.raft.election-timeout", "150 ms .. 300 ms")
         .containsEntry("quorate.disk.durability", "fsync")
         .doesNotContainKeys("quorate.data-dir", "quorate.group", "quorate.members.n1");
     assertThat(
-            ContenderRegistry.named("jraft").describe(setup("jraft", settings)).effectiveSettings())
+            ContenderRegistry.named("jraft", BenchmarkRunConfig.DEFAULT)
+                .describe(setup("jraft", settings))
+                .effectiveSettings())
         .isEmpty();
   }
 
@@ -125,7 +129,7 @@ final class ContenderRegistryTest {
             PROCESSES,
             new TreeMap<>(),
             null);
-    Contender etcd = ContenderRegistry.named("etcd");
+    Contender etcd = ContenderRegistry.named("etcd", BenchmarkRunConfig.DEFAULT);
     List<Replica> replicas = Stream.of(1, 2, 3).map(node -> etcd.start(setup, node)).toList();
     var poller =
         new ConditionPoller("etcd", () -> replicas.forEach(Replica::check), System::nanoTime);
@@ -163,7 +167,8 @@ final class ContenderRegistryTest {
             "linearizable",
             BenchmarkRunConfig.CallerMode.CALLBACK,
             connections,
-            0);
+            0,
+            "");
     var setup =
         new ClusterUnderTestConfig(
             name,
@@ -178,8 +183,9 @@ final class ContenderRegistryTest {
             mode,
             new TreeMap<>(),
             null);
-    Replica replica = ContenderRegistry.named(name).start(setup, 1);
-    try (LoadClient clients = ContenderRegistry.named(name).connect(setup)) {
+    Replica replica = ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).start(setup, 1);
+    try (LoadClient clients =
+        ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).connect(setup)) {
       new ConditionPoller(name, replica::check, System::nanoTime)
           .await(
               "no leader",
@@ -209,7 +215,7 @@ final class ContenderRegistryTest {
 
   @Test
   void aeronReportsItsSyncLevel() {
-    Contender aeron = ContenderRegistry.named("aeron");
+    Contender aeron = ContenderRegistry.named("aeron", BenchmarkRunConfig.DEFAULT);
 
     assertThat(aeron.describe(setup("aeron", new TreeMap<>())).durability())
         .isEqualTo("fsync on a majority (file sync level 1)");

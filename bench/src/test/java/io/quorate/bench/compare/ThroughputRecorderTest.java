@@ -5,6 +5,7 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ThroughputRecorderTest {
@@ -38,5 +39,21 @@ final class ThroughputRecorderTest {
 
     assertThat(timeline.answers()).hasSize(601).containsOnly(0L);
     assertThat(timeline.faultNanos()).isEqualTo(-1);
+  }
+
+  @Test
+  void pausesAreNotMeasured() {
+    long interval = ThroughputRecorder.INTERVAL_NANOS;
+    var turns = new ThroughputRecorder(Duration.ofSeconds(1));
+    turns.pause(interval);
+    turns.start(2 * interval);
+    for (long start : List.of(5 * interval, 9 * interval)) {
+      turns.resume(start);
+      turns.recordResponse(start + 1);
+      turns.pause(start + interval);
+    }
+
+    assertThat(turns.elapsedNanos(20 * interval)).isEqualTo(2 * interval);
+    assertThat(turns.timelineUntil(20 * interval).answers()).containsExactly(1L, 1L);
   }
 }

@@ -14,6 +14,8 @@ import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.faults.FaultMatrix;
+import io.quorate.bench.faults.FaultScenario;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +39,7 @@ final class ComparisonReportTest {
   private static final Pattern CELL =
       Pattern.compile(
           "<td class=\"\\w+\" data-point=\"([^\"]*)\" data-contender=\"(\\w+)\""
-              + " data-figure=\"(\\w+)\">([^<]*)(?:<span class=\"range\">±([^<]*)</span>)?");
+              + " data-figure=\"(\\w+)\">([^<]*)(?:<span class=\"range\">([^<]*)</span>)?");
 
   @TempDir private Path directory;
 
@@ -116,20 +119,13 @@ final class ComparisonReportTest {
       JsonNode row = RunAggregator.find(data.get("table"), cell.group(1), cell.group(2));
       assertThat(row).as(cell.group()).isNotNull();
       JsonNode of = row.get("figures").get(cell.group(3));
-      assertThat(digits(cell.group(4))).as(cell.group()).isEqualTo(of.get("mean").asText());
-      if (cell.group(5) != null) {
-        assertThat(digits(cell.group(5)))
-            .as(cell.group())
-            .isEqualTo(of.get("error").decimalValue().toPlainString());
-      }
+      Metric metric = Metric.of(cell.group(3));
+      assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit()));
+      assertThat(Objects.toString(cell.group(5), ""))
+          .isEqualTo(metric.estimate(of).formatInterval());
     }
     assertThat(cells).isGreaterThan(cellsMin);
     assertThat(extractEmbeddedJson(report.page())).isEqualTo(data);
-  }
-
-  /** Strips the unit and the thousands separators. */
-  private static String digits(String shown) {
-    return shown.replaceAll("[$,]| m?s$", "").strip();
   }
 
   private static JsonNode extractEmbeddedJson(String page) throws IOException {
@@ -353,10 +349,10 @@ final class ComparisonReportTest {
     ComparisonReport report = report(clientSweep(), sweptRuns(), null);
 
     assertThat(report.table())
-        .containsPattern("clients +raft +vsr +s3\n")
-        .containsPattern("\n1: commands/s before the fault +22,386 ±4,892 ")
+        .containsPattern("callers +raft +vsr +s3\n")
+        .containsPattern("\n1: commands/s before the fault +22,000 ±5,000 ")
         .containsPattern("\n1: latency p50 .* ms")
-        .containsPattern("\n64: commands/s before the fault +22,455 ");
+        .containsPattern("\n64: commands/s before the fault +22,000 ");
     assertThat(report.page()).contains("id=\"load-latency\"").contains("id=\"load-cost\"");
   }
 
@@ -369,9 +365,9 @@ final class ComparisonReportTest {
   }
 
   @Test
-  void summaryHasEightRowsAndDescribesTheSetup() {
+  void summaryHasTenRowsAndDescribesTheSetup() {
     ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
-    assertThat(report.summary().lines()).hasSize(2 + 8);
+    assertThat(report.summary().lines()).hasSize(2 + 10 + 1);
     assertThat(report.summary()).contains("latency p99 before the fault");
     assertThat(report.text(false))
         .contains(
@@ -460,5 +456,42 @@ final class ComparisonReportTest {
       assertThatThrownBy(() -> SavedResults.read(file))
           .hasMessageContainingAll("/table/0/", field + " must be", "without quotes");
     }
+  }
+
+  @Test
+  void markdownHasTheCommandAndKeepsTextAsText() throws IOException {
+    String markdown =
+        report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null)
+            .with(List.of("compare", "--report", "it's\n# ```"), null, null)
+            .markdown();
+
+    assertThat(markdown)
+        .contains(
+            "    ./quorate compare --report 'it'\\''s\n    # ```'\n",
+            "- raft: key 7: not linearizable at \\<it\\>",
+            "| history check | FAILED | passed | passed |",
+            "- Workload: 64 caller",
+            "- Machine: ",
+            "- High background load");
+  }
+
+  @Test
+  void recommendsFromTheFaultMatrix() throws IOException {
+    var faults = List.of(FaultScenario.NONE, FaultScenario.CONSTRAINED_ELECTION);
+    var runs =
+        List.of(
+            SampleRuns.run("raft", 9_000, SampleRuns.GOOD),
+            SampleRuns.run("paxos", 9_000, SampleRuns.GOOD));
+
+    ComparisonReport report =
+        report(NONE, runs, null)
+            .with(List.of(), FaultMatrix.compute(List.of("raft", "paxos"), faults, 1, 1), null);
+
+    assertThat(report.text(false))
+        .contains(
+            "Among raft and paxos, choose paxos",
+            "In constrained-election, raft pauses for",
+            "A measured failover takes longer")
+        .doesNotContain("\nnone ");
   }
 }

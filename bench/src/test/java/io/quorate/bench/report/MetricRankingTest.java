@@ -46,17 +46,16 @@ final class MetricRankingTest {
   void consistentLeadWins() {
     add("raft", 30_000, 30_100, 29_900, 30_000);
     add("vsr", 31_000, 31_100, 30_900, 31_000);
-    assertThat(renderReport()).contains("For throughput, choose vsr.");
+    assertThat(renderReport()).containsPattern("For throughput.*, choose vsr[.]");
   }
 
   @Test
   void inconsistentLeadIsATie() {
     add("raft", 30_000, 36_000, 24_000, 30_000);
     add("vsr", 40_000, 37_000, 43_000, 40_000);
-    assertThat(renderReport()).contains("For throughput, there is no clear winner.");
+    assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
     add("s3", 1_000, 1_100, 900, 1_000);
-    assertThat(renderReport())
-        .contains("For throughput, choose vsr or raft (no clear difference).");
+    assertThat(renderReport()).containsPattern("For throughput.*, choose raft or vsr[.]");
   }
 
   @Test
@@ -64,7 +63,7 @@ final class MetricRankingTest {
     add("raft", 20_000, 40_000, 25_000, 35_000);
     add("vsr", 22_100, 43_900, 27_400, 38_700);
 
-    assertThat(renderReport()).contains("For throughput, choose vsr.");
+    assertThat(renderReport()).containsPattern("For throughput.*, choose vsr[.]");
   }
 
   @Test
@@ -111,7 +110,7 @@ final class MetricRankingTest {
     assertThat(renderReport())
         .contains("raft: still warming up", "For throughput, there is no clear winner.");
     add("paxos", 400_000, 400_000, 400_000, 400_000);
-    assertThat(renderReport()).contains("For throughput, choose paxos.");
+    assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
 
   @Test
@@ -137,5 +136,52 @@ final class MetricRankingTest {
     options = OptionsBuilder.of("raft").ratePerSecond(5_000_000).repeat(2).options();
     add("raft", 2_000, 2_000);
     assertThat(renderReport()).contains("raft: did not reach --rate (less than 1%)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "38283 | 4321 | 38,000 ±4,000",
+        "1.0234 | 0.047 | 1.02 ±0.05",
+        "1.0234 | 0.124 | 1.02 ±0.12",
+        "19.6 | 40.3 | 20 (2.5–150)",
+        "38283 | 29604 | 38,000 (18,000–80,000)",
+        "38283 | Infinity | 38,000",
+        "0 | 0 | 0"
+      })
+  void showsOnlyTheDigitsThatTheErrorSupports(double mean, double error, String shown) {
+    assertThat(new MeanEstimate(mean, error).format("")).isEqualTo(shown);
+  }
+
+  @Test
+  void ratioIsMorePreciseThanItsThroughputs() {
+    add("raft", 20_000, 40_000, 25_000, 35_000);
+    add("vsr", 22_100, 43_900, 27_400, 38_700);
+
+    assertThat(renderReport()).containsPattern("relative to raft +1 +1.101 ±0.008\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, express, machine, true",
+    "2, standard, zone, true",
+    "2, express, zone, false",
+    "60, standard, region, false"
+  })
+  void bucketIsNotRankedAgainstReplicasThatSurviveMore(
+      int rttMillis, String store, String domain, boolean ranked) {
+    add("raft", 1_000, 1_000);
+    add("s3", 9_000, 9_000);
+    var root = ResultsJson.build(ParameterSweep.none(options), runs, null, Instant.EPOCH);
+    root.withObjectProperty("options").put("rttMillis", rttMillis).put("s3Latency", store);
+
+    ComparisonReport report = ComparisonReport.render(root, null);
+
+    for (String text : List.of(report.text(false), report.markdown(), report.page())) {
+      assertThat(text)
+          .contains("1 of 3 " + domain, ranked ? "durability of s3 differs" : "ranking omits s3");
+      assertThat(text.contains("latency, choose s3")).isEqualTo(ranked);
+    }
   }
 }

@@ -121,6 +121,7 @@ final class SampleRuns {
                 latencies,
                 3,
                 0,
+                0,
                 250_123_456L,
                 timeline,
                 answered,
@@ -139,7 +140,8 @@ final class SampleRuns {
                 OptionalLong.of(answered / 40),
                 OptionalLong.of(answered / 5),
                 OptionalLong.of(answered * 2_345),
-                OptionalLong.empty()),
+                OptionalLong.empty(),
+                0),
             /* warmedUp= */ true,
             List.of()));
   }

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
  * given, they default to the baseline's values.
  */
 final class BenchmarkRoundOptions {
-  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
-  private static final int DEFAULT_ROUNDS = 4;
+  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(1);
+  private static final int DEFAULT_ROUNDS = 6;
 
   /** A saturated group responds in large batches, so a short round misjudges its capacity. */
   private static final Duration CAPACITY_DURATION = Duration.ofSeconds(10);
@@ -26,7 +26,7 @@ final class BenchmarkRoundOptions {
       names = "--repeat",
       paramLabel = "N",
       description =
-          "Number of interleaved rounds (default: "
+          "Number of rounds, each with new groups (default: "
               + DEFAULT_ROUNDS
               + ", or 1 if --duration or --overload is given).")
   private @Nullable Integer repeat;
@@ -35,7 +35,7 @@ final class BenchmarkRoundOptions {
       names = "--duration",
       paramLabel = "TIME",
       description =
-          "Measured time per round; the fault occurs halfway through (default: 2s, or 10s with"
+          "Measured time per contender and round, before the fault (default: 1s, or 10s with"
               + " --overload).")
   private @Nullable Duration duration;
 

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,6 +63,7 @@ public final class CompareCommand extends Subcommand {
       List.of(
           "--backends",
           "--peers",
+          "--build",
           "--replicas",
           "--layout",
           "--durability",
@@ -93,6 +93,13 @@ public final class CompareCommand extends Subcommand {
           "Other systems to include: ratis (Apache Ratis), jraft (SOFAJRaft), aeron (Aeron"
               + " Cluster), etcd, or echo (a bare gRPC server, as an unranked reference).")
   private List<String> peers = new ArrayList<>();
+
+  @Option(
+      names = "--build",
+      paramLabel = "DIR",
+      description =
+          "Also run the backends of another build of Quorate: a built checkout or a distribution.")
+  private @Nullable Path otherBuild;
 
   @Option(
       names = "--replicas",
@@ -138,14 +145,14 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "64",
       paramLabel = "N",
       description =
-          "Number of concurrent clients, each with one call in flight (default: ${DEFAULT-VALUE}).")
+          "Number of concurrent callers, each with one call in flight (default: ${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
       description =
-          "Spread the clients over N separate library clients, each with its own sockets (default:"
+          "Spread the callers over N separate clients, each with its own sockets (default:"
               + " 1, or 16 for Ratis).")
   private @Nullable Integer connections;
 
@@ -154,7 +161,7 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "callback",
       paramLabel = "MODE",
       description =
-          "How clients wait for responses: callback (on the default executor), blocking"
+          "How callers wait for responses: callback (on the default executor), blocking"
               + " (join() on virtual threads) or direct (ClientSettings.DIRECT). Default:"
               + " ${DEFAULT-VALUE}.")
   private String callers;
@@ -263,7 +270,7 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "report",
       paramLabel = "DIR",
       description =
-          "Directory for report.html, results.json and latency histograms (default:"
+          "Directory for report.html, summary.md, results.json and latency histograms (default:"
               + " ${DEFAULT-VALUE}).")
   private Path directory;
 
@@ -304,9 +311,11 @@ public final class CompareCommand extends Subcommand {
     }
     ComparisonReport report =
         ComparisonReport.of(plan.sweep, runs, plan.disk, plan.baseline, Instant.now());
-    if (matrix != null) {
-      report = report.with(matrix.await(), plan.baseline);
-    }
+    report =
+        report.with(
+            spec().commandLine().getParseResult().originalArgs(),
+            matrix == null ? null : matrix.await(),
+            plan.baseline);
     out().print(json ? report.json() : report.text(verbose));
     out().flush();
     report.write(directory, runs);
@@ -317,7 +326,9 @@ public final class CompareCommand extends Subcommand {
         .distinct()
         .forEach(err()::println);
     report.problems().forEach(err()::println);
-    err().println("report: " + directory.resolve("report.html") + " (data: results.json)");
+    err()
+        .println(
+            "report: " + directory.resolve("report.html") + " (also summary.md and results.json)");
     return report.exitCode();
   }
 
@@ -358,6 +369,7 @@ public final class CompareCommand extends Subcommand {
       throw new IllegalArgumentException("--connections must be at least 1, was " + connections);
     }
     rejectCombination("--config", LOCAL_OPTIONS);
+    rejectCombination("--build", List.of("--rtt", "--overload"));
     rejectCombination("--machine", List.of("--payload", "--apply-time"));
     rejectCombination(
         "--overload",
@@ -378,7 +390,7 @@ public final class CompareCommand extends Subcommand {
     String defaultLatency = baseline == null ? "standard" : baseline.s3Latency();
     return new CompareOptions(
         group == null
-            ? Stream.concat(backends.stream(), peers.stream()).toList()
+            ? ContenderRegistry.names(backends, peers, otherBuild != null)
             : List.of(group.backend()),
         group == null ? replicas : group.members().size(),
         rounds.warmup(baseline),
@@ -406,7 +418,8 @@ public final class CompareCommand extends Subcommand {
             CompareOptionParser.parseEnum(
                 "--callers", callers, BenchmarkRunConfig.CallerMode.values()),
             Objects.requireNonNullElse(connections, 0),
-            applyTime.toNanos()),
+            applyTime.toNanos(),
+            otherBuild == null ? "" : otherBuild.toAbsolutePath().normalize().toString()),
         new DeploymentOptions(
             dataDirectory(), CompareOptionParser.parseRoundTrip(roundTrip), group),
         custom);

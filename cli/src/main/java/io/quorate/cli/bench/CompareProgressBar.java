@@ -8,11 +8,15 @@ import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.cli.support.EscapingWriter;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
-/** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per run. */
+/** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per quarter. */
 final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseable {
   private static final int BAR_WIDTH = 20;
+  private static final long UPDATE_NANOS_MIN = 900_000_000;
 
   /** The maximum line width. A line that wraps cannot be redrawn. */
   private static final int LINE_WIDTH = 79;
@@ -24,7 +28,10 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private final boolean verbose;
   private final CompareOptions options;
   private final int totalRuns;
-  private int finishedRuns = -1;
+  private int finishedRuns;
+  private int startedRuns;
+  private int printedQuarter = -1;
+  private final Map<String, Long> shownNanos = new HashMap<>();
   private String point = "";
   private String label = "";
 
@@ -52,10 +59,13 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   }
 
   @Override
-  public void run(String contender, int round, int rounds) {
-    finishedRuns++;
-    label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point + " " + contender;
-    if (!redraw) {
+  public void run(List<String> contenders, int round, int rounds) {
+    finishedRuns = startedRuns;
+    startedRuns += contenders.size();
+    label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point;
+    int quarter = 4 * finishedRuns / totalRuns;
+    if (verbose || (!redraw && quarter > printedQuarter)) {
+      printedQuarter = quarter;
       err.println(renderBar());
     }
   }
@@ -63,7 +73,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   @Override
   public void onPhase(String contender, String description) {
     if (redraw) {
-      String line = renderBar() + ": " + description;
+      String line = renderBar() + " " + contender + ": " + description;
       err.print(CLEAR_LINE + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
       err.flush();
     } else if (verbose) {
@@ -73,6 +83,11 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
 
   @Override
   public void onSecond(String contender, String phase, long remainingSeconds, long callsPerSecond) {
+    Long shown = shownNanos.get(contender);
+    if (shown != null && System.nanoTime() - shown < UPDATE_NANOS_MIN) {
+      return;
+    }
+    shownNanos.put(contender, System.nanoTime());
     onPhase(
         contender,
         String.format(Locale.ROOT, "%s, %,d/s", phase, callsPerSecond)

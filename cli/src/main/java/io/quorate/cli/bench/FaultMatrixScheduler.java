@@ -4,6 +4,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.bench.compare.ComparisonRunner.Progress;
 import io.quorate.bench.faults.FaultMatrixProcess;
+import java.util.List;
 
 /**
  * Computes the fault matrix during the discarded warm-up of S3, which mostly waits for its store.
@@ -11,13 +12,13 @@ import io.quorate.bench.faults.FaultMatrixProcess;
  */
 record FaultMatrixScheduler(FaultMatrixProcess matrix, Progress display) implements Progress {
   @Override
-  public void run(String contender, int round, int rounds) {
+  public void run(List<String> contenders, int round, int rounds) {
     if (round > 0) {
       matrix.await();
-    } else if (contender.equals("s3")) {
+    } else if (contenders.contains("s3")) {
       matrix.start();
     }
-    display.run(contender, round, rounds);
+    display.run(contenders, round, rounds);
   }
 
   @Override

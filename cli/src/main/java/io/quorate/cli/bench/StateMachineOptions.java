@@ -31,6 +31,13 @@ final class StateMachineOptions {
   private String queries;
 
   @Option(
+      names = "--setup",
+      defaultValue = "",
+      paramLabel = "CLASS",
+      description = "Unmeasured commands that create the initial state: an Iterable<byte[]>.")
+  private String setup;
+
+  @Option(
       names = "--jars",
       defaultValue = "",
       paramLabel = "PATH",
@@ -39,13 +46,13 @@ final class StateMachineOptions {
 
   /** Returns the user's state machine, or null for the built-in one. */
   @Nullable CustomWorkloadSpec resolve() {
-    if (Stream.of(machine, commands, queries, jars).allMatch(String::isEmpty)) {
+    if (Stream.of(machine, commands, queries, setup, jars).allMatch(String::isEmpty)) {
       return null;
     }
     if (machine.isEmpty() || commands.isEmpty()) {
       throw new IllegalArgumentException(
           "a custom state machine needs both --machine CLASS and --commands CLASS");
     }
-    return new CustomWorkloadSpec(machine, commands, queries, jars);
+    return new CustomWorkloadSpec(machine, commands, queries, setup, jars);
   }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
@@ -25,6 +26,7 @@ import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvQuery;
 import io.quorate.samples.kv.KvResult;
 import io.quorate.samples.kv.KvStateMachine;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -35,9 +37,15 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,7 +89,30 @@ public final class CompareCommandTest {
     }
   }
 
-  private static final class CommandCounter implements StateMachine {
+  /** Opens a {@link Shop}. */
+  public static final class Opening implements Iterable<byte[]> {
+    @Override
+    public Iterator<byte[]> iterator() {
+      return IntStream.range(0, Shop.STEPS).mapToObj(step -> new byte[] {(byte) step}).iterator();
+    }
+  }
+
+  /** Rejects all other commands until it has received those of {@link Opening}, in order. */
+  public static final class Shop extends CommandCounter {
+    static final int STEPS = 2000;
+    private int step;
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      if (step < STEPS && !Arrays.equals(command, new byte[] {(byte) step})) {
+        throw new CommandRejected("CLOSED", "the shop is closed");
+      }
+      step++;
+      return command;
+    }
+  }
+
+  private static class CommandCounter implements StateMachine {
     private long commands;
 
     @Override
@@ -159,6 +190,50 @@ public final class CompareCommandTest {
         .containsPattern("duplicates +not checked");
     assertThat(results().at("/options/payloadBytes").asInt()).isBetween(500, 550);
     assertThat(results().at("/runs/0/history/checked").asLong()).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"callback", "blocking"})
+  void rejectionsCompleteAndSetupPreventsThem(String callers) throws IOException {
+    String shop =
+        "--backends raft --fault none --callers %s --machine %s --commands %s"
+            .formatted(callers, Shop.class.getName(), Puts.class.getName());
+
+    compare(0, shop);
+    assertThat(output).contains("rejected nearly all calls");
+    assertThat(results().at("/runs/0/figures/indeterminate").intValue()).isZero();
+
+    compare(0, shop, "--setup", Opening.class.getName());
+    assertThat(output).containsPattern("rejected by the state machine +0\n");
+
+    compare(2, shop, "--setup", Puts.class.getName());
+    assertThat(output).contains("must implement java.lang.Iterable");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "process"})
+  void comparesWithAnotherBuild(String layout) throws IOException {
+    Path lib = Files.createDirectories(directory.resolve("build/lib"));
+    var manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest
+        .getMainAttributes()
+        .putValue(
+            "Class-Path",
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toUri().toString())
+                .collect(Collectors.joining(" ")));
+    new JarOutputStream(Files.newOutputStream(lib.resolve("quorate-node.jar")), manifest).close();
+
+    compare(
+        0,
+        "--backends raft,raft --replicas 1 --fault none --layout " + layout,
+        "--build",
+        lib.getParent());
+
+    assertThat(output)
+        .containsPattern("raft +raft@2 +raft@other\n")
+        .containsPattern("history check( +passed){3}");
   }
 
   @Test
@@ -377,6 +452,7 @@ public final class CompareCommandTest {
       delimiter = '|',
       value = {
         "--rtt far | --rtt must be 'zones', 'regions' or a duration",
+        "--build src | has no jars of Quorate",
         "--rtt 2s | --rtt must be between 0 and 500 ms",
         "--rtt 2ms --peers jraft | Remove --peers",
         "--data-dir pom.xml | cannot create files in pom.xml",

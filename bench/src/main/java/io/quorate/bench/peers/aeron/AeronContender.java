@@ -7,6 +7,7 @@ import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.quorate.bench.compare.ClusterUnderTestConfig;
@@ -49,6 +50,8 @@ public final class AeronContender implements Contender {
    */
   static final String CLIENT_CHANNEL = "aeron:udp?term-length=16m";
 
+  static final IdleGate GATE = new IdleGate();
+
   private static final String ANY_PORT = "aeron:udp?endpoint=127.0.0.1:0";
   private static final String IPC_CHANNEL = "aeron:ipc?term-length=64k";
   private static final Path MEMORY = Path.of("/dev/shm");
@@ -63,6 +66,12 @@ public final class AeronContender implements Contender {
 
   /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
   public AeronContender() {}
+
+  @Override
+  public boolean setWaiting(boolean waiting) {
+    GATE.setClosed(waiting);
+    return true;
+  }
 
   @Override
   public int extraPorts() {
@@ -109,6 +118,9 @@ public final class AeronContender implements Contender {
                   .archiveContext(archiveClient(driver))
                   .clusterDir(new File(directory, "cluster"))
                   .clusteredService(service)
+                  .idleStrategySupplier(
+                      GATE.around(
+                          ClusteredServiceContainer.Configuration.idleStrategySupplier(null)))
                   .errorHandler(QUIET)
                   .terminationHook(() -> {})));
       return replica;
@@ -126,6 +138,7 @@ public final class AeronContender implements Contender {
     return new MediaDriver.Context()
         .aeronDirectoryName(directory)
         .threadingMode(ThreadingMode.SHARED)
+        .sharedIdleStrategy(GATE.around(() -> Configuration.sharedIdleStrategy(null)).get())
         .termBufferSparseFile(true)
         .spiesSimulateConnection(true)
         .dirDeleteOnStart(true)
@@ -144,6 +157,7 @@ public final class AeronContender implements Contender {
         .replicationChannel(ANY_PORT)
         .recordingEventsEnabled(false)
         .threadingMode(ArchiveThreadingMode.SHARED)
+        .idleStrategySupplier(GATE.around(Archive.Configuration.idleStrategySupplier(null)))
         .fileSyncLevel(syncLevel(setup))
         .catalogFileSyncLevel(syncLevel(setup))
         .errorHandler(QUIET);
@@ -164,6 +178,8 @@ public final class AeronContender implements Contender {
         .archiveContext(archiveClient(driver))
         .clusterDir(new File(directory, "cluster"))
         .clusterMemberId(node - 1)
+        .idleStrategySupplier(
+            GATE.around(ClusteredServiceContainer.Configuration.idleStrategySupplier(null)))
         .clusterMembers(members(setup))
         // A session that reconnects counts twice until the old one times out.
         .maxConcurrentSessions(

@@ -65,7 +65,7 @@ final class AeronLoadClient implements LoadClient {
   }
 
   private void run(String directory) {
-    IdleStrategy idle = new BackoffIdleStrategy();
+    IdleStrategy idle = AeronContender.GATE.around(BackoffIdleStrategy::new).get();
     try (MediaDriver driver = MediaDriver.launch(AeronContender.driver(directory));
         Aeron aeron =
             Aeron.connect(

@@ -117,4 +117,9 @@ final class EtcdReplica implements Replica {
   public long cpuNanos() {
     return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
+
+  @Override
+  public long processId() {
+    return process.pid();
+  }
 }

@@ -1,0 +1,135 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * A backend of another build of Quorate. This build's benchmark classes are loaded a second time,
+ * on top of the other build's jars, so both run the same adapter and state machine.
+ */
+public final class OtherBuild implements Contender {
+  /** The types that pass between the builds, and the libraries that must exist only once. */
+  private static final List<String> SHARED =
+      List.of(
+          Replica.class.getName(),
+          LoadClient.class.getName(),
+          ContenderDescription.class.getName(),
+          RunFailedException.class.getName(),
+          "org.slf4j",
+          "org.rocksdb");
+
+  private static final Map<String, ClassLoader> LOADERS = new ConcurrentHashMap<>();
+
+  private final String directory;
+  private final ClassLoader loader;
+
+  /** Throws {@link IllegalArgumentException} if the directory has no build. */
+  OtherBuild(String directory) {
+    this.directory = directory;
+    this.loader = LOADERS.computeIfAbsent(directory, name -> new Loader(classPath(Path.of(name))));
+  }
+
+  private static URL[] classPath(Path directory) {
+    for (String place : List.of("cli/target/quorate/lib", "lib", "")) {
+      File[] jars =
+          directory.resolve(place).toFile().listFiles((in, name) -> name.endsWith(".jar"));
+      if (jars != null
+          && Stream.of(jars).anyMatch(jar -> jar.getName().startsWith("quorate-node"))) {
+        return Stream.concat(
+                Stream.of(OtherBuild.class.getProtectionDomain().getCodeSource().getLocation()),
+                Stream.of(jars)
+                    .filter(jar -> !jar.getName().startsWith("quorate-bench"))
+                    .sorted()
+                    .map(OtherBuild::toUrl))
+            .toArray(URL[]::new);
+      }
+    }
+    throw new IllegalArgumentException(
+        "--build: "
+            + directory
+            + " has no jars of Quorate. Pass a distribution, or a checkout in which './quorate"
+            + " --version' has run");
+  }
+
+  private static URL toUrl(File jar) {
+    try {
+      return jar.toURI().toURL();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public ContenderDescription describe(ClusterUnderTestConfig setup) {
+    return call(ContenderDescription.class, setup, 0);
+  }
+
+  @Override
+  public Replica start(ClusterUnderTestConfig setup, int node) {
+    return call(Replica.class, setup, node);
+  }
+
+  @Override
+  public LoadClient connect(ClusterUnderTestConfig setup) {
+    return call(LoadClient.class, setup, 0);
+  }
+
+  private <T> T call(Class<T> type, ClusterUnderTestConfig setup, int node) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return type.cast(
+          loader
+              .loadClass(OtherBuild.class.getName())
+              .getMethod("create", Class.class, String.class, int.class)
+              .invoke(null, type, ReplicaMain.JSON.writeValueAsString(setup), node));
+    } catch (ReflectiveOperationException | IOException | LinkageError e) {
+      throw new RunFailedException(
+          "--build: cannot run "
+              + setup.contender()
+              + " from "
+              + directory
+              + ": "
+              + Objects.requireNonNullElse(e.getCause(), e),
+          e);
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  /** Creates an object of a shared type. This method runs in the other build's class loader. */
+  public static Object create(Class<?> type, String json, int node) throws IOException {
+    var setup = ReplicaMain.JSON.readValue(json, ClusterUnderTestConfig.class);
+    var contender = new QuorateContender(ContenderRegistry.systemOf(setup.contender()));
+    if (type == Replica.class) {
+      return contender.start(setup, node);
+    }
+    return type == LoadClient.class ? contender.connect(setup) : contender.describe(setup);
+  }
+
+  private static final class Loader extends URLClassLoader {
+    Loader(URL[] jars) {
+      super("other-build", jars, getPlatformClassLoader());
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      String path = name.replace('$', '.') + ".";
+      return SHARED.stream().anyMatch(shared -> path.startsWith(shared + "."))
+          ? OtherBuild.class.getClassLoader().loadClass(name)
+          : super.findClass(name);
+    }
+  }
+}
