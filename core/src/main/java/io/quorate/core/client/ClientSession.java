@@ -288,7 +288,7 @@ final class ClientSession implements Session {
         window.retire(call);
       }
       long now = clock.now().monotonicNanos();
-      timer.restart(now);
+      timer.restartIfNothingIsSent(now);
       sendPending(now);
     }
     flush();
@@ -390,6 +390,17 @@ final class ClientSession implements Session {
       window.onResult(call, now);
       keepAlives.onResult(now);
     }
+    return remove(call, now);
+  }
+
+  /** Like {@link #retire}, for a call that has timed out without being sent. */
+  @Nullable Attempt retireUnsent(PendingSessionCommand call) {
+    long now = clock.now().monotonicNanos();
+    timer.restartIfNothingIsSent(now);
+    return remove(call, now);
+  }
+
+  private @Nullable Attempt remove(PendingSessionCommand call, long now) {
     backoff.reset();
     window.retire(call);
     if (window.isDrained() && !timer.isScheduled()) {

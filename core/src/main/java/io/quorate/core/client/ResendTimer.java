@@ -37,7 +37,14 @@ final class ResendTimer {
     resendNanos = atNanos;
   }
 
-  void restart(long nowNanos) {
+  /** A local event must not postpone a timeout, or a series of them would prevent the resend. */
+  void restartIfNothingIsSent(long nowNanos) {
+    if (!window.hasSentCalls()) {
+      restart(nowNanos);
+    }
+  }
+
+  private void restart(long nowNanos) {
     progressNanos = nowNanos;
   }
 

@@ -156,6 +156,10 @@ final class SendWindow {
     return overload;
   }
 
+  boolean hasSentCalls() {
+    return sentCalls > 0;
+  }
+
   long sentBytes() {
     return sentBytes;
   }

@@ -195,7 +195,7 @@ final class SessionFailureHandler {
       }
       failure = call.timeOut(window.overload());
       if (!call.timedOut) {
-        sentTo = session.retire(call, false);
+        sentTo = session.retireUnsent(call);
       }
     }
     ClientSession.complete(call, sentTo, null, failure);

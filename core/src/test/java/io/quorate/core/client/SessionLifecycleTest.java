@@ -83,6 +83,39 @@ class SessionLifecycleTest {
   }
 
   @Test
+  void timeoutsOfUnsentCommandsDoNotPostponeAResend() {
+    submit("lost");
+    grantSession(7).getFirst().reject(RefusalCode.INDETERMINATE, null);
+    var skipped = client.submit(new byte[1], Duration.ofMillis(1));
+    host.advance(1);
+    host.advance(100);
+    assertThat(skipped).isCompletedExceptionally();
+    assertThat(leader.takeOne().payload()).isEqualTo("lost");
+
+    for (int i = 0; i < 6; i++) {
+      var unused = client.submit(new byte[1], Duration.ofMillis(400));
+      host.advance(500);
+    }
+
+    assertThat(leader.take()).extracting(ReceivedRequest::payload).contains("lost");
+  }
+
+  @Test
+  void newRetryTicketsDoNotPostponeAResend() {
+    var opened = client.openSession();
+    grantSession(7);
+    var unusedLost = opened.join().submit("lost".getBytes(UTF_8));
+    leader.takeOne();
+
+    for (int i = 0; i < 6; i++) {
+      var unused = opened.join().submitRepeatable(new byte[1], ticket -> {});
+      host.advance(500);
+    }
+
+    assertThat(leader.take()).extracting(ReceivedRequest::payload).contains("lost");
+  }
+
+  @Test
   void refusalProvesNothingAboutEarlierCommands() {
     var unknown = submit("a");
     submit("b");
