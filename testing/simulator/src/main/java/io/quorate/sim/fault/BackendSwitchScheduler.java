@@ -75,13 +75,28 @@ public final class BackendSwitchScheduler {
     Configuration members = cluster.bucket() == null ? status.members() : remainingMembers(status);
     // Skip the switch if too few voters remain. If the group started with three or more voters, the
     // fault injector assumes that it can always lose one disk.
-    if (members.voters().size() >= Math.min(3, cluster.members().size())) {
+    if (members.voters().size() >= Math.min(3, cluster.members().size())
+        && canFormQuorum(members, status)) {
       members
           .members()
           .forEach(member -> cluster.node(member.node()).reserveFor(status.generation() + 1));
       validateAndSwitch(leader, status, members, random.chance(0.4) ? 2 : 1, List.of());
     }
     start();
+  }
+
+  /**
+   * Returns false if a switch from S3 would depend on machines that are lost or were removed. The
+   * real command refuses that even with {@code --force}.
+   */
+  private boolean canFormQuorum(Configuration members, BackendSwitchStatus status) {
+    LogSeal last = status.seal();
+    long gone =
+        members.voters().stream()
+            .filter(id -> !status.members().has(id))
+            .filter(id -> cluster.node(id).isDead() || (last != null && !last.members().has(id)))
+            .count();
+    return 2 * gone < members.voters().size();
   }
 
   /**
