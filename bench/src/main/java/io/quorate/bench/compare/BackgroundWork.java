@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -28,16 +30,19 @@ final class BackgroundWork {
   /** The compiler and the garbage collector work for all contenders. */
   private static final List<String> JVM_THREADS = List.of("(C1 ", "(C2 ", "(G1 ", "(GC ", "(VM ");
 
-  private BackgroundWork() {}
+  /** The threads that have worked past a timeout. They must not extend every later turn too. */
+  private final Set<File> endless = new HashSet<>();
 
   /**
    * Returns the {@link System#nanoTime} at which work was last seen in the given processes, or the
    * time of the call if there was none.
    */
-  static long awaitEnd(List<Long> processes, Duration timeout) {
+  long awaitEnd(List<Long> processes, Duration timeout) {
     long start = System.nanoTime();
     long busy = start;
     List<File> threads = otherThreads(processes);
+    endless.removeIf(thread -> !isWorking(thread));
+    threads.removeAll(endless);
     // One thread may hand work to another, so repeat until a whole pass finds none.
     for (boolean found = true; found; ) {
       found = false;
@@ -51,6 +56,9 @@ final class BackgroundWork {
           LockSupport.parkNanos(POLL_NANOS);
         }
       }
+    }
+    if (busy - start >= timeout.toNanos()) {
+      threads.stream().filter(BackgroundWork::isWorking).forEach(endless::add);
     }
     return busy;
   }

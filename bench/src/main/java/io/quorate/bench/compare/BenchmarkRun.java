@@ -74,6 +74,10 @@ final class BenchmarkRun {
     return Objects.requireNonNull(workload, "the run has not started");
   }
 
+  String contender() {
+    return contender;
+  }
+
   long answered() {
     return workload().answered();
   }
@@ -88,14 +92,16 @@ final class BenchmarkRun {
   }
 
   /** Runs the load for one turn. The work that is unfinished at its end extends the turn. */
-  void takeTurn(String phase, Duration length, Duration after) throws InterruptedException {
+  void takeTurn(String phase, Duration length, Duration after, BackgroundWork work)
+      throws InterruptedException {
     long before = answered();
     runLoad(phase, length, after);
     workload().drain();
     group.setWaiting(true);
-    workload().stopClock(BackgroundWork.awaitEnd(group.processes(), BACKGROUND_WORK_MAX));
+    workload().stopClock(work.awaitEnd(group.processes(), BACKGROUND_WORK_MAX));
     meter.stop();
-    latencyNanos = length.toNanos() * options.clients() / Math.max(1, answered() - before);
+    latencyNanos =
+        length.toNanos() * options.clients() / Math.max(options.clients(), answered() - before);
   }
 
   void startMeasuring() {
@@ -132,6 +138,7 @@ final class BenchmarkRun {
             meter.read(compilerShare));
     load.stop(LoadGenerator.DRAIN_TIMEOUT);
     group.setWaiting(true);
+    new BackgroundWork().awaitEnd(group.processes(), BACKGROUND_WORK_MAX);
   }
 
   /**

@@ -139,7 +139,8 @@ public record CompareOptions(
             .formatted(clients, mode.connections()));
     require(!warmup.isNegative(), "--warmup must not be negative");
     require(repeat >= 1, "--repeat must be at least 1, was " + repeat);
-    validateCombination(backends, fault, store, mode);
+    validateCombination(
+        backends.stream().map(ContenderRegistry::systemOf).distinct().toList(), fault, store, mode);
     require(
         mode.otherBuild().isEmpty()
             || (fault != Fault.STALL_DISK && fault != Fault.PARTITION_LEADER),

@@ -127,14 +127,13 @@ public final class ComparisonRunner {
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
     Duration duration = discarded ? DISCARDED_DURATION : options.duration();
     List<BenchmarkRun> runs = new ArrayList<>();
-    try (ShutdownGuard guard = new ShutdownGuard()) {
-      try {
-        for (String name : cohort) {
-          progress.onPhase(name, "starting");
-          runs.add(new BenchmarkRun(name, effective, groups.start(name, effective), progress));
-        }
-      } finally {
-        guard.setCleanup(() -> stopAll(runs));
+    List<ShutdownGuard> guards = new ArrayList<>();
+    try {
+      for (String name : cohort) {
+        progress.onPhase(name, "starting");
+        guards.add(new ShutdownGuard());
+        runs.add(new BenchmarkRun(name, effective, groups.start(name, effective), progress));
+        guards.getLast().setCleanup(runs.getLast()::stop);
       }
       runs.forEach(BenchmarkRun::start);
       Rotation rotation = new Rotation(runs, new SplittableRandom(options.seed() + round));
@@ -147,18 +146,19 @@ public final class ComparisonRunner {
       List<RunResult> results = new ArrayList<>();
       for (BenchmarkRun run : runs) {
         results.add(
-            run.verify(!cold.containsAll(cohort), discarded ? OverloadPlan.NONE : overload));
+            run.verify(!cold.contains(run.contender()), discarded ? OverloadPlan.NONE : overload));
       }
       return results;
+    } finally {
+      closeAll(guards);
     }
   }
 
-  private static void stopAll(List<BenchmarkRun> runs) {
-    if (!runs.isEmpty()) {
-      try {
-        runs.getFirst().stop();
-      } finally {
-        stopAll(runs.subList(1, runs.size()));
+  private static void closeAll(List<ShutdownGuard> guards) {
+    if (!guards.isEmpty()) {
+      ShutdownGuard first = guards.getFirst();
+      try (first) {
+        closeAll(guards.subList(1, guards.size()));
       }
     }
   }
@@ -168,17 +168,19 @@ public final class ComparisonRunner {
     boolean newProcesses = options.mode().layout() == BenchmarkRunConfig.Layout.PROCESS;
     int secondsMax = 0;
     for (String name : cohort) {
-      boolean slow = newProcesses || !ContenderRegistry.BACKENDS.contains(name);
+      boolean slow =
+          newProcesses
+              || ContenderRegistry.PEERS.contains(name)
+              || !options.mode().otherBuild().isEmpty();
       secondsMax += slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX;
     }
     if (!options.autoWarmup()) {
       rotation.load("warming up", options.warmup());
     } else if (!discarded && !newProcesses) {
       rotation.warmUpUntilCompilerIdle(options.warmup());
-    } else if (rotation.warmUpUntilSteady(secondsMax)) {
-      cold.removeAll(cohort);
     } else {
-      cold.addAll(cohort);
+      cold.removeAll(cohort);
+      cold.addAll(rotation.warmUpUntilSteady(secondsMax));
     }
   }
 }

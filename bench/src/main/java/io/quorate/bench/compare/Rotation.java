@@ -25,6 +25,7 @@ final class Rotation {
 
   private final List<BenchmarkRun> runs;
   private final RandomGenerator random;
+  private final BackgroundWork work = new BackgroundWork();
 
   Rotation(List<BenchmarkRun> runs, RandomGenerator random) {
     this.runs = new ArrayList<>(runs);
@@ -44,7 +45,7 @@ final class Rotation {
       // A fixed order could coincide with periodic work on the machine.
       Collections.shuffle(runs, random);
       for (BenchmarkRun run : runs) {
-        run.takeTurn(phase, Duration.ofNanos(turn), Duration.ofNanos(left));
+        run.takeTurn(phase, Duration.ofNanos(turn), Duration.ofNanos(left), work);
       }
     }
   }
@@ -60,16 +61,17 @@ final class Rotation {
     }
   }
 
-  /** Returns true when all groups are in a steady state, or false at the time limit. */
-  boolean warmUpUntilSteady(int secondsMax) throws InterruptedException {
-    Map<BenchmarkRun, SteadyStateDetector> detectors = new HashMap<>();
-    runs.forEach(run -> detectors.put(run, new SteadyStateDetector()));
-    for (int second = 0; ; second++) {
+  /** Returns the contenders that have not reached a steady state within the time limit. */
+  List<String> warmUpUntilSteady(int secondsMax) throws InterruptedException {
+    Map<BenchmarkRun, SteadyStateDetector> cold = new HashMap<>();
+    runs.forEach(run -> cold.put(run, new SteadyStateDetector()));
+    long end = System.nanoTime() + secondsMax * SECOND.toNanos();
+    while (true) {
       long compiled = compileMillis();
-      detectors.forEach((run, detector) -> detector.sample(run.answered(), compiled));
-      boolean steady = detectors.values().stream().allMatch(SteadyStateDetector::isSteady);
-      if (steady || second == secondsMax) {
-        return steady;
+      cold.forEach((run, detector) -> detector.sample(run.answered(), compiled));
+      cold.values().removeIf(SteadyStateDetector::isSteady);
+      if (cold.isEmpty() || System.nanoTime() - end >= 0) {
+        return cold.keySet().stream().map(BenchmarkRun::contender).toList();
       }
       load("warming up", SECOND.dividedBy(runs.size()));
     }

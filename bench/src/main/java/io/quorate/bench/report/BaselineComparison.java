@@ -22,13 +22,19 @@ import java.util.stream.Stream;
  *
  * @param created when the baseline was recorded
  * @param sameMachine whether both comparisons ran on matching hardware
+ * @param sameMethod whether both had the same contenders, and the same way of taking turns
  * @param differences the options that differ; if there are any, no change counts as a regression
  * @param changes the changes per contender and metric, in table order
  */
 record BaselineComparison(
-    String created, boolean sameMachine, List<String> differences, List<Change> changes) {
+    String created,
+    boolean sameMachine,
+    boolean sameMethod,
+    List<String> differences,
+    List<Change> changes) {
   /** The options that may differ from the baseline. */
-  private static final List<String> MAY_DIFFER = List.of("repeat", "backends", "seed");
+  private static final List<String> MAY_DIFFER =
+      List.of("repeat", "backends", "seed", "otherBuild");
 
   /** The two-sided significance level. It is low, because each contender has several tests. */
   static final double SIGNIFICANCE = 0.01;
@@ -203,7 +209,11 @@ record BaselineComparison(
     boolean same =
         HARDWARE_KEYS.stream()
             .allMatch(key -> old.at("/machine/" + key).equals(current.at("/machine/" + key)));
-    return new BaselineComparison(old.get("made").textValue(), same, differences, changes);
+    boolean sameMethod =
+        SavedResults.predatesTurns(old) == SavedResults.predatesTurns(current)
+            && old.at("/options/backends").equals(current.at("/options/backends"));
+    return new BaselineComparison(
+        old.get("made").textValue(), same, sameMethod, differences, changes);
   }
 
   private static Kind kind(
@@ -253,10 +263,15 @@ record BaselineComparison(
             .map(Change::contender)
             .distinct()
             .toList();
+    String caveat =
+        sameMethod
+            ? ""
+            : "The contenders or the method have changed, which can shift the results. ";
     return worse.isEmpty()
-        ? "No contender regressed."
-        : "%s of %s contenders regressed: %s."
-            .formatted(worse.size(), all.size(), ReportNumberFormatter.joinWithAnd(worse));
+        ? caveat + "No contender regressed."
+        : caveat
+            + "%s of %s contenders regressed: %s."
+                .formatted(worse.size(), all.size(), ReportNumberFormatter.joinWithAnd(worse));
   }
 
   /** Returns a sentence that explains the noise thresholds. */

@@ -98,7 +98,7 @@ public record ComparisonReport(
     return new ComparisonReport(
         ResultsJson.write(root),
         HtmlReport.render(root, changes),
-        MarkdownSummary.render(root, problems),
+        MarkdownSummary.render(root, suffix, problems),
         ComparisonTable.render(root, false) + suffix + matrixText(root, false),
         ComparisonTable.render(root, true) + suffix + matrixText(root, true),
         advice(root),

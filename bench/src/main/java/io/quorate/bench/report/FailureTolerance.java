@@ -22,7 +22,7 @@ final class FailureTolerance {
     if (usesBucket(row)) {
       return switch (ReportNotes.embeddedLatency(root)) {
         case "standard" -> "all machines, 1 zone";
-        case "express" -> "all machines, no zone";
+        case "express" -> "all machines, not its zone";
         default -> "all machines";
       };
     }

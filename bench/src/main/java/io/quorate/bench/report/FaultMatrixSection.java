@@ -123,7 +123,7 @@ public final class FaultMatrixSection {
       if (!worse.isEmpty()) {
         robust.removeAll(worse);
         sentences.add(
-            "In %s, %s, instead of %s."
+            "In the simulated %s, %s (best: %s)."
                 .formatted(
                     row.get("fault").asText(),
                     ReportNumberFormatter.joinWithAnd(
@@ -135,7 +135,7 @@ public final class FaultMatrixSection {
     }
     if (!sentences.isEmpty() && !robust.isEmpty()) {
       sentences.addFirst(
-          "Among %s, choose %s if the following simulated faults matter to you."
+          "Among %s, choose %s if the following faults matter to you."
               .formatted(
                   ReportNumberFormatter.joinWithAnd(names),
                   ReportNumberFormatter.joinWithOr(robust)));

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class MarkdownSummary {
   private MarkdownSummary() {}
 
-  static String render(JsonNode root, List<String> problems) {
+  static String render(JsonNode root, String otherTables, List<String> problems) {
     List<String> blocks = new ArrayList<>(List.of("# Quorate comparison\n"));
     if (root.has("arguments")) {
       String arguments =
@@ -29,10 +29,12 @@ final class MarkdownSummary {
       blocks.add(table(ComparisonTable.mainMetrics(root, point)));
     }
     blocks.add(ComparisonTable.describeError(root) + "\n");
-    String overload = OverloadSection.text(root);
-    if (!overload.isEmpty()) {
-      blocks.add(overload.strip().indent(4));
+    if (!otherTables.isEmpty()) {
+      blocks.add(otherTables.strip().indent(4));
     }
+    List<String> warnings = new ArrayList<>(ReportNotes.warnings(root));
+    warnings.addAll(RunWarnings.formatAll(root));
+    addList(blocks, "Warnings", warnings);
     addList(blocks, "Recommendation", RecommendationGenerator.generate(root));
     if (root.has(FaultMatrixSection.FIELD)) {
       var matrix = new FaultMatrixSection(root.get(FaultMatrixSection.FIELD));
@@ -42,6 +44,7 @@ final class MarkdownSummary {
     }
     List<String> notes = new ArrayList<>(List.of(describeMachine(root)));
     notes.addAll(ReportNotes.all(root));
+    notes.removeAll(warnings);
     addList(blocks, "Setup and caveats", notes);
     return String.join("\n", blocks);
   }

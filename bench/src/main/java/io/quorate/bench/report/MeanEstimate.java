@@ -58,7 +58,8 @@ public record MeanEstimate(double mean, double error) {
     } else if (Double.isInfinite(error)) {
       rounded = new BigDecimal(mean, new MathContext(2)).stripTrailingZeros();
     } else {
-      int scale = Math.max(coarse(error).scale(), -(int) Math.floor(Math.log10(mean)));
+      int oneDigit = -(int) Math.floor(Math.log10(mean));
+      int scale = Math.clamp(coarse(error).scale(), oneDigit, oneDigit + 2); // Three are stored.
       rounded = new BigDecimal(mean).setScale(scale, RoundingMode.HALF_EVEN);
     }
     return ReportNumberFormatter.withUnit(rounded, unit);

@@ -91,15 +91,19 @@ final class ReportNotes {
     JsonNode options = root.get("options");
     boolean ratis = root.get("table").findValuesAsText("contender").contains("ratis");
     int rate = options.path("ratePerSecond").asInt();
-    return "Workload: %s caller(s) on %s client(s)%s, %s, %s B per command%s, %s%% reads."
+    return "Workload: %s on %s%s, %s, %s B per command%s, %s%% reads."
         .formatted(
-            options.path("clients").asText("N"),
-            options.path("connections").asInt(1),
+            count(options.path("clients").asText("N"), "caller"),
+            count(options.path("connections").asText("1"), "client"),
             ratis && !options.has("connections") ? " (more for Ratis)" : "",
             rate == 0 ? "at full speed" : ReportNumberFormatter.formatNumber(rate) + " calls/s",
             options.path("payloadBytes").asText("N"),
             options.has("stateMachine") ? " for " + options.get("stateMachine").asText() : "",
             options.path("readPercent").asInt());
+  }
+
+  private static String count(String number, String noun) {
+    return number + " " + noun + (number.equals("1") ? "" : "s");
   }
 
   /** Describes how much of the history was checked and which checks were skipped. */
@@ -144,7 +148,9 @@ final class ReportNotes {
                   options.path("durability").asText(),
                   options.path("fault").asText()));
     }
-    notes.add("Costs are calculated from list prices, for the zones of one region.");
+    notes.add(
+        "Failure tolerance and costs are modelled. Costs use list prices for the zones of one"
+            + " region.");
     if (embeddedLatency(root).equals("standard")) {
       notes.add(
           "The simulated S3 latency has a median of 30 ms per PUT. Third-party"

@@ -105,11 +105,16 @@ public final class SavedResults {
     JsonNode burst = root.required("table").findValue(PUT_BURST_KEY);
     ObjectNode settings = root.withObjectProperty("options").withObjectProperty("settings");
     if (burst != null
-        && root.findValue("compilerPercent") == null
+        && predatesTurns(root)
         && root.at("/options/ratePerSecond").asInt() == 0
         && !settings.has("s3.put-burst")) {
       settings.set(PUT_BURST_KEY, burst);
     }
+  }
+
+  /** Returns true for the results of a release that measured one contender after another. */
+  static boolean predatesTurns(JsonNode root) {
+    return root.findValue("compilerPercent") == null;
   }
 
   private static boolean hasPutLimit(Stream<String> keys) {

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.condition.OS;
 @Timeout(60)
 final class BackgroundWorkTest {
   @Test
-  void waitsForABusyProcessButNotForOneThatHasExited() throws IOException, InterruptedException {
+  void waitsOnceForABusyProcessButNotForOneThatHasExited()
+      throws IOException, InterruptedException {
+    var work = new BackgroundWork();
     Process busy = new ProcessBuilder("sh", "-c", "echo; while :; do :; done").start();
     List<Long> processes = List.of(busy.pid());
     try {
@@ -24,13 +26,14 @@ final class BackgroundWorkTest {
       Duration timeout = Duration.ofMillis(50);
       long start = System.nanoTime();
 
-      assertThat(BackgroundWork.awaitEnd(processes, timeout) - start)
+      assertThat(work.awaitEnd(processes, timeout) - start)
           .isGreaterThanOrEqualTo(timeout.toNanos());
+      assertThat(work.awaitEnd(processes, Duration.ofDays(1)))
+          .isLessThanOrEqualTo(System.nanoTime());
     } finally {
       busy.destroyForcibly().waitFor();
     }
 
-    assertThat(BackgroundWork.awaitEnd(processes, Duration.ofDays(1)))
-        .isLessThanOrEqualTo(System.nanoTime());
+    assertThat(work.awaitEnd(processes, Duration.ofDays(1))).isLessThanOrEqualTo(System.nanoTime());
   }
 }

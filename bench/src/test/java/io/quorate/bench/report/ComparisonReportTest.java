@@ -490,7 +490,7 @@ final class ComparisonReportTest {
     assertThat(report.text(false))
         .contains(
             "Among raft and paxos, choose paxos",
-            "In constrained-election, raft pauses for",
+            "In the simulated constrained-election, raft pauses for",
             "A measured failover takes longer")
         .doesNotContain("\nnone ");
   }

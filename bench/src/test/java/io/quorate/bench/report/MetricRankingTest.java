@@ -73,7 +73,7 @@ final class MetricRankingTest {
     add("echo", 90_000, 90_000);
 
     assertThat(renderReport())
-        .contains("For throughput, choose vsr.", "not checked")
+        .contains("For throughput and low latency, choose vsr.", "not checked")
         .doesNotContain("choose echo");
   }
 
@@ -108,7 +108,9 @@ final class MetricRankingTest {
             4, SampleRuns.withLeaderKill("raft", SampleRuns.growingTimeline(40, 1_000, 50))));
     add("vsr", 50_000, 50_000, 50_000, 50_000);
     assertThat(renderReport())
-        .contains("raft: still warming up", "For throughput, there is no clear winner.");
+        .contains(
+            "raft: still warming up",
+            "For throughput, low latency and fast failover, there is no clear winner.");
     add("paxos", 400_000, 400_000, 400_000, 400_000);
     assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
@@ -118,7 +120,7 @@ final class MetricRankingTest {
     runs.addAll(Collections.nCopies(2, SampleRuns.run("raft", 90_000, SampleRuns.LOSSY)));
     add("vsr", 50_000, 50_000);
     add("paxos", 30_000, 30_000);
-    assertThat(renderReport()).contains("FAILED", "For throughput, choose vsr.");
+    assertThat(renderReport()).contains("FAILED", "For throughput and low latency, choose vsr.");
   }
 
   @Test
@@ -159,7 +161,7 @@ final class MetricRankingTest {
     add("raft", 20_000, 40_000, 25_000, 35_000);
     add("vsr", 22_100, 43_900, 27_400, 38_700);
 
-    assertThat(renderReport()).containsPattern("relative to raft +1 +1.101 ±0.008\n");
+    assertThat(renderReport()).containsPattern("relative to raft +1 +1.10 ±0.008\n");
   }
 
   @ParameterizedTest

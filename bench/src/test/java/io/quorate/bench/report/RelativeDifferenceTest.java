@@ -67,8 +67,8 @@ final class RelativeDifferenceTest {
   /** The upper bound is 5% plus three standard errors of the trials. */
   @ParameterizedTest
   @CsvSource({"2, 4", "4, 4", "3, 10"})
-  void equalContendersHaveAWinnerInFivePercentOfComparisons(int contenders, int rounds) {
-    assertThat(rate(() -> hasWinner(contenders, rounds))).isBetween(0.03, 0.06);
+  void eachOfThreeMetricsGetsAThirdOfTheFalseWinners(int contenders, int rounds) {
+    assertThat(rate(() -> hasWinner(contenders, rounds))).isBetween(0.03 / 3, 0.06 / 3);
   }
 
   @Test
