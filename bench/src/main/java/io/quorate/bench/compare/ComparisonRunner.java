@@ -87,7 +87,7 @@ public final class ComparisonRunner {
     List<List<String>> cohorts = cohorts(overload);
     for (int round = options.hasWarmUpRound() ? 0 : 1; round <= options.repeat(); round++) {
       List<RunResult> ofRound = new ArrayList<>();
-      for (List<String> cohort : round > 0 && round % 2 == 0 ? cohorts.reversed() : cohorts) {
+      for (List<String> cohort : round % 2 == 0 ? cohorts.reversed() : cohorts) {
         progress.run(cohort, round, options.repeat());
         List<String> order = new ArrayList<>(cohort);
         Collections.rotate(order, 1 - round);
@@ -174,9 +174,14 @@ public final class ComparisonRunner {
               || !options.mode().otherBuild().isEmpty();
       secondsMax += slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX;
     }
+    // Under its default limit, S3 waits for the store and not for the compiler.
+    boolean paced =
+        cohort.equals(List.of("s3"))
+            && options.backends().size() > 1
+            && options.settings().isEmpty();
     if (!options.autoWarmup()) {
       rotation.load("warming up", options.warmup());
-    } else if (!discarded && !newProcesses) {
+    } else if ((!discarded || paced) && !newProcesses) {
       rotation.warmUpUntilCompilerIdle(options.warmup());
     } else {
       cold.removeAll(cohort);

@@ -58,9 +58,7 @@ public record MeanEstimate(double mean, double error) {
     } else if (Double.isInfinite(error)) {
       rounded = new BigDecimal(mean, new MathContext(2)).stripTrailingZeros();
     } else {
-      int oneDigit = -(int) Math.floor(Math.log10(mean));
-      int scale = Math.clamp(coarse(error).scale(), oneDigit, oneDigit + 2); // Three are stored.
-      rounded = new BigDecimal(mean).setScale(scale, RoundingMode.HALF_EVEN);
+      rounded = new BigDecimal(mean).setScale(scale(), RoundingMode.HALF_EVEN);
     }
     return ReportNumberFormatter.withUnit(rounded, unit);
   }
@@ -74,7 +72,8 @@ public record MeanEstimate(double mean, double error) {
       return "";
     }
     if (error <= SYMMETRIC_MAX * mean) {
-      return "±" + ReportNumberFormatter.formatNumber(coarse(error));
+      return "±"
+          + ReportNumberFormatter.formatNumber(coarse(error).setScale(scale(), RoundingMode.UP));
     }
     double factor = Math.exp(error / mean);
     return "(%s–%s)"
@@ -85,6 +84,12 @@ public record MeanEstimate(double mean, double error) {
 
   String format(String unit) {
     return (formatMean(unit) + " " + formatInterval()).strip();
+  }
+
+  /** Returns the decimal place of the error, within the three digits that are stored. */
+  private int scale() {
+    int oneDigit = -(int) Math.floor(Math.log10(mean));
+    return Math.clamp(coarse(error).scale(), oneDigit, oneDigit + 2);
   }
 
   /** Rounds to one significant digit, or to two if the first is 1 or 2. */

@@ -130,7 +130,7 @@ final class MetricTables {
 
   private void appendLine(ComparisonTable.Line line) {
     html.open("tr").textElement("th", line.title(), "scope", "row");
-    line.cells().forEach(cell -> html.textElement("td", cell, "class", "value"));
+    line.cells().forEach(cell -> html.textElement("td", cell, "class", "wraps"));
     html.closeLine();
   }
 

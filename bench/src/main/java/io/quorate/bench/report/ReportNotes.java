@@ -30,18 +30,14 @@ final class ReportNotes {
               + " standard' or '--s3 URL'.");
     }
     double others = 0;
-    List<String> compiling = new ArrayList<>();
+    boolean compiling = false;
     for (JsonNode row : root.get("table")) {
       others = Math.max(others, row.at("/figures/cpuPercentOfOthers/max").asDouble());
-      if (row.at("/figures/compilerPercent/median").asDouble() > COMPILER_PERCENT_MAX) {
-        compiling.add(row.get("contender").asText());
-      }
+      compiling |= row.at("/figures/compilerPercent/mean").asDouble() > COMPILER_PERCENT_MAX;
     }
-    if (!compiling.isEmpty()) {
+    if (compiling) {
       warnings.add(
-          "The JIT compiler had not settled for %s. Pass a longer --warmup."
-              .formatted(
-                  ReportNumberFormatter.joinWithAnd(compiling.stream().distinct().toList())));
+          "The JIT compiler had not settled in all rounds. For peak speeds, pass '--warmup 20s'.");
     }
     if (others >= BUSY_PERCENT) {
       warnings.add(

@@ -95,7 +95,7 @@ final class ComparisonRunnerTest {
                 })
             .run();
 
-    assertThat(String.join("", started)).isEqualTo("ab" + "abbaabba");
+    assertThat(String.join("", started)).isEqualTo("ba" + "abbaabba");
     assertThat(results).extracting(RunResult::contender).isEqualTo(List.of("abababab".split("")));
   }
 

@@ -161,7 +161,7 @@ final class MetricRankingTest {
     add("raft", 20_000, 40_000, 25_000, 35_000);
     add("vsr", 22_100, 43_900, 27_400, 38_700);
 
-    assertThat(renderReport()).containsPattern("relative to raft +1 +1.10 ±0.008\n");
+    assertThat(renderReport()).containsPattern("relative to raft +1 +1.10 ±0.01\n");
   }
 
   @ParameterizedTest

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
  * given, they default to the baseline's values.
  */
 final class BenchmarkRoundOptions {
-  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(1);
+  private static final Duration DEFAULT_DURATION = Duration.ofMillis(800);
   private static final int DEFAULT_ROUNDS = 6;
 
   /** A saturated group responds in large batches, so a short round misjudges its capacity. */
@@ -35,7 +35,7 @@ final class BenchmarkRoundOptions {
       names = "--duration",
       paramLabel = "TIME",
       description =
-          "Measured time per contender and round, before the fault (default: 1s, or 10s with"
+          "Measured time per contender and round, before the fault (default: 800ms, or 10s with"
               + " --overload).")
   private @Nullable Duration duration;
 

@@ -7,15 +7,15 @@ import io.quorate.bench.faults.FaultMatrixProcess;
 import java.util.List;
 
 /**
- * Computes the fault matrix during the discarded warm-up of S3, which mostly waits for its store.
- * No measured round starts before the matrix is complete.
+ * Computes the fault matrix during the discarded warm-up round. No measured round starts before the
+ * matrix is complete.
  */
 record FaultMatrixScheduler(FaultMatrixProcess matrix, Progress display) implements Progress {
   @Override
   public void run(List<String> contenders, int round, int rounds) {
     if (round > 0) {
       matrix.await();
-    } else if (contenders.contains("s3")) {
+    } else {
       matrix.start();
     }
     display.run(contenders, round, rounds);
