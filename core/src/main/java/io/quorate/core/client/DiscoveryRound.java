@@ -251,9 +251,14 @@ final class DiscoveryRound {
         merge(found);
       }
     }
-    if (!replacesMembers) {
-      probes.forEach((route, asked) -> search(route, asked, nowNanos));
-    }
+    probes.forEach((route, asked) -> {
+      Probe current = asked.get(0);
+      if (current.identity != null && match(route, current) == Match.FULL) {
+        route.onIdentified(current.address, current.identity, nowNanos);
+      } else if (!replacesMembers) {
+        search(route, asked, nowNanos);
+      }
+    });
   }
 
   private void merge(Identity found) {
@@ -278,7 +283,7 @@ final class DiscoveryRound {
 
   private void search(MemberRoute route, List<Probe> asked, long nowNanos) {
     Probe current = asked.get(0);
-    if (!current.done || !isInUse(route, current) || match(route, current) == Match.FULL) {
+    if (!current.done || !isInUse(route, current)) {
       return;
     }
     Probe best = best(route);
@@ -291,7 +296,12 @@ final class DiscoveryRound {
     }
     // A replica of the wrong group must not confirm its history with the addresses that it reports.
     if (!expected.needsConfirmation() || isSuspected(route, nowNanos) || route.equals(wanted)) {
+      boolean silent = current.identity == null && !route.equals(wanted);
       for (String address : route.candidates()) {
+        // A short stall must not take the traffic off the path that the user has chosen.
+        if (silent && route.isProxyFor(address, nowNanos)) {
+          continue;
+        }
         boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));
         Connection connection = known ? null : table.tryConnect(address);
         if (connection != null) {

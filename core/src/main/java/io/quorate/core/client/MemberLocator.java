@@ -272,7 +272,7 @@ public final class MemberLocator implements GatewayDirectory {
       nextPollNanos = nowNanos + INTERVAL_NANOS;
       askLocalReplica();
       if (local == null || hasSessions) {
-        pollMembers();
+        pollMembers(nowNanos);
       }
     }
     boolean failing = hasFailures(nowNanos);
@@ -326,11 +326,13 @@ public final class MemberLocator implements GatewayDirectory {
   /**
    * Without polls, an idle client would lose its group once all members had moved or been replaced.
    */
-  private void pollMembers() {
+  private void pollMembers(long nowNanos) {
     used = true;
     for (MemberRoute route : table.routes()) {
       if (nodes().contains(route.node)) {
-        if (route.poll.isUnanswered() && !route.candidates().isEmpty()) {
+        if (!route.poll.isUnanswered()) {
+          route.onResponse(nowNanos);
+        } else if (!route.candidates().isEmpty()) {
           route.onFailure();
         }
         route.poll.send(route.connection().gateway());

@@ -16,6 +16,12 @@ final class MemberRoute {
   private static final int REPORTED_MAX = 8;
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
+  /**
+   * How long a proxy may be down before it is bypassed. The wait must end, because an old IP
+   * address of a member that advertises a host name looks just like a proxy.
+   */
+  private static final long PROXY_TIMEOUT_NANOS = 30_000_000_000L;
+
   final NodeId node;
   final MemberPoll poll;
   private final @Nullable String configured;
@@ -23,6 +29,10 @@ final class MemberRoute {
   /** The most recently reported addresses, oldest first. */
   private final List<String> reported = new ArrayList<>();
 
+  /** The address that the member advertised when it responded at the configured one. */
+  private @Nullable String proxyTarget;
+
+  private long lastResponseNanos;
   private volatile String address;
   private volatile Connection connection;
   private volatile boolean failed;
@@ -52,6 +62,27 @@ final class MemberRoute {
 
   boolean isConfiguredAt(String candidate) {
     return candidate.equals(configured);
+  }
+
+  void onResponse(long nowNanos) {
+    lastResponseNanos = nowNanos;
+  }
+
+  /** Records that the right replica has responded at an address. */
+  void onIdentified(String at, ReplicaConnector.Identity found, long nowNanos) {
+    onResponse(nowNanos);
+    if (isConfiguredAt(at)) {
+      // A later change of the logged address may be a move that has not happened yet.
+      String logged = proxyTarget == null ? found.members().get(node) : proxyTarget;
+      proxyTarget = found.announced().getOrDefault(node, logged);
+    }
+  }
+
+  /** Returns true if the configured address is in use, and has recently led to the candidate. */
+  boolean isProxyFor(String candidate, long nowNanos) {
+    return isConfiguredAt(address)
+        && candidate.equals(proxyTarget)
+        && nowNanos - lastResponseNanos < PROXY_TIMEOUT_NANOS;
   }
 
   void addCandidate(String candidate) {

@@ -209,6 +209,74 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void bypassesAProxyOnlyAfterALongOutage() {
+    logged.put(N3, "internal");
+    listen("internal", N3, OURS);
+    for (int outage = 0; outage < 2; outage++) {
+      listen("c", N3, OURS);
+      run(60_000);
+      listeners.remove("c");
+      run(25_000);
+      assertThat(asked).as("addresses that the client used").doesNotContain("internal");
+    }
+
+    run(10_000);
+
+    assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
+  void keepsAProxyWhoseTargetHasChanged() {
+    run(3_000);
+    announced.put(N3, "internal");
+    listen("internal", N3, OURS);
+    fail(N3);
+
+    listeners.remove("c");
+    fail(N3);
+
+    assertThat(locator.address(N3)).isEqualTo("c");
+  }
+
+  @Test
+  void followsAMemberAwayFromItsProxyAtOnce() {
+    logged.put(N3, "internal");
+    run(3_000);
+
+    listeners.remove("c");
+    logged.put(N3, "x");
+    listen("x", N3, OURS);
+    fail(N3);
+
+    assertThat(locator.address(N3)).isEqualTo("x");
+  }
+
+  @Test
+  void doesNotMistakeAnEarlyAnnouncementForAProxy() {
+    logged.put(N3, "x");
+    announced.put(N3, "c");
+    run(3_000);
+
+    listeners.remove("c");
+    listen("x", N3, OURS);
+    fail(N3);
+
+    assertThat(locator.address(N3)).isEqualTo("x");
+  }
+
+  @Test
+  void leavesALoadBalancerThatLeadsToAnotherMemberAtOnce() {
+    logged.put(N3, "internal");
+    listen("internal", N3, OURS);
+    run(3_000);
+
+    listen("c", N2, OURS);
+    fail(N3);
+
+    assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
   void restoredCopyAtAReportedAddressCountsOnlyIfTheGroupIsGone() {
     run(3_000);
     GroupHistory restored = OURS.child(OTHER.id());

@@ -32,7 +32,7 @@ final class ClaimState {
     DONE
   }
 
-  /** What a waiter sends next. */
+  /** The next request of a waiter. */
   private enum Step {
     ACQUIRE,
     PARK,
