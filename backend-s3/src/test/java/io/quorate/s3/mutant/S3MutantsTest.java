@@ -192,6 +192,15 @@ final class S3MutantsTest implements MutantSuite {
             "readsResumeSoonAfterAnOutage",
             "resumed in time"),
         story(
+            SourceMutant.named("keep the resend timer from before an outage")
+                .replace(
+                    "io.quorate.s3.protocol.append.AppendPipeline",
+                    "slot.resendNanos != dueNanos",
+                    "false"),
+            StoreOutageScenariosTest.class,
+            "outageDoesNotMultiplyTheRetriesOfAWrite",
+            "retries with seed"),
+        story(
             SourceMutant.named("probe a throttling store")
                 .replace(
                     "io.quorate.s3.protocol.store.StoreRequestTracker",

@@ -9,6 +9,9 @@ import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,35 @@ public final class StoreOutageScenariosTest {
     }
 
     assertThat(probes).as("probes").hasValue(0);
+  }
+
+  @Test
+  void outageDoesNotMultiplyTheRetriesOfAWrite() {
+    for (int seed = 1; seed <= 16; seed++) {
+      Scenario s = start(seed);
+      s.bucket().faults().fill();
+      s.client(1).put(1, 2);
+      int before = mostRetries(s);
+
+      s.bucket().faults().outageBegins();
+      s.client(2).get(1);
+      s.run(Duration.ofMillis(500 + 100L * seed));
+      s.bucket().faults().outageEnds();
+
+      assertThat(mostRetries(s)).as("retries with seed %s", seed).isLessThan(before * 3 / 2);
+    }
+  }
+
+  private static int mostRetries(Scenario s) {
+    s.run(Duration.ofSeconds(5));
+    Map<String, Integer> writes = new HashMap<>();
+    s.bucket()
+        .holdNext(request -> {
+          writes.merge(request.node() + request.key(), request.mutates() ? 1 : 0, Integer::sum);
+          return false;
+        });
+    s.run(Duration.ofSeconds(150));
+    return Collections.max(writes.values());
   }
 
   @Test

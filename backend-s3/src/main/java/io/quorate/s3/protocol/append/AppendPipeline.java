@@ -75,7 +75,9 @@ public final class AppendPipeline {
     /** The number of reads that were started. Only the last one is retried. */
     int readBacks;
 
-    boolean resendScheduled;
+    /** The time of the scheduled resend. A timer for any other time has been cancelled. */
+    long resendNanos = Long.MAX_VALUE;
+
     long lastSentNanos;
 
     /** Whether the PUT rate limiter was low on tokens when the last attempt was sent. */
@@ -258,7 +260,7 @@ public final class AppendPipeline {
     for (InFlightSlot slot : inFlight) {
       if (!isResolved(slot) && (slot.bytes.length < LARGE_BYTES || slot.attemptsInFlight == 0)) {
         slot.attempts = 1; // Restart the backoff, in case the store now throttles.
-        slot.resendScheduled = false;
+        slot.resendNanos = Long.MAX_VALUE;
         slot.readingBack = false;
         send(slot, now, out);
       }
@@ -406,14 +408,18 @@ public final class AppendPipeline {
   }
 
   private void scheduleResend(InFlightSlot slot, long nanos, Now now) {
-    if (slot.resendScheduled) {
+    if (slot.resendNanos != Long.MAX_VALUE) {
       return;
     }
-    slot.resendScheduled = true;
+    long dueNanos = now.monotonicNanos() + nanos;
+    slot.resendNanos = dueNanos;
     timers.scheduleAt(
-        now.monotonicNanos() + nanos,
+        dueNanos,
         (then, out) -> {
-          slot.resendScheduled = false;
+          if (slot.resendNanos != dueNanos) {
+            return;
+          }
+          slot.resendNanos = Long.MAX_VALUE;
           if (!isResolved(slot)) {
             send(slot, then, out);
           }
