@@ -43,6 +43,7 @@ final class BenchmarkRun {
       SortedMap<String, Long> counts,
       OptionalLong leaderChanges,
       double perSecondBeforeFault,
+      double batchesPerSecond,
       double putsPerBatch,
       ResourceUsage usage) {}
 
@@ -118,7 +119,8 @@ final class BenchmarkRun {
     load.endNormalOperation();
     // Read the replicas' counters before injecting the fault. Reading them during the failover
     // would increase the measured downtime.
-    double putsPerBatch = putsPerBatch(countsSince(countsBefore));
+    SortedMap<String, Long> normal = countsSince(countsBefore);
+    double batchRate = normal.getOrDefault("batches_proposed", 0L) * 1e9 / load.measuredNanos();
     double compilerShare = meter.compilerShare();
     String fault =
         options.fault() == CompareOptions.Fault.NONE ? RunResult.NO_FAULT : runWithFault(duration);
@@ -134,7 +136,8 @@ final class BenchmarkRun {
             countsSince(countsBefore),
             epochsSince(epochBefore),
             rateBefore,
-            putsPerBatch,
+            batchRate,
+            putsPerBatch(normal),
             meter.read(compilerShare));
     load.stop(LoadGenerator.DRAIN_TIMEOUT);
     group.setWaiting(true);
@@ -165,6 +168,7 @@ final class BenchmarkRun {
         measured.counts,
         measured.leaderChanges,
         measured.perSecondBeforeFault,
+        measured.batchesPerSecond,
         measured.putsPerBatch,
         options.store().prices(),
         verdict,

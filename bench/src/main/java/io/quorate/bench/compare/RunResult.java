@@ -16,6 +16,8 @@ import java.util.SortedMap;
  * @param counts the replicas' counters over the measurement period
  * @param leaderChanges new epochs in the measurement period; empty if replicas do not report epochs
  * @param perSecondBeforeFault calls completed per second before the fault
+ * @param batchesPerSecond the rate of batches before the fault, after which the new leader has a
+ *     full burst allowance
  * @param putsPerBatch objects written per proposed batch before the fault
  * @param prices the object store's request prices
  * @param verdict the result of the history check
@@ -31,6 +33,7 @@ public record RunResult(
     SortedMap<String, Long> counts,
     OptionalLong leaderChanges,
     double perSecondBeforeFault,
+    double batchesPerSecond,
     double putsPerBatch,
     PriceList prices,
     HistoryValidationResult verdict,

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a contender's data would survive in the deployment that a comparison models. A bucket is in
- * one region, whatever the distance between the replicas.
+ * Describes the failures that a contender's data would survive in the deployment that a comparison
+ * models. A bucket is in one region, whatever the distance between the replicas.
  */
 final class FailureTolerance {
   static final String TITLE = "survives the loss of";

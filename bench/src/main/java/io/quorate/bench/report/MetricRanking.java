@@ -20,6 +20,12 @@ final class MetricRanking {
    */
   private static final double FALSE_WINNER_RATE = 0.05 / 3;
 
+  /**
+   * The smallest ratio that makes a winner. All rounds share one JVM, whose compiled code can favor
+   * a contender by several percent.
+   */
+  private static final double WINNING_RATIO_MIN = 1.1;
+
   private final JsonNode root;
   private final Metric metric;
   private final List<JsonNode> rows;
@@ -83,6 +89,7 @@ final class MetricRanking {
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp
         && difference.isSignificant()
+        && Math.abs(difference.logRatio()) >= Math.log(WINNING_RATIO_MIN)
         && (difference.logRatio() > 0) == (metric.better() == Metric.Direction.MORE);
   }
 

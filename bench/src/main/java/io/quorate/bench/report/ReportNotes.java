@@ -154,6 +154,13 @@ final class ReportNotes {
     } else if (embeddedLatency(root).equals("express")) {
       notes.add("S3 Express One Zone stores data in a single availability zone.");
     }
+    JsonNode burst = root.get("table").findValue(SavedResults.PUT_BURST_KEY);
+    if (burst != null) {
+      notes.add(
+          "S3 ran with s3.put-burst="
+              + burst.asText()
+              + ". A larger allowance makes only short bursts faster.");
+    }
     if (root.at("/options/ratePerSecond").intValue() == 0) {
       notes.add(
           "Each caller waits for a response before its next call, so an outage counts"

@@ -270,15 +270,8 @@ public final class ResultsJson {
     int putLimit =
         Integer.parseInt(
             measured.description().effectiveSettings().getOrDefault(CostModel.PUT_LIMIT_KEY, "0"));
-    double servingSeconds = (measured.calls().measuredNanos() - measured.calls().gapNanos()) / 1e9;
-    if (putLimit > 0 && measured.usesObjectStore() && servingSeconds > 0) {
-      node.put(
-          "putLimitPercent",
-          round(
-              100.0
-                  * measured.counts().getOrDefault("batches_proposed", 0L)
-                  / servingSeconds
-                  / putLimit));
+    if (putLimit > 0 && measured.usesObjectStore()) {
+      node.put("putLimitPercent", round(100 * measured.batchesPerSecond() / putLimit));
     }
     if (!measured.warmedUp()) {
       node.put("warmUpTimedOut", true);

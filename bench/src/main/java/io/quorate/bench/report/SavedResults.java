@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class SavedResults {
   private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
 
-  private static final String PUT_BURST_KEY = "quorate.s3.put-burst";
+  static final String PUT_BURST_KEY = "quorate.s3.put-burst";
 
   private final Path file;
   private final ObjectNode root;

@@ -4,6 +4,7 @@ package io.quorate.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -119,6 +120,10 @@ final class ComparisonReportTest {
       JsonNode row = RunAggregator.find(data.get("table"), cell.group(1), cell.group(2));
       assertThat(row).as(cell.group()).isNotNull();
       JsonNode of = row.get("figures").get(cell.group(3));
+      double mean = of.get("mean").asDouble();
+      assertThat(Double.parseDouble(cell.group(4).replaceAll("[^0-9.]", "")))
+          .as(cell.group())
+          .isCloseTo(mean, within(Math.max(mean / 20, of.path("error").asDouble())));
       Metric metric = Metric.of(cell.group(3));
       assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit()));
       assertThat(Objects.toString(cell.group(5), ""))

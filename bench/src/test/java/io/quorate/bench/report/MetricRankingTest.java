@@ -43,10 +43,13 @@ final class MetricRankingTest {
   }
 
   @Test
-  void consistentLeadWins() {
+  void consistentLeadWinsUnlessItIsSmall() {
     add("raft", 30_000, 30_100, 29_900, 30_000);
     add("vsr", 31_000, 31_100, 30_900, 31_000);
-    assertThat(renderReport()).containsPattern("For throughput.*, choose vsr[.]");
+    assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
+
+    add("paxos", 35_000, 35_100, 34_900, 35_000);
+    assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
 
   @Test
@@ -63,13 +66,15 @@ final class MetricRankingTest {
     add("raft", 20_000, 40_000, 25_000, 35_000);
     add("vsr", 22_100, 43_900, 27_400, 38_700);
 
-    assertThat(renderReport()).containsPattern("For throughput.*, choose vsr[.]");
+    assertThat(renderReport())
+        .containsPattern("relative to raft +1 +1.10 ±0.01\n")
+        .containsPattern("For throughput.*, choose vsr[.]");
   }
 
   @Test
   void echoIsNeverRanked() {
     add("raft", 30_000, 30_000);
-    add("vsr", 40_000, 40_000);
+    add("vsr", 50_000, 50_000);
     add("echo", 90_000, 90_000);
 
     assertThat(renderReport())
@@ -154,14 +159,6 @@ final class MetricRankingTest {
       })
   void showsOnlyTheDigitsThatTheErrorSupports(double mean, double error, String shown) {
     assertThat(new MeanEstimate(mean, error).format("")).isEqualTo(shown);
-  }
-
-  @Test
-  void ratioIsMorePreciseThanItsThroughputs() {
-    add("raft", 20_000, 40_000, 25_000, 35_000);
-    add("vsr", 22_100, 43_900, 27_400, 38_700);
-
-    assertThat(renderReport()).containsPattern("relative to raft +1 +1.10 ±0.01\n");
   }
 
   @ParameterizedTest

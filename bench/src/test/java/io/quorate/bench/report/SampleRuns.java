@@ -130,6 +130,7 @@ final class SampleRuns {
             counts(contender, answered),
             contender.equals("peer") ? OptionalLong.empty() : OptionalLong.of(changes),
             perSecond * 1.1,
+            perSecond / 64.0,
             contender.equals("s3") ? 1.003 : 0,
             PriceList.builtIn("standard"),
             verdict,

@@ -16,6 +16,9 @@ final class BenchmarkRoundOptions {
   private static final Duration DEFAULT_DURATION = Duration.ofMillis(800);
   private static final int DEFAULT_ROUNDS = 6;
 
+  /** A round of two contenders is short, which leaves time for a more precise answer. */
+  private static final int PAIR_ROUNDS = 9;
+
   /** A saturated group responds in large batches, so a short round misjudges its capacity. */
   private static final Duration CAPACITY_DURATION = Duration.ofSeconds(10);
 
@@ -28,7 +31,9 @@ final class BenchmarkRoundOptions {
       description =
           "Number of rounds, each with new groups (default: "
               + DEFAULT_ROUNDS
-              + ", or 1 if --duration or --overload is given).")
+              + ", "
+              + PAIR_ROUNDS
+              + " for two contenders, or 1 if --duration or --overload is given).")
   private @Nullable Integer repeat;
 
   @Option(
@@ -46,14 +51,17 @@ final class BenchmarkRoundOptions {
           "Fixed warm-up before each round (default: warm up until throughput is stable).")
   private @Nullable Duration warmup;
 
-  int repeat(@Nullable SavedResults baseline, boolean overload) {
+  int repeat(@Nullable SavedResults baseline, boolean overload, int contenders) {
     if (repeat != null) {
       return repeat;
     }
     if (duration != null || overload) {
       return 1;
     }
-    return baseline == null ? DEFAULT_ROUNDS : baseline.repeat();
+    if (baseline != null) {
+      return baseline.repeat();
+    }
+    return contenders == 2 ? PAIR_ROUNDS : DEFAULT_ROUNDS;
   }
 
   Duration duration(@Nullable SavedResults baseline, boolean overload) {

@@ -388,10 +388,12 @@ public final class CompareCommand extends Subcommand {
       baseline.copyPutLimit(settings);
     }
     String defaultLatency = baseline == null ? "standard" : baseline.s3Latency();
-    return new CompareOptions(
+    List<String> contenders =
         group == null
             ? ContenderRegistry.names(backends, peers, otherBuild != null)
-            : List.of(group.backend()),
+            : List.of(group.backend());
+    return new CompareOptions(
+        contenders,
         group == null ? replicas : group.members().size(),
         rounds.warmup(baseline),
         rounds.autoWarmup(baseline),
@@ -406,7 +408,7 @@ public final class CompareCommand extends Subcommand {
             Objects.requireNonNullElse(
                 fault, group == null && !overload.isEnabled() ? "kill-leader" : "none"),
             Fault.values()),
-        rounds.repeat(baseline, overload.isEnabled()),
+        rounds.repeat(baseline, overload.isEnabled(), contenders.size()),
         seed,
         directory,
         store.resolve(defaultLatency),
