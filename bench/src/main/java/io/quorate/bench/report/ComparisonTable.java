@@ -44,7 +44,10 @@ final class ComparisonTable {
   static String describeError(JsonNode root) {
     int rounds = root.at("/options/repeat").asInt();
     return rounds > 1
-        ? "Means of " + rounds + " rounds, with 95% confidence intervals."
+        ? "Means of "
+            + rounds
+            + " rounds, with 95% confidence intervals."
+            + (rounds < 4 ? " To narrow them, pass '--repeat 6'." : "")
         : "Only one round was run, so the margin of error is unknown.";
   }
 

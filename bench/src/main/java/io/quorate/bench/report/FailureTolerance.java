@@ -21,8 +21,8 @@ final class FailureTolerance {
   static String describe(JsonNode root, JsonNode row) {
     if (usesBucket(row)) {
       return switch (ReportNotes.embeddedLatency(root)) {
-        case "standard" -> "all machines, 1 zone";
-        case "express" -> "all machines, not its zone";
+        case "standard" -> "all machines + 1 zone";
+        case "express" -> "all machines, but no zone";
         default -> "all machines";
       };
     }

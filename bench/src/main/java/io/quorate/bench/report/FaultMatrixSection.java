@@ -18,7 +18,7 @@ public final class FaultMatrixSection {
   static final String FIELD = "faultMatrix";
 
   static final String CAVEAT =
-      "A measured failover takes longer, because the simulation has one caller and almost no CPU"
+      "A measured election takes longer, because the simulation has one caller and almost no CPU"
           + " cost.";
 
   /** The shortest pause that a summary shows. */

@@ -44,6 +44,7 @@ final class MarkdownSummary {
     }
     List<String> notes = new ArrayList<>(List.of(describeMachine(root)));
     notes.addAll(ReportNotes.all(root));
+    root.at("/costs/assumptions").forEach(assumption -> notes.add(assumption.asText()));
     notes.removeAll(warnings);
     addList(blocks, "Setup and caveats", notes);
     return String.join("\n", blocks);

@@ -33,8 +33,19 @@ final class RecommendationGenerator {
       addWinners(sentences, root, rows, at);
     }
     List<JsonNode> buckets = rows.stream().filter(FailureTolerance::usesBucket).toList();
+    List<JsonNode> quorums =
+        rows.stream()
+            .filter(row -> !buckets.contains(row) && !RunAggregator.isReference(row))
+            .toList();
+    if (!quorums.isEmpty()
+        && buckets.stream().anyMatch(row -> FailureTolerance.isWeaker(root, row))) {
+      sentences.addFirst(
+          "To survive the loss of a %s, choose %s."
+              .formatted(
+                  FailureTolerance.failureDomain(root),
+                  ReportNumberFormatter.joinWithOr(RunAggregator.names(quorums))));
+    }
     if (root.has(FaultMatrixSection.FIELD)) {
-      List<JsonNode> quorums = rows.stream().filter(row -> !buckets.contains(row)).toList();
       sentences.addAll(
           new FaultMatrixSection(root.get(FaultMatrixSection.FIELD))
               .recommend(RunAggregator.names(quorums)));
@@ -57,7 +68,7 @@ final class RecommendationGenerator {
         List.of(
             Map.entry("throughput", "perSecond"),
             Map.entry("low latency", "p50Millis"),
-            Map.entry("fast failover", "gapMillis"))) {
+            Map.entry("fast failover after " + root.at("/options/fault").asText(), "gapMillis"))) {
       var ranking = new MetricRanking(root, rows, Metric.steady(root, goal.getValue()));
       if (ranking.rows().size() > 1) {
         List<String> winners =

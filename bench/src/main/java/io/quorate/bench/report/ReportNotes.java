@@ -69,6 +69,9 @@ final class ReportNotes {
               + ReportNumberFormatter.withUnit(options.get("rttMillis"), "ms")
               + " round trip added between replicas. The callers and the object store are not"
               + " delayed.");
+      if (FailureTolerance.failureDomain(root).equals("region")) {
+        notes.add("Costs: the prices are those of one region, and omit traffic between regions.");
+      }
     }
     if (List.of("standard", "express").contains(embeddedLatency(root))) {
       notes.add(
@@ -123,7 +126,8 @@ final class ReportNotes {
     if (root.get("options").has("stateMachine")) {
       return "History: checked the order of writes on "
           + calls
-          + ", and that all replicas had the same results.";
+          + ", and that all replicas had the same results. Reads, lost writes and duplicates were"
+          + " not checked.";
     }
     return "History: checked "
         + calls
@@ -147,9 +151,13 @@ final class ReportNotes {
     notes.add(
         "Failure tolerance and costs are modelled. Costs use list prices for the zones of one"
             + " region.");
+    notes.add(
+        "Each round measured "
+            + options.path("durationSeconds").asText()
+            + " s per contender. Short rounds can miss snapshots and compactions; see --duration.");
     if (embeddedLatency(root).equals("standard")) {
       notes.add(
-          "The simulated S3 latency has a median of 30 ms per PUT. Third-party"
+          "The modelled S3 latency has a median of 30 ms per PUT. Third-party"
               + " measurements of Amazon S3 report 100 ms.");
     } else if (embeddedLatency(root).equals("express")) {
       notes.add("S3 Express One Zone stores data in a single availability zone.");

@@ -135,7 +135,7 @@ final class RunWarnings {
               + " is slower; use a longer --warmup");
     } else if (percent >= 100 - PUT_LIMIT_TOLERANCE_PERCENT) {
       warnings.add(
-          "ran at the PUT limit, which caps its pace; pass '--set s3.max-puts-per-second=0' to"
+          "ran at the PUT limit, which caps throughput; pass '--set s3.max-puts-per-second=0' to"
               + " remove it");
     }
   }

@@ -496,7 +496,7 @@ final class ComparisonReportTest {
         .contains(
             "Among raft and paxos, choose paxos",
             "In the simulated constrained-election, raft pauses for",
-            "A measured failover takes longer")
+            "A measured election takes longer")
         .doesNotContain("\nnone ");
   }
 }

@@ -115,7 +115,8 @@ final class MetricRankingTest {
     assertThat(renderReport())
         .contains(
             "raft: still warming up",
-            "For throughput, low latency and fast failover, there is no clear winner.");
+            "For throughput, low latency and fast failover after kill-leader, there is no clear"
+                + " winner.");
     add("paxos", 400_000, 400_000, 400_000, 400_000);
     assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
@@ -180,6 +181,7 @@ final class MetricRankingTest {
     for (String text : List.of(report.text(false), report.markdown(), report.page())) {
       assertThat(text)
           .contains("1 of 3 " + domain, ranked ? "durability of s3 differs" : "ranking omits s3");
+      assertThat(text.contains("loss of a " + domain + ", choose raft")).isNotEqualTo(ranked);
       assertThat(text.contains("latency, choose s3")).isEqualTo(ranked);
     }
   }

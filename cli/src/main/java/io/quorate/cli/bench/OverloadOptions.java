@@ -22,7 +22,7 @@ final class OverloadOptions {
       description =
           "Measure the capacity (by default with "
               + CLIENTS
-              + " clients), then offer these multiples of it without waiting for responses, for"
+              + " callers), then offer these multiples of it without waiting for responses, for"
               + " example 2,4,10.")
   private List<Double> multiples = new ArrayList<>();
 
