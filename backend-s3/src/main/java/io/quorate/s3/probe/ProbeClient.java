@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -62,7 +62,7 @@ final class ProbeClient {
 
   private long timeoutNanos;
 
-  /** The keys of this client and its forks, which hold {@link #turn} to add one. */
+  /** The keys of this client and its forks. */
   private final Set<String> written;
 
   private final ReentrantLock turn;
@@ -82,18 +82,18 @@ final class ProbeClient {
     this.prefix = prefix;
     this.timeoutNanos = options.attemptTimeout().toNanos();
     this.timeMaxNanos = options.timeMax().toNanos();
-    this.written = new TreeSet<>();
+    this.written = new ConcurrentSkipListSet<>();
     this.turn = new ReentrantLock(true);
   }
 
-  private ProbeClient(ProbeClient parent) {
+  private ProbeClient(ProbeClient parent, boolean takesTurns) {
     this.nanoClock = parent.nanoClock;
     this.store = parent.store;
     this.prefix = parent.key("");
     this.timeoutNanos = parent.timeoutNanos;
     this.timeMaxNanos = parent.timeMaxNanos;
     this.written = parent.written;
-    this.turn = parent.turn;
+    this.turn = takesTurns ? parent.turn : new ReentrantLock();
   }
 
   /** Returns true if a request was throttled, or all requests of one step failed. */
@@ -102,9 +102,9 @@ final class ProbeClient {
   }
 
   /** Returns a client for another thread, with its own keys. */
-  ProbeClient fork() {
+  ProbeClient fork(boolean takesTurns) {
     useFreshKeys();
-    return new ProbeClient(this);
+    return new ProbeClient(this, takesTurns);
   }
 
   /**
@@ -195,8 +195,9 @@ final class ProbeClient {
   }
 
   /**
-   * Sends requests, and keeps the other forks waiting until they are done or {@link #TURN_MILLIS}
-   * have passed. Other load would spread out the requests of a race, which then finds fewer faults.
+   * Sends requests, and keeps the forks that take turns waiting until they are done or {@link
+   * #TURN_MILLIS} have passed. Other load would spread out the requests of a race, which then finds
+   * fewer faults.
    */
   private List<CompletableFuture<ObjectResult>> submit(List<ObjectRequest> requests) {
     List<CompletableFuture<ObjectResult>> responses = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,12 @@ public final class StoreProbe {
    * outcome.
    */
   private static final int ATTEMPTS_MAX = 8;
+
+  private static final Set<StoreRequirement> RACES =
+      Set.of(
+          StoreRequirement.ATOMIC_CREATE,
+          StoreRequirement.ATOMIC_REPLACE,
+          StoreRequirement.WHOLE_READS);
 
   private StoreProbe() {}
 
@@ -105,7 +112,8 @@ public final class StoreProbe {
     ExecutorService threads = ThreadPools.cached("s3-check");
     List<CompletableFuture<Optional<CheckResult>>> results = new ArrayList<>();
     for (StoreRequirement requirement : StoreRequirement.values()) {
-      ProbeClient fork = client.fork();
+      // Only the races take turns. A read that waited would give a lagging store time to catch up.
+      ProbeClient fork = client.fork(/* takesTurns= */ RACES.contains(requirement));
       results.add(
           CompletableFuture.supplyAsync(() -> tryCheck(requirement, fork, options), threads));
     }

@@ -5,6 +5,7 @@ package io.quorate.s3.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.s3.backup.S3RemoteLogManagerTest;
+import io.quorate.s3.probe.StoreProbeTest;
 import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
@@ -200,6 +201,12 @@ final class S3MutantsTest implements MutantSuite {
             StoreOutageScenariosTest.class,
             "outageDoesNotMultiplyTheRetriesOfAWrite",
             "retries with seed"),
+        story(
+            SourceMutant.named("let a read wait for the races of the bucket check")
+                .replace("io.quorate.s3.probe.StoreProbe", "RACES.contains(requirement)", "true"),
+            StoreProbeTest.class,
+            "readsDoNotWaitForARace",
+            "read back during a race"),
         story(
             SourceMutant.named("probe a throttling store")
                 .replace(

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 @Tag("full")
-final class StoreProbeTest {
+public final class StoreProbeTest {
   private static final ProbeOptions SHORT =
       new ProbeOptions(
           8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ofSeconds(30));
@@ -282,6 +282,38 @@ final class StoreProbeTest {
 
     assertThat(StoreProbe.run(waiting, "probe/", SHORT).passed()).isTrue();
     assertThat(allHaveWritten).isCompletedWithValue(true);
+  }
+
+  /** A delay between a write and its read would hide a store whose reads lag behind. */
+  @Test
+  void readsDoNotWaitForARace() {
+    ObjectStore store = new FaultyObjectStore(Defect.NONE);
+    var racing = new CompletableFuture<Boolean>();
+    var readBack = new CompletableFuture<Boolean>().completeOnTimeout(false, 20, TimeUnit.SECONDS);
+    ObjectStore slowRaces =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            if (request.key().contains("/race-")) {
+              racing.complete(true);
+              readBack.join();
+            }
+            if (!request.key().contains("/read-")) {
+              store.submit(request, timeoutNanos, listener);
+              return;
+            }
+            var unused = racing.thenRun(() -> store.submit(request, timeoutNanos, listener));
+            if (request instanceof ObjectRequest.Delete) {
+              readBack.complete(true);
+            }
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    assertThat(StoreProbe.run(slowRaces, "probe/", SHORT).passed()).isTrue();
+    assertThat(readBack.join()).as("read back during a race").isTrue();
   }
 
   @Test
