@@ -296,10 +296,11 @@ final class DiscoveryRound {
     }
     // A replica of the wrong group must not confirm its history with the addresses that it reports.
     if (!expected.needsConfirmation() || isSuspected(route, nowNanos) || route.equals(wanted)) {
-      boolean silent = current.identity == null && !route.equals(wanted);
+      // A replica's own client uses the same addresses as the replica, so it has no proxy to keep.
+      boolean mayWait = table.isRemote() && current.identity == null && !route.equals(wanted);
       for (String address : route.candidates()) {
         // A short stall must not take the traffic off the path that the user has chosen.
-        if (silent && route.isProxyFor(address, nowNanos)) {
+        if (mayWait && route.isProxyFor(address, nowNanos)) {
           continue;
         }
         boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));

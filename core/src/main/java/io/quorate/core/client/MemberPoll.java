@@ -74,8 +74,9 @@ final class MemberPoll implements Gateway.ReplySink {
 
   @Override
   public void refused(long tag, Refusal refusal) {
-    // The first release does not support the request, but it has answered.
-    unanswered = refusal.code().general() != RefusalCode.UNSUPPORTED;
+    // The first release does not support the request, but it has answered. A replica that rejects
+    // the client's token may belong to another deployment, which has taken over the address.
+    unanswered = refusal.code() != RefusalCode.UNSUPPORTED;
   }
 
   @Override

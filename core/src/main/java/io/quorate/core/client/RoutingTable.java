@@ -19,6 +19,7 @@ final class RoutingTable {
   private final ReplicaConnector connector;
   private final ExpectedHistory expected;
   private final Runnable wake;
+  private final boolean remote;
 
   /** The former members that are not configured, oldest first. */
   private final List<MemberRoute> former = new ArrayList<>();
@@ -41,6 +42,7 @@ final class RoutingTable {
     this.connector = connector;
     this.expected = expected;
     this.wake = wake;
+    this.remote = self == null;
     this.members = self == null ? List.of() : List.of(self);
     new TreeMap<>(configured)
         .forEach((node, address) -> {
@@ -48,6 +50,11 @@ final class RoutingTable {
             add(new MemberRoute(node, address, true, connector.connect(address, expected), wake));
           }
         });
+  }
+
+  /** Returns false for the client in a replica's process. */
+  boolean isRemote() {
+    return remote;
   }
 
   /** Returns the replicas to which calls are sent, with the local one first. */

@@ -19,6 +19,8 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ final class MemberLocatorTest {
   private final Map<NodeId, String> announced = new TreeMap<>();
   private final Map<String, Identity> listeners = new TreeMap<>();
   private final Set<String> silent = new TreeSet<>();
+  private final Set<String> forbidden = new TreeSet<>();
   private final List<String> open = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
   private final List<String> reconnected = new ArrayList<>();
@@ -221,6 +224,39 @@ final class MemberLocatorTest {
     }
 
     run(10_000);
+
+    assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
+  void leavesAnAddressThatRejectsTheToken() {
+    logged.put(N3, "internal");
+    listen("internal", N3, OURS);
+    run(3_000);
+
+    listeners.remove("c");
+    forbidden.add("c");
+    run(35_000);
+
+    assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
+  void embeddedClientDoesNotWaitForAProxy() {
+    locator =
+        MemberLocator.embedded(
+            GROUP,
+            CONFIGURED,
+            this::connect,
+            ExpectedHistory.ofMember(() -> OURS),
+            N2,
+            new Fake("b"));
+    announced.put(N3, "internal");
+    listen("internal", N3, OURS);
+    fail(N1);
+
+    listeners.remove("c");
+    fail(N3);
 
     assertThat(locator.address(N3)).isEqualTo("internal");
   }
@@ -472,6 +508,8 @@ final class MemberLocatorTest {
         List<Member> members = new ArrayList<>();
         logged.forEach((node, at) -> members.add(new Member(node, Part.VOTER, at)));
         sink.done(tag, 0, 0, new GroupView(1, new Configuration(members, 0)).encode());
+      } else if (forbidden.contains(address)) {
+        sink.refused(tag, Refusal.of(RefusalCode.NOT_AUTHORIZED, "unknown token"));
       }
     }
 
