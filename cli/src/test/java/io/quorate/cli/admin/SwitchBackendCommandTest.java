@@ -14,6 +14,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -120,6 +121,23 @@ class SwitchBackendCommandTest {
     assertThat(forced.err()).contains("still pending on n3: unreachable");
     cluster.start("n3");
     awaitBackend("paxos");
+  }
+
+  /** S3 needs no majority, so it can run with voters that the new backend could not do without. */
+  @Test
+  void forceDoesNotLeaveS3WithoutAMajority() throws IOException {
+    cluster.close();
+    cluster =
+        new LocalCluster(Files.createDirectory(tempDir.resolve("s3")), "s3", 4, KvStateMachine::new)
+            .startAll();
+    cluster.stop("n3");
+    cluster.kill("n4");
+    assertThat(run("kv", "put", "a", "on s3").code()).isZero();
+
+    CommandResult forced = switchTo("vsr", "--yes", "--force");
+
+    assertThat(forced.code()).isEqualTo(1);
+    assertThat(forced.err()).contains("vsr backend needs 3 of the 4 voters to be running");
   }
 
   private void awaitBackend(String backend) {
