@@ -5,8 +5,6 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.report.Metric.Direction;
 import io.quorate.bench.report.Metric.NoiseThreshold;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,12 +91,11 @@ record BaselineComparison(
       double before = oldValue.get("median").doubleValue();
       double current = newValue.get("median").doubleValue();
       if (before == 0) {
-        return current == 0 ? "±0.0%" : "new";
+        return current == 0 ? "±0%" : "new";
       }
-      double percent = (current - before) / before * 100;
-      BigDecimal rounded = BigDecimal.valueOf(percent).setScale(1, RoundingMode.HALF_EVEN);
-      return (rounded.signum() == 0 ? "±" : percent > 0 ? "+" : "")
-          + ReportNumberFormatter.formatNumber(rounded)
+      long percent = Math.round((current - before) / before * 100);
+      return (percent == 0 ? "±" : percent > 0 ? "+" : "")
+          + ReportNumberFormatter.formatNumber(percent)
           + "%";
     }
   }

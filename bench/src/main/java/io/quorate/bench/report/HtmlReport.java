@@ -121,7 +121,7 @@ final class HtmlReport {
       sweep.get("points").forEach(point -> points.add(point.textValue()));
       swept =
           " Sweep: "
-              + sweep.get("option").textValue()
+              + ReportNumberFormatter.sweptName(root)
               + " "
               + ReportNumberFormatter.joinWithAnd(points)
               + ".";
@@ -261,7 +261,8 @@ final class HtmlReport {
     JsonNode sweep = root.get("sweep");
     String peakPoint = WinnerSelector.peakPoint(table);
     html.open("p", "class", "choice").open("label", "for", "point");
-    html.text("Throughput and percentiles at " + sweep.get("option").textValue() + " ").close();
+    html.text("Throughput and percentiles at " + ReportNumberFormatter.sweptName(root) + " ")
+        .close();
     html.open("select", "id", "point");
     for (JsonNode point : sweep.get("points")) {
       if (point.textValue().equals(peakPoint)) {

@@ -5,7 +5,6 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Arrays;
 import org.apache.commons.math3.distribution.TDistribution;
@@ -56,7 +55,7 @@ public record MeanEstimate(double mean, double error) {
     if (error == 0) {
       rounded = Metric.round(mean);
     } else if (Double.isInfinite(error)) {
-      rounded = new BigDecimal(mean, new MathContext(2)).stripTrailingZeros();
+      rounded = ReportNumberFormatter.twoDigits(mean);
     } else {
       rounded = new BigDecimal(mean).setScale(scale(), RoundingMode.HALF_EVEN);
     }

@@ -88,6 +88,7 @@ final class MetricRanking {
                 <= WARM_UP_GAIN_MAX * Math.min(better.mean(), worse.mean());
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp
+        && !RunWarnings.usedBurstAllowance(betterRow)
         && difference.isSignificant()
         && Math.abs(difference.logRatio()) >= Math.log(WINNING_RATIO_MIN)
         && (difference.logRatio() > 0) == (metric.better() == Metric.Direction.MORE);

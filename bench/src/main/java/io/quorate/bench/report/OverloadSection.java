@@ -88,7 +88,8 @@ final class OverloadSection {
         row.add(
             run.get("contender").asText()
                 + " "
-                + ReportNumberFormatter.withUnit(run.at("/figures/perSecond"), "")
+                + ReportNumberFormatter.formatNumber(
+                    ReportNumberFormatter.twoDigits(run.at("/figures/perSecond").doubleValue()))
                 + "/s");
         for (String key :
             List.of(

@@ -4,10 +4,11 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats the numbers in {@code results.json} for display, without adding or dropping digits. */
+/** Formats the numbers in {@code results.json} for display. */
 final class ReportNumberFormatter {
   private ReportNumberFormatter() {}
 
@@ -55,11 +56,16 @@ final class ReportNumberFormatter {
             + words.get(words.size() - 1);
   }
 
-  /** Formats a median as {@code 33,646 (23,761–36,178)}. Omits the range if all runs are equal. */
+  /** Rounds a measurement whose error is unknown to two significant digits. */
+  static BigDecimal twoDigits(double value) {
+    return new BigDecimal(value, new MathContext(2)).stripTrailingZeros();
+  }
+
+  /** Formats a median as {@code 34,000 (24,000–36,000)}. Omits the range if its ends are equal. */
   static String formatRange(JsonNode value, String unit) {
-    String median = withUnit(value.get("median"), unit);
-    BigDecimal min = value.get("min").decimalValue();
-    BigDecimal max = value.get("max").decimalValue();
+    String median = withUnit(twoDigits(value.get("median").doubleValue()), unit);
+    BigDecimal min = twoDigits(value.get("min").doubleValue());
+    BigDecimal max = twoDigits(value.get("max").doubleValue());
     return min.compareTo(max) == 0
         ? median
         : "%s (%s–%s)".formatted(median, formatNumber(min), formatNumber(max));

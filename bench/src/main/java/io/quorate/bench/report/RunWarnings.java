@@ -13,6 +13,7 @@ import java.util.List;
 final class RunWarnings {
   private static final String COLD = "still warming up";
   private static final String RATE_MISSED = "did not reach --rate";
+  private static final String BURST = "ran on the burst allowance";
   private static final String EMPTY_ROUND = "no call completed in a round";
   private static final int RATE_PERCENT_MIN = 95;
   private static final int PUT_LIMIT_TOLERANCE_PERCENT = 10;
@@ -25,6 +26,10 @@ final class RunWarnings {
 
   static boolean missedRate(JsonNode row) {
     return hasWarning(row, RATE_MISSED);
+  }
+
+  static boolean usedBurstAllowance(JsonNode row) {
+    return hasWarning(row, BURST);
   }
 
   static boolean hasEmptyRound(JsonNode row) {
@@ -131,8 +136,9 @@ final class RunWarnings {
             .orElse(0);
     if (percent > 100 + PUT_LIMIT_TOLERANCE_PERCENT) {
       warnings.add(
-          "ran on the burst allowance of the PUT limit (s3.max-puts-per-second), so sustained load"
-              + " is slower; use a longer --warmup");
+          BURST
+              + " of the PUT limit (s3.max-puts-per-second), so sustained load is slower and it"
+              + " cannot win; use a longer --warmup");
     } else if (percent >= 100 - PUT_LIMIT_TOLERANCE_PERCENT) {
       warnings.add(
           "ran at the PUT limit, which caps throughput; pass '--set s3.max-puts-per-second=0' to"

@@ -10,6 +10,10 @@ import java.util.Map;
 
 /** Renders the report section that lists the machine, versions and options. */
 final class SetupSectionRenderer {
+  /** The released option {@code clients} counts callers. */
+  private static final Map<String, String> CALLER_TITLES =
+      Map.of("clients", "callers", "callers", "caller mode");
+
   private SetupSectionRenderer() {}
 
   static String render(JsonNode root) {
@@ -59,7 +63,7 @@ final class SetupSectionRenderer {
               all.size() == 1
                   ? ""
                   : " at "
-                      + root.at("/sweep/option").textValue()
+                      + ReportNumberFormatter.sweptName(root)
                       + " "
                       + ReportNumberFormatter.joinWithAnd(points);
           html.open("details")
@@ -89,6 +93,9 @@ final class SetupSectionRenderer {
 
   /** Converts a camel-case key to words. Configuration keys are left unchanged. */
   private static String toTitle(String key) {
+    if (CALLER_TITLES.containsKey(key)) {
+      return CALLER_TITLES.get(key);
+    }
     return key.contains(".") || key.contains("RPC") || Character.isUpperCase(key.charAt(0))
         ? key
         : key.replaceAll("([A-Z])", " $1").toLowerCase(java.util.Locale.ROOT);

@@ -191,9 +191,14 @@ final class WinnerSelector {
         byBreakEven.putIfAbsent(crossover.get("atPerSecond"), crossover.get("text").textValue());
       }
     }
-    if (!contenders.isEmpty()) {
+    List<JsonNode> rows = RunAggregator.rowsAt(root, point);
+    if (!contenders.isEmpty()
+        && rows.stream().noneMatch(row -> FailureTolerance.isWeaker(root, row))) {
       add(Goal.LOW_LOAD_COST, List.copyOf(contenders), String.join(" ", byBreakEven.values()))
-          .put("caution", "Estimated from list prices within one region; see the Costs section.");
+          .put(
+              "caution",
+              "Estimated from list prices within one region; see the Costs section."
+                  + FailureTolerance.caveat(root, rows).map(" "::concat).orElse(""));
     }
   }
 

@@ -260,20 +260,21 @@
         .filter((row) => row.contender === contender && row.figures[key])
         .map((row) => ({ x: steady(row, "perSecond"), y: steady(row, key), point: row.point }));
     const drawn = contenders.filter((contender) => points(contender).length > 0);
+    const swept = results.sweep.option.replace("clients", "callers");
     draw(
       id,
       drawn.map((contender) => series(contender, points(contender), { pointRadius: 5 })),
       { x: logAxis("commands/s reached"), y: logAxis(title) },
       [],
       {
-        title: (items) => `${results.sweep.option} ${items[0].raw.point}`,
+        title: (items) => `${swept} ${items[0].raw.point}`,
         label: (item) =>
           `${item.dataset.label}: ${unit(item.parsed.y)} at ${number.format(item.parsed.x)}/s`,
       },
     );
     dataTable(
       id,
-      [results.sweep.option, ...drawn.flatMap((contender) => [contender + ", commands/s", contender + ", " + title])],
+      [swept, ...drawn.flatMap((contender) => [contender + ", commands/s", contender + ", " + title])],
       results.sweep.points.map((point) => [
         point,
         ...drawn.flatMap((contender) => {

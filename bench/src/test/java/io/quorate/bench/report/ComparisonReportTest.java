@@ -223,12 +223,12 @@ final class ComparisonReportTest {
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems())
         .containsExactly(
-            "raft is worse than on 2026-11-21T20:00:00Z: commands/s 26,400, was 33,000 (-20.0%,"
+            "raft is worse than on 2026-11-21T20:00:00Z: commands/s 26,000, was 33,000 (-20%,"
                 + " beyond noise).",
-            "raft is worse than on 2026-11-21T20:00:00Z: commands/s before the fault 29,040, was"
-                + " 36,300 (-20.0%, beyond noise).");
+            "raft is worse than on 2026-11-21T20:00:00Z: commands/s before the fault 29,000, was"
+                + " 36,000 (-20%, beyond noise).");
     assertThat(report.table())
-        .containsPattern("raft: commands/s .*33,000 +26,400 +-20.0% +WORSE")
+        .containsPattern("raft: commands/s .*33,000 +26,000 +-20% +WORSE")
         .endsWith("1 of 3 contenders regressed: raft.\n");
     assertThat(report.page())
         .contains("class=\"banner\"")
@@ -245,8 +245,8 @@ final class ComparisonReportTest {
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
-        .containsPattern("raft: commands/s .*33,000 +31,000 +-6.1% +within noise")
-        .containsPattern("vsr: commands/s .*30,000 +30,000 +±0.0% +within noise");
+        .containsPattern("raft: commands/s .*33,000 +31,000 +-6% +within noise")
+        .containsPattern("vsr: commands/s .*30,000 +30,000 +±0% +within noise");
   }
 
   @Test
@@ -257,7 +257,7 @@ final class ComparisonReportTest {
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
-        .containsPattern("raft: commands/s .* \\+100.0% +better")
+        .containsPattern("raft: commands/s .* \\+100% +better")
         .endsWith("No contender regressed.\n");
   }
 

@@ -98,6 +98,16 @@ final class MetricRankingTest {
   }
 
   @Test
+  void burstAllowanceDoesNotMakeAWinner() {
+    add("s3", 6_400, 6_400);
+    runs.forEach(
+        run -> run.measured().description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "50"));
+    add("raft", 1_000, 1_000);
+
+    assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
+  }
+
+  @Test
   void singleRoundHasNoWinner() {
     add("raft", 30_000);
     add("vsr", 90_000);

@@ -82,7 +82,7 @@ public final class CompareCommand extends Subcommand {
       split = ",",
       defaultValue = "raft,vsr,paxos,s3",
       paramLabel = "NAME",
-      description = "Backends to compare (default: ${DEFAULT-VALUE}).")
+      description = "Backends to compare (default: ${DEFAULT-VALUE}, or raft with --build).")
   private List<String> backends;
 
   @Option(
@@ -278,8 +278,8 @@ public final class CompareCommand extends Subcommand {
       names = "--fault-matrix",
       negatable = true,
       description =
-          "Add the simulated results of 'quorate faults' (default: only if no option changes the"
-              + " measurement).")
+          "Add the simulated results of 'quorate faults' (default: only with the default backends"
+              + " and workload).")
   private @Nullable Boolean faultMatrix;
 
   @Option(names = "--verbose", description = "Print all metrics and detailed progress.")
@@ -338,7 +338,8 @@ public final class CompareCommand extends Subcommand {
         ? faultMatrix
         : spec().commandLine().getParseResult().matchedOptions().stream()
             .allMatch(option ->
-                List.of("--report", "--verbose", "--json").contains(option.longestName()));
+                List.of("--repeat", "--seed", "--report", "--verbose", "--json")
+                    .contains(option.longestName()));
   }
 
   private Plan buildPlan() {
@@ -377,6 +378,11 @@ public final class CompareCommand extends Subcommand {
     if (overload.isEnabled()
         && !spec().commandLine().getParseResult().hasMatchedOption("--clients")) {
       clients = OverloadOptions.CLIENTS;
+    }
+    // The ratios refer to the first contender, so two builds are best compared on one backend.
+    if (otherBuild != null
+        && !spec().commandLine().getParseResult().hasMatchedOption("--backends")) {
+      backends = List.of("raft");
     }
     GroupConfig group =
         config == null
