@@ -337,7 +337,8 @@ record BaselineComparison(
                   change.kind.label())));
     }
     return ComparisonTable.formatTable(lines)
-        + "Not shown: %s change(s) within noise.%n".formatted(quiet)
+        + "Medians, with the range of the rounds. Not shown: %s change(s) within noise.%n"
+            .formatted(quiet)
         + describeSensitivity()
         + "\n"
         + describeExitStatus()

@@ -224,7 +224,7 @@ record CostModel(
                 formatNumber(hosting.storedGigabytes()),
                 formatNumber(hosting.storedPerGigabyteMonth())));
     sentences.add(
-        ("Each replica is in its own availability zone. Each follower receives %s"
+        ("Costs assume one availability zone per replica. Each follower receives %s"
                 + " bytes per command, at $%s per GB. Network traffic is not estimated for"
                 + " third-party libraries. Clients and system disks are not included.")
             .formatted(

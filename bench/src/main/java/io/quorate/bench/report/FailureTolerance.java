@@ -38,8 +38,11 @@ final class FailureTolerance {
     return usesBucket(row)
         && replicas(root, row) >= 3
         && !root.get("table").valueStream().allMatch(FailureTolerance::usesBucket)
-        && (domain.equals("region")
-            || (domain.equals("zone") && ReportNotes.embeddedLatency(root).equals("express")));
+        && (domain.equals("region") || (domain.equals("zone") && isSingleZone(root)));
+  }
+
+  private static boolean isSingleZone(JsonNode root) {
+    return ReportNotes.embeddedLatency(root).equals("express");
   }
 
   /** Returns the sentence that must accompany any ranking of rows with unequal durability. */
@@ -52,7 +55,7 @@ final class FailureTolerance {
     return Optional.of(
         isWeaker(root, buckets.getFirst())
             ? "The ranking omits %s, whose bucket does not survive the loss of its %s."
-                .formatted(names, failureDomain(root))
+                .formatted(names, isSingleZone(root) ? "zone" : "region")
             : "The durability of %s differs from the rest; see \"%s\".".formatted(names, TITLE));
   }
 

@@ -49,13 +49,13 @@ public record MeanEstimate(double mean, double error) {
     }
   }
 
-  /** Formats the mean with the digits that its error supports, or with two if that is unknown. */
+  /** Formats the mean with the digits that its error supports. */
   String formatMean(String unit) {
     BigDecimal rounded;
     if (error == 0) {
       rounded = Metric.round(mean);
     } else if (Double.isInfinite(error)) {
-      rounded = ReportNumberFormatter.twoDigits(mean);
+      rounded = ReportNumberFormatter.round(mean);
     } else {
       rounded = new BigDecimal(mean).setScale(scale(), RoundingMode.HALF_EVEN);
     }

@@ -45,7 +45,8 @@ final class MetricRanking {
    * Returns true if a row can be ranked by this metric. A row that failed the history check is
    * never ranked. A row that missed its target rate is not ranked by latency, which would only
    * reflect queueing. A row with a round in which no call completed is ranked only by throughput,
-   * because that round reports zeros.
+   * because that round reports zeros. A row that ran on its burst allowance is ranked only by
+   * calculated metrics.
    */
   private boolean isEligible(JsonNode row) {
     return metric.better() != Metric.Direction.NEITHER
@@ -53,6 +54,7 @@ final class MetricRanking {
         && !FailureTolerance.isWeaker(root, row)
         && row.get("figures").has(metric.key())
         && row.at("/history/good").booleanValue()
+        && (metric.isExact() || !RunWarnings.usedBurstAllowance(row))
         && !(metric.isLatency() && RunWarnings.missedRate(row))
         && !(metric.better() == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
   }
@@ -88,7 +90,6 @@ final class MetricRanking {
                 <= WARM_UP_GAIN_MAX * Math.min(better.mean(), worse.mean());
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp
-        && !RunWarnings.usedBurstAllowance(betterRow)
         && difference.isSignificant()
         && Math.abs(difference.logRatio()) >= Math.log(WINNING_RATIO_MIN)
         && (difference.logRatio() > 0) == (metric.better() == Metric.Direction.MORE);

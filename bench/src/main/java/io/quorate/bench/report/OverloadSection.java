@@ -89,7 +89,7 @@ final class OverloadSection {
             run.get("contender").asText()
                 + " "
                 + ReportNumberFormatter.formatNumber(
-                    ReportNumberFormatter.twoDigits(run.at("/figures/perSecond").doubleValue()))
+                    ReportNumberFormatter.round(run.at("/figures/perSecond").doubleValue()))
                 + "/s");
         for (String key :
             List.of(

@@ -56,16 +56,17 @@ final class ReportNumberFormatter {
             + words.get(words.size() - 1);
   }
 
-  /** Rounds a measurement whose error is unknown to two significant digits. */
-  static BigDecimal twoDigits(double value) {
-    return new BigDecimal(value, new MathContext(2)).stripTrailingZeros();
+  /** Rounds a measurement whose error is unknown to two digits, or to three if the first is 1. */
+  static BigDecimal round(double value) {
+    boolean leadingOne = BigDecimal.valueOf(value).unscaledValue().toString().startsWith("1");
+    return new BigDecimal(value, new MathContext(leadingOne ? 3 : 2)).stripTrailingZeros();
   }
 
   /** Formats a median as {@code 34,000 (24,000–36,000)}. Omits the range if its ends are equal. */
   static String formatRange(JsonNode value, String unit) {
-    String median = withUnit(twoDigits(value.get("median").doubleValue()), unit);
-    BigDecimal min = twoDigits(value.get("min").doubleValue());
-    BigDecimal max = twoDigits(value.get("max").doubleValue());
+    String median = withUnit(round(value.get("median").doubleValue()), unit);
+    BigDecimal min = round(value.get("min").doubleValue());
+    BigDecimal max = round(value.get("max").doubleValue());
     return min.compareTo(max) == 0
         ? median
         : "%s (%s–%s)".formatted(median, formatNumber(min), formatNumber(max));

@@ -138,7 +138,7 @@ final class RunWarnings {
       warnings.add(
           BURST
               + " of the PUT limit (s3.max-puts-per-second), so sustained load is slower and it"
-              + " cannot win; use a longer --warmup");
+              + " is not ranked; use a longer --warmup");
     } else if (percent >= 100 - PUT_LIMIT_TOLERANCE_PERCENT) {
       warnings.add(
           "ran at the PUT limit, which caps throughput; pass '--set s3.max-puts-per-second=0' to"

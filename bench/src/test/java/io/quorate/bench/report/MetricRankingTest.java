@@ -102,9 +102,10 @@ final class MetricRankingTest {
     add("s3", 6_400, 6_400);
     runs.forEach(
         run -> run.measured().description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "50"));
-    add("raft", 1_000, 1_000);
+    add("raft", 3_000, 3_000);
+    add("vsr", 1_000, 1_000);
 
-    assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
+    assertThat(renderReport()).containsPattern("For throughput.*, choose raft[.]");
   }
 
   @Test
@@ -166,6 +167,7 @@ final class MetricRankingTest {
         "19.6 | 40.3 | 20 (2.5–150)",
         "38283 | 29604 | 38,000 (18,000–80,000)",
         "38283 | Infinity | 38,000",
+        "11432 | Infinity | 11,400",
         "0 | 0 | 0"
       })
   void showsOnlyTheDigitsThatTheErrorSupports(double mean, double error, String shown) {
