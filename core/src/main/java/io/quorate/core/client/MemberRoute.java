@@ -17,10 +17,11 @@ final class MemberRoute {
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
   /**
-   * How long a proxy may be down before it is bypassed. The wait must end, because an old IP
-   * address of a member that advertises a host name looks just like a proxy.
+   * How long a proxy may be down before it is bypassed. This is as long as the transport takes to
+   * give up on a hung connection. The wait must end, because an outdated address that still leads
+   * to the member looks just like a proxy.
    */
-  private static final long PROXY_TIMEOUT_NANOS = 30_000_000_000L;
+  private static final long PROXY_TIMEOUT_NANOS = 15_000_000_000L;
 
   final NodeId node;
   final MemberPoll poll;
@@ -33,6 +34,7 @@ final class MemberRoute {
   private @Nullable String proxyTarget;
 
   private long lastResponseNanos;
+  private boolean moved;
   private volatile String address;
   private volatile Connection connection;
   private volatile boolean failed;
@@ -78,9 +80,9 @@ final class MemberRoute {
     }
   }
 
-  /** Returns true if the configured address is in use, and has recently led to the candidate. */
+  /** Returns true if only the configured address was used, and it recently led to the candidate. */
   boolean isProxyFor(String candidate, long nowNanos) {
-    return isConfiguredAt(address)
+    return !moved
         && candidate.equals(proxyTarget)
         && nowNanos - lastResponseNanos < PROXY_TIMEOUT_NANOS;
   }
@@ -126,6 +128,7 @@ final class MemberRoute {
 
   void moveTo(String newAddress, Connection newConnection) {
     Connection old = connection;
+    moved = true;
     address = newAddress;
     connection = newConnection;
     old.close();

@@ -219,7 +219,7 @@ final class MemberLocatorTest {
       listen("c", N3, OURS);
       run(60_000);
       listeners.remove("c");
-      run(25_000);
+      run(12_000);
       assertThat(asked).as("addresses that the client used").doesNotContain("internal");
     }
 
@@ -236,9 +236,23 @@ final class MemberLocatorTest {
 
     listeners.remove("c");
     forbidden.add("c");
-    run(35_000);
+    run(20_000);
 
     assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
+  void doesNotWaitForAnAddressThatItHasLeftBefore() {
+    run(3_000);
+    logged.put(N3, "x");
+    // An outdated DNS record leads to the member again when IP addresses are reused.
+    for (String address : List.of("x", "c", "x")) {
+      listeners.keySet().removeAll(Set.of("c", "x"));
+      listen(address, N3, OURS);
+      fail(N3);
+      assertThat(locator.address(N3)).isEqualTo(address);
+      fail(N1);
+    }
   }
 
   @Test
