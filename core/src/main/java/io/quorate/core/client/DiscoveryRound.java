@@ -50,6 +50,7 @@ final class DiscoveryRound {
 
     boolean done;
     boolean merged;
+    boolean identified;
 
     Probe(String address, Connection connection) {
       this.address = address;
@@ -254,7 +255,10 @@ final class DiscoveryRound {
     probes.forEach((route, asked) -> {
       Probe current = asked.get(0);
       if (current.identity != null && match(route, current) == Match.FULL) {
-        route.onIdentified(current.address, current.identity, nowNanos);
+        if (!current.identified) {
+          current.identified = true;
+          route.onIdentified(current.address, current.identity, nowNanos);
+        }
       } else if (!replacesMembers) {
         search(route, asked, nowNanos);
       }

@@ -256,6 +256,20 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void longRoundDoesNotExtendTheWaitForAProxy() {
+    logged.put(N3, "internal");
+    listen("internal", N3, OURS);
+    run(3_000);
+    silent.add("b");
+    fail(N2);
+
+    listeners.remove("c");
+    run(20_000);
+
+    assertThat(locator.address(N3)).isEqualTo("internal");
+  }
+
+  @Test
   void embeddedClientDoesNotWaitForAProxy() {
     locator =
         MemberLocator.embedded(
