@@ -72,6 +72,7 @@ final class LockMutantsTest implements MutantSuite {
             "still waits"),
         new MutantCase(
             SourceMutant.named("wait long for an outdated address that looks like a proxy")
+                .replace("io.quorate.core.client.DiscoveryRound", "!current.identified", "true")
                 .replace("io.quorate.core.client.MemberRoute", "!moved", "isConfiguredAt(address)")
                 .replace(
                     "io.quorate.core.client.MemberRoute", "15_000_000_000L", "30_000_000_000L"),
