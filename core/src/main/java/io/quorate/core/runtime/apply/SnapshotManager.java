@@ -16,6 +16,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.snapshot.SnapshotInterval;
 import java.io.IOException;
@@ -180,6 +181,9 @@ public final class SnapshotManager {
           sink,
           tag,
           Refusal.of(RefusalCode.NOT_READY, "this replica has not applied any entries yet"));
+    } else if (isGroupIdImminent()) {
+      ReplyUtils.reject(
+          sink, tag, Refusal.of(RefusalCode.NOT_READY, "the group has no id yet. Try again"));
     } else {
       resetCounters();
       try {
@@ -188,6 +192,17 @@ public final class SnapshotManager {
         writer.reject(e, sink, tag);
       }
     }
+  }
+
+  /**
+   * Returns true between the activation of a version and the first group id. An upgrade may publish
+   * events, which a snapshot can store only in the row of an id. Every release that activates
+   * versions also proposes an id, unless it has no disk space.
+   */
+  private boolean isGroupIdImminent() {
+    return applier.version() > GroupMetadata.INITIAL_VERSION
+        && applier.sessions().identity().ids().isEmpty()
+        && !disk.isExhausted();
   }
 
   /** Saves the state of a halted replica if the bucket lost data. Returns when to call again. */
