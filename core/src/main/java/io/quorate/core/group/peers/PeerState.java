@@ -106,10 +106,10 @@ record PeerState(
 
   /**
    * Returns true if the other side wants to join, and this side cannot know yet who holds that
-   * name.
+   * name. A displaced directory has lost its records of the peers.
    */
   boolean cannotAdmit(PeerState other) {
-    return behind
+    return (behind || directory.isDisplaced())
         && !leads
         && other.directory.isWaiting()
         && other.asMember().creationStamp() == 0

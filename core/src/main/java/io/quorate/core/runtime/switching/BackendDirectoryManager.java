@@ -163,13 +163,24 @@ final class BackendDirectoryManager {
 
   /**
    * Returns true if this replica is a voter whose directory was replaced after it was checked for a
-   * switch. The replica must detect this itself, because a peer that missed the switch may have no
-   * record of its startups. In a group of one or two voters, no such peer can exist.
+   * switch to disks. The old directory may have acknowledged entries of the new backend, even if
+   * the old log is still in its bucket.
    *
    * @param members the membership at or after the seal
    */
+  boolean isReplacedVoter(LogSeal seal, Configuration members) {
+    return members.isVoter(self)
+        && environment.remoteLog(seal.successor()) == null
+        && membersFile().wasReplacedSinceCheck(seal);
+  }
+
+  /**
+   * Returns true if a replaced voter must recover from its peers. It must detect this itself,
+   * because a peer that missed the switch may have no record of its startups. In a group of one or
+   * two voters, no such peer can exist.
+   */
   boolean isWipedVoter(LogSeal seal, Configuration members) {
-    return needsRecoveryIfWiped(seal, members) && membersFile().wasReplacedSinceCheck(seal);
+    return needsRecoveryIfWiped(seal, members) && isReplacedVoter(seal, members);
   }
 
   /**
@@ -279,11 +290,7 @@ final class BackendDirectoryManager {
     if (source != null) {
       converter.adopt(source);
     }
-    if (!lostDisk
-        && environment.remoteLog(target) == null
-        && members.configuration().isVoter(self)
-        && converter.wasReplacedSinceCheck(seal)
-        && (source != null || isSecondProcess(seal) || (mayBeDownloaded && !hasOldLog()))) {
+    if (!lostDisk && isReplacedVoter(seal, members.configuration())) {
       converter.markDisplaced(members.configuration().voters().size() == 1);
     }
     if (!lostDisk
@@ -319,12 +326,6 @@ final class BackendDirectoryManager {
     return listed != null
         && !listed.address().isEmpty()
         && !listed.address().equals(environment.address());
-  }
-
-  /** Returns true if the bucket still has the log, from which an empty directory gets the state. */
-  private boolean hasOldLog() throws IOException {
-    RemoteLogManager log = environment.remoteLog(backend());
-    return log != null && log.id() != null;
   }
 
   private static byte[] hardState(

@@ -109,9 +109,9 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
             + environment.address()
             + " is not the process that was checked under its name. Stop one of the two, and try"
             + " again");
-    // If all voters were wiped, none of them could lead the new backend or force a recovery.
+    // If all voters were wiped, none of them could lead the new backend.
     require(
-        !directory.isWipedVoter(seal, seal.members()),
+        !directory.isReplacedVoter(seal, seal.members()),
         "the leader's data directory was replaced after the switch was checked. Try again");
     checkSettings(replica, seal.successor(), seal.members());
   }

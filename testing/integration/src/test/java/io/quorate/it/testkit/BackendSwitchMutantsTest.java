@@ -267,8 +267,17 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch",
             "two leaders"),
         MutantCase.story(
+            SourceMutant.named("let a wiped voter lead from the log in the old bucket")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "!lostDisk && isReplacedVoter(",
+                    "!lostDisk && mayBeDownloaded && isReplacedVoter("),
+            BackendSwitchScenariosTest.class,
+            "wipedVotersDoNotLeadFromTheOldBucket",
+            "a wiped leader"),
+        MutantCase.story(
             SourceMutant.named("let a leader that was wiped after the checks seal the log")
-                .replace(VALIDATOR, "!directory.isWipedVoter(seal, seal.members())", "true"),
+                .replace(VALIDATOR, "!directory.isReplacedVoter(seal, seal.members())", "true"),
             BackendSwitchScenariosTest.class,
             "leaderThatWasWipedAfterTheChecksRejectsTheSeal",
             "the response to the seal"),

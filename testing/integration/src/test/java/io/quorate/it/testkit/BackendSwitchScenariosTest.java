@@ -539,6 +539,29 @@ public class BackendSwitchScenariosTest {
     }
   }
 
+  /** The lost disks could have acknowledged writes while the old log was being deleted. */
+  @Test
+  void wipedVotersDoNotLeadFromTheOldBucket() {
+    for (int voters = 1; voters <= 2; voters++) {
+      try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), voters)) {
+        Scenario s = group.scenario;
+        List<SimNode> nodes = s.cluster().nodes();
+        s.puts(1, 3, 0);
+        s.untilEqual();
+        nodes.forEach(node -> node.writeConfigFile(node.configFile()));
+        group.requestSwitch("raft", nodes);
+        group.awaitGeneration(s.leader(), 1);
+
+        nodes.forEach(SimNode::wipe);
+        s.heal();
+        s.run(Duration.ofSeconds(15));
+
+        assertThat(nodes).allMatch(node -> node.isUp() && node.generation() == 1);
+        assertThat(nodes).as("a wiped leader").noneMatch(node -> hasRole(node, Role.LEADER));
+      }
+    }
+  }
+
   @Test
   void removedReplicaThatIsRecoveringDoesNotFollowToS3() {
     for (String backend : List.of("raft", "vsr", "paxos")) {

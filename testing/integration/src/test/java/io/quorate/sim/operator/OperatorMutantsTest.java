@@ -144,6 +144,22 @@ final class OperatorMutantsTest implements MutantSuite {
             "rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor",
             "leads alone"),
         MutantCase.story(
+            SourceMutant.named("let a displaced directory admit a joining one")
+                .replace(
+                    "io.quorate.core.group.peers.PeerState", " || directory.isDisplaced()", ""),
+            ReusedNameTest.class,
+            "wipedVoterDoesNotAdmitAWipedVoterThatJoins",
+            "writes are lost"),
+        MutantCase.story(
+            SourceMutant.named("take a snapshot between the first version and the group id")
+                .replace(
+                    "io.quorate.core.runtime.apply.SnapshotManager",
+                    "if (isGroupIdImminent())",
+                    "if (false)"),
+            FirstSnapshotTest.class,
+            "keepsTheEventOfTheUpgradeOnS3",
+            "no longer retained"),
+        MutantCase.story(
             SourceMutant.named("let any peer admit a wiped voter")
                 .replace(ADMISSION, "cannotAdmitWipedPeer() || mustWaitAsWipedVoter()", "false"),
             ReusedNameTest.class,
@@ -297,8 +313,8 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("let any process of the only voter lead after a switch")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendDirectoryManager",
-                    "|| isSecondProcess(seal)",
-                    ""),
+                    "!lostDisk && isReplacedVoter(",
+                    "!lostDisk && !isSecondProcess(seal) && isReplacedVoter("),
             ReusedNameTest.class,
             "secondProcessOfTheOnlyRaftVoterDoesNotLead",
             "writes are lost"),

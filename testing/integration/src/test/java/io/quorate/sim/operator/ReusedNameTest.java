@@ -125,14 +125,24 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @Test
-  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots() {
+  void wipedVoterDoesNotAdmitAWipedVoterThatJoins() {
+    assertThatCode(() -> twoWipedVotersFormNoQuorumFromEachOthersSnapshots("raft", true))
+        .doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"raft, false", "paxos, true"})
+  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins) {
     create("s3");
-    add("n2", "b");
-    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), inventory.intact());
+    SimNode second = add("n2", "b");
+    admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
     admin.awaitCaughtUp(inventory.intact());
     for (SimNode original : inventory.intact()) {
       fleet.stop(original);
-      SimNode empty = fleet.provision(original.id(), address(original), inventory.currentFile());
+      SimNode empty =
+          secondJoins && original.equals(second)
+              ? joining("n2", "b")
+              : fleet.provision(original.id(), address(original), inventory.currentFile());
       inventory.substitutes.put(empty.id(), empty);
       fleet.start(empty);
       admin.sleep(3 * Fleet.SECOND);
