@@ -62,6 +62,14 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
   private @Nullable SnapshotRef latestSnapshot;
   private HardState persisted = HardState.NONE;
   private long persistedCommitSlot;
+
+  /**
+   * The slot of the initial snapshot if the directory does not show which log it came from, or -1.
+   * Until the bucket's log continues it, the snapshot proves no commit. A hard state must wait too,
+   * because it would vouch for the snapshot after a restart.
+   */
+  private long unprovenSlot = -1;
+
   private long lastToken;
   private long completedToken;
   private long nowNanos;
@@ -106,6 +114,9 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
       log.restore(snapshot);
       rootCache.startFrom(snapshot);
       latestSnapshot = snapshot;
+      if (hardState == null && LogSeal.of(snapshot) == null) {
+        unprovenSlot = snapshot.slot();
+      }
     }
     startedBySwitch =
         durable.base().slot() > 0 || (snapshot != null && LogSeal.of(snapshot) != null);
@@ -147,8 +158,10 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
               new Trace.Noted(
                   "s3 load", "ignoring the result of unknown log read request " + loaded.loadId()));
     }
-    rootCache.recordCommit(log.committed().epoch(), log.committed().slot());
-    persistEvidence(out);
+    if (log.committed().slot() != unprovenSlot) {
+      rootCache.recordCommit(log.committed().epoch(), log.committed().slot());
+      persistEvidence(out);
+    }
     registry.begin(now, out);
   }
 

@@ -121,6 +121,11 @@ final class S3Mutants {
         .replace(PROTOCOL + "PeerCommitPoll", "pong.committed()", "0");
   }
 
+  static SourceMutant trustsAnySnapshot() {
+    return SourceMutant.named("take any local snapshot as proof of a commit")
+        .replace(PROTOCOL + "S3Replica", "unprovenSlot = snapshot.slot();", "");
+  }
+
   /** Returns a mutant that makes a candidate take over without fencing the log. */
   static SourceMutant noFencing() {
     return RuleMutants.without(Rule.SEAL);

@@ -337,6 +337,11 @@ final class S3MutantsTest implements MutantSuite {
             LostObjectTest.class,
             "runningPeerRevealsLostLastEntry",
             "the gap is fenced"),
+        story(
+            S3Mutants.trustsAnySnapshot(),
+            LostObjectTest.class,
+            "snapshotOfAnUnknownLogIsNoEvidence",
+            "the halts of the intact replica"),
         swarm(S3Mutants.noFencing(), 1),
         swarm(S3Mutants.fenceMarkersDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

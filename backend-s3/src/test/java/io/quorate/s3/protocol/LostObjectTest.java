@@ -109,6 +109,22 @@ public final class LostObjectTest {
     assertThat(again.out.halts.getFirst()).contains(keys.slot(1, 30));
   }
 
+  /** A crash can leave a downloaded snapshot without the record of its root. */
+  @Test
+  void snapshotOfAnUnknownLogIsNoEvidence() {
+    harness.addresses.putAll(Map.of(A, "a:1", B, "b:1"));
+    var other = TestSnapshots.at(99, 1, ChainHash.ROOT, 98, 0, 200);
+    TestReplica peer = harness.start(B, S3TestHarness.disk(null, other));
+    harness.run(Duration.ofSeconds(1));
+
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofSeconds(20));
+
+    assertThat(again.out.halts).as("the halts of the intact replica").isEmpty();
+    assertThat(peer.out.halts.getFirst()).contains("does not match");
+    assertThat(peer.out.writes).as("the hard state of the other replica").isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void onlyPeersOfThisLogAreEvidence(boolean sameLog) throws Exception {

@@ -132,7 +132,8 @@ final class ReusedNameTest extends OperatorFixture {
 
   @ParameterizedTest
   @CsvSource({"raft, false", "paxos, true"})
-  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins) {
+  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins)
+      throws Exception {
     create("s3");
     SimNode second = add("n2", "b");
     admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
@@ -150,6 +151,8 @@ final class ReusedNameTest extends OperatorFixture {
 
     assertThat(inventory.substitutes.values())
         .allMatch(empty -> generation(empty) == 1 && !hasRole(empty, Role.LEADER));
+    inventory.substitutes.values().forEach(fleet::stop);
+    force(inventory.substitutes.firstEntry().getValue());
   }
 
   @Test
