@@ -488,7 +488,7 @@ final class BackendSwitchDriver implements Actor {
           status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
       return new Evidence(true, witnessed, voteSafe);
     }
-    if (isJoiningWithoutGroupId(replica) && peers.mayOtherHistoryHaveLeader(status)) {
+    if (isJoiningWithoutGroupId(replica) && peers.mayOtherHistoryHaveLeader(status, self)) {
       return new Evidence(true, false, voteSafe); // A wrong switch cannot be undone.
     }
     // A joining replica is never excluded. Later generations count too, so that waiting for one

@@ -146,9 +146,12 @@ final class SwitchStatusPoller {
         && completedNanos.getOrDefault(peer, sinceNanos) - sinceNanos >= STABLE_LEADER_NANOS;
   }
 
-  /** Returns true if a peer has no leader, and a peer of another history may have one. */
-  boolean mayOtherHistoryHaveLeader(BackendSwitchStatus peer) {
-    return !peer.hasLeader()
+  /**
+   * Returns true if a peer of another history may have a leader. A peer that has a leader itself,
+   * and lists the joining replica, needs no comparison.
+   */
+  boolean mayOtherHistoryHaveLeader(BackendSwitchStatus peer, NodeId joining) {
+    return !(peer.hasLeader() && peer.members().has(joining))
         && (!hasPolledAll()
             || statuses.values().stream()
                 .filter(other -> other.hasLeader() && !other.isSupersededBy(statuses.values()))

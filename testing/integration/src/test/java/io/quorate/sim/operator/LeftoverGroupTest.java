@@ -152,4 +152,29 @@ final class LeftoverGroupTest extends OperatorFixture {
         .as("the joiner's backend")
         .isEqualTo("paxos");
   }
+
+  @Test
+  void joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt() {
+    SimNode first = create("raft");
+    SimNode old = add("n0", "d");
+    admin.remove(first);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    List.of(first, old).forEach(fleet::stop);
+    create("raft");
+    SimNode stopped = joining("n0", "d");
+    admin.add(stopped, /* learner= */ true);
+    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    fleet.stop(stopped);
+    fleet.start(old);
+    runFor(2);
+
+    SimNode joiner = joining("n3", "c");
+    fleet.start(joiner);
+    runFor(3);
+    assertThat(old.isLeader()).isTrue();
+    assertThat(Replicas.generation(joiner)).as("the joiner's switches").isZero();
+
+    admin.add(joiner, /* learner= */ true);
+    assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
+  }
 }

@@ -407,11 +407,20 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("follow the switch of a leftover without a leader")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendSwitchDriver",
-                    "peers.mayOtherHistoryHaveLeader(status)",
+                    "peers.mayOtherHistoryHaveLeader(status, self)",
                     "false"),
             LeftoverGroupTest.class,
             "joiningReplicaFollowsTheSwitchOfTheGroupThatHasALeader",
             "the joiner's backend"),
+        MutantCase.story(
+            SourceMutant.named("follow the switch of any leader")
+                .replace(
+                    "io.quorate.core.runtime.switching.SwitchStatusPoller",
+                    " && peer.members().has(joining)",
+                    ""),
+            LeftoverGroupTest.class,
+            "joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt",
+            "the joiner's switches"),
         MutantCase.story(
             SourceMutant.named("trust a directory from before S3 at any address")
                 .replace(
