@@ -4,6 +4,7 @@ package io.quorate.sim.operator;
 
 import static io.quorate.sim.operator.Replicas.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.watch.Event;
@@ -26,8 +27,8 @@ final class FirstSnapshotTest extends OperatorFixture {
   }
 
   @Test
-  void keepsTheEventOfTheUpgradeOnS3() throws InterruptedException {
-    keepsTheEventOfTheUpgrade("s3");
+  void keepsTheEventOfTheUpgradeOnS3() {
+    assertThatCode(() -> keepsTheEventOfTheUpgrade("s3")).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
