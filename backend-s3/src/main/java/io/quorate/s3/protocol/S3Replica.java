@@ -65,8 +65,8 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
 
   /**
    * The slot of the initial snapshot if the directory does not show which log it came from, or -1.
-   * Until the bucket's log continues it, the snapshot proves no commit. A hard state must wait too,
-   * because it would vouch for the snapshot after a restart.
+   * Until the bucket's log contains or continues it, the snapshot proves no commit. A hard state
+   * waits for the next entry, because it would vouch for the snapshot after a restart.
    */
   private long unprovenSlot = -1;
 

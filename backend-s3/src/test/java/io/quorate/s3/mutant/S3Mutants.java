@@ -126,6 +126,14 @@ final class S3Mutants {
         .replace(PROTOCOL + "S3Replica", "unprovenSlot = snapshot.slot();", "");
   }
 
+  static SourceMutant ignoresVerifiedSnapshot() {
+    return SourceMutant.named("take no verified snapshot as proof of a commit")
+        .replace(
+            PROTOCOL + "replication.LogFetcher",
+            "rootCache.recordCommit(position.epoch(), position.slot());",
+            "");
+  }
+
   /** Returns a mutant that makes a candidate take over without fencing the log. */
   static SourceMutant noFencing() {
     return RuleMutants.without(Rule.SEAL);

@@ -342,6 +342,11 @@ final class S3MutantsTest implements MutantSuite {
             LostObjectTest.class,
             "snapshotOfAnUnknownLogIsNoEvidence",
             "the halts of the intact replica"),
+        story(
+            S3Mutants.ignoresVerifiedSnapshot(),
+            LostObjectTest.class,
+            "snapshotThatMatchedTheLogIsEvidence",
+            "the halts of the restarted leader"),
         swarm(S3Mutants.noFencing(), 1),
         swarm(S3Mutants.fenceMarkersDeleted(), 3),
         swarm(S3Mutants.deletedBeforeWatermark(), 2),

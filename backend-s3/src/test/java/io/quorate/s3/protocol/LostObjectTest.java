@@ -125,6 +125,24 @@ public final class LostObjectTest {
     assertThat(peer.out.writes).as("the hard state of the other replica").isEmpty();
   }
 
+  @Test
+  void snapshotThatMatchedTheLogIsEvidence() {
+    harness.addresses.putAll(Map.of(A, "a:1", B, "b:1"));
+    var own = TestSnapshots.after(((LogObject.Data) harness.object(1, 30)).entry(), 200);
+    leader.partitioned = true;
+    leader.held = true;
+    harness.start(B, S3TestHarness.disk(null, own));
+    harness.run(Duration.ofMillis(300));
+
+    bucket.remove(keys.slot(1, 30));
+    TestReplica again = harness.start(A);
+    harness.run(Duration.ofSeconds(30));
+
+    assertThat(again.out.halts)
+        .as("the halts of the restarted leader")
+        .anyMatch(halt -> halt.contains(keys.slot(1, 30)));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void onlyPeersOfThisLogAreEvidence(boolean sameLog) throws Exception {

@@ -386,6 +386,7 @@ public final class LogFetcher {
               : isCovered(position, root.snapshot())) {
             paused = false;
             localSnapshotVerified = true;
+            rootCache.recordCommit(position.epoch(), position.slot());
             fetch(then, effects);
           } else {
             confirmSnapshotMismatch(position, root, key, sentNanos, then, effects);
