@@ -131,18 +131,22 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"raft, false", "paxos, true"})
+  @CsvSource({"raft, false", "paxos, true", "vsr, false", "vsr, true"})
   void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins)
       throws Exception {
     create("s3");
     SimNode second = add("n2", "b");
     admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
     admin.awaitCaughtUp(inventory.intact());
-    for (SimNode original : inventory.intact()) {
+    // A surviving leader would append entries that it cannot commit. They could hold a later seal,
+    // so the first empty voter would not follow the switch.
+    List<SimNode> leaderFirst =
+        second.isLeader() ? inventory.intact().reversed() : inventory.intact();
+    for (SimNode original : leaderFirst) {
       fleet.stop(original);
       SimNode empty =
-          secondJoins && original.equals(second)
-              ? joining("n2", "b")
+          secondJoins && original.equals(leaderFirst.getLast())
+              ? joining(original.id().value(), address(original))
               : fleet.provision(original.id(), address(original), inventory.currentFile());
       inventory.substitutes.put(empty.id(), empty);
       fleet.start(empty);
@@ -152,7 +156,7 @@ final class ReusedNameTest extends OperatorFixture {
     assertThat(inventory.substitutes.values())
         .allMatch(empty -> generation(empty) == 1 && !hasRole(empty, Role.LEADER));
     inventory.substitutes.values().forEach(fleet::stop);
-    force(inventory.substitutes.firstEntry().getValue());
+    force(inventory.substitutes.get(leaderFirst.getFirst().id()));
   }
 
   @Test
