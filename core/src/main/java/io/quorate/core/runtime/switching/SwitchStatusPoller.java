@@ -24,6 +24,11 @@ final class SwitchStatusPoller {
   /** Several election timeouts, after which a leader without a quorum has stepped down. */
   private static final long STABLE_LEADER_NANOS = 5_000_000_000L;
 
+  /** Long enough for an election or a restart, during which a group reports no leader. */
+  private static final long RECENT_LEADER_NANOS = 10_000_000_000L;
+
+  private record LeaderReport(BackendSwitchStatus status, long nanos) {}
+
   private final ReplicaEnvironment environment;
   private final Predicate<GroupIdentity> isDestroyed;
   private final Runnable wake;
@@ -42,6 +47,9 @@ final class SwitchStatusPoller {
 
   /** The time since which each peer has reported a leader in every response. */
   private final SortedMap<NodeId, Long> leaderSinceNanos = new TreeMap<>();
+
+  /** The last response of each peer that reported a leader. */
+  private final SortedMap<NodeId, LeaderReport> recentLeaders = new TreeMap<>();
 
   /** The time reserved for the next paced request to each peer. */
   private final SortedMap<NodeId, Long> reservedNanos = new TreeMap<>();
@@ -66,6 +74,7 @@ final class SwitchStatusPoller {
     // The replica may have learned its group id since a response arrived.
     statuses.values().removeIf(status -> identity.conflictsWith(status.identity()));
     reservedNanos.keySet().retainAll(peers);
+    recentLeaders.keySet().retainAll(peers);
     for (NodeId peer : peers) {
       PendingPeerRequest call = calls.get(peer);
       Long last = completedNanos.get(peer);
@@ -73,6 +82,8 @@ final class SwitchStatusPoller {
         calls.remove(peer);
         completedNanos.put(peer, nowNanos);
         statuses.remove(peer);
+        recentLeaders.computeIfPresent(
+            peer, (key, report) -> nowNanos - report.nanos < RECENT_LEADER_NANOS ? report : null);
         byte[] response = call.result();
         BackendSwitchStatus status = response == null ? null : BackendSwitchStatus.decode(response);
         if (status != null
@@ -80,6 +91,9 @@ final class SwitchStatusPoller {
             && !isDestroyed.test(status.identity())) {
           statuses.put(peer, status);
           logEnds.merge(peer, status.lastSlot(), Math::min);
+          if (status.hasLeader()) {
+            recentLeaders.put(peer, new LeaderReport(status, nowNanos));
+          }
         }
         if (status != null && status.hasLeader()) {
           leaderSinceNanos.putIfAbsent(peer, nowNanos);
@@ -153,8 +167,9 @@ final class SwitchStatusPoller {
   boolean mayOtherHistoryHaveLeader(BackendSwitchStatus peer, NodeId joining) {
     return !(peer.hasLeader() && peer.members().has(joining))
         && (!hasPolledAll()
-            || statuses.values().stream()
-                .filter(other -> other.hasLeader() && !other.isSupersededBy(statuses.values()))
+            || recentLeaders.values().stream()
+                .map(LeaderReport::status)
+                .filter(other -> !other.isSupersededBy(statuses.values()))
                 .anyMatch(other -> other.identity().conflictsWith(peer.identity())));
   }
 
@@ -174,6 +189,7 @@ final class SwitchStatusPoller {
     sentNanos.clear();
     statuses.clear();
     logEnds.clear();
+    recentLeaders.clear();
     leaderSinceNanos.clear();
   }
 }

@@ -135,6 +135,52 @@ final class LeftoverGroupTest extends OperatorFixture {
     create("raft");
     SimNode old = add("n0", "d");
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    SimNode joiner = joinNewGroupBeside(old);
+
+    assertThat(Replicas.status(joiner).backend().name())
+        .as("the joiner's backend")
+        .isEqualTo("paxos");
+  }
+
+  @Test
+  void joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt() {
+    SimNode old = createSwitchedSingleVoter();
+    SimNode joiner = joinNewGroupBeside(old);
+    assertThat(old.isLeader()).isTrue();
+    assertThat(Replicas.generation(joiner)).as("the joiner's switches").isZero();
+
+    SimNode leader = inventory.intact().stream().filter(SimNode::isLeader).findAny().orElseThrow();
+    fleet.stop(leader);
+    runFor(3);
+    fleet.start(leader);
+    assertThat(Replicas.generation(joiner)).as("the switches during a restart").isZero();
+
+    admin.add(joiner, /* learner= */ true);
+    assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
+  }
+
+  @Test
+  void joiningReplicaStopsWaitingWhenTheOldLeaderHasStopped() {
+    SimNode old = createSwitchedSingleVoter();
+    SimNode joiner = joinNewGroupBeside(old);
+
+    fleet.stop(old);
+    runFor(15);
+
+    assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
+  }
+
+  private SimNode createSwitchedSingleVoter() {
+    SimNode first = create("raft");
+    SimNode voter = add("n0", "d");
+    admin.remove(first);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    fleet.stop(first);
+    return voter;
+  }
+
+  /** Starts a joining replica for a new group, at one of whose addresses an old machine runs. */
+  private SimNode joinNewGroupBeside(SimNode old) {
     inventory.intact().forEach(fleet::stop);
     create("raft");
     SimNode stopped = joining("n0", "d");
@@ -147,34 +193,6 @@ final class LeftoverGroupTest extends OperatorFixture {
     SimNode joiner = joining("n3", "c");
     fleet.start(joiner);
     runFor(3);
-
-    assertThat(Replicas.status(joiner).backend().name())
-        .as("the joiner's backend")
-        .isEqualTo("paxos");
-  }
-
-  @Test
-  void joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt() {
-    SimNode first = create("raft");
-    SimNode old = add("n0", "d");
-    admin.remove(first);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
-    List.of(first, old).forEach(fleet::stop);
-    create("raft");
-    SimNode stopped = joining("n0", "d");
-    admin.add(stopped, /* learner= */ true);
-    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
-    fleet.stop(stopped);
-    fleet.start(old);
-    runFor(2);
-
-    SimNode joiner = joining("n3", "c");
-    fleet.start(joiner);
-    runFor(3);
-    assertThat(old.isLeader()).isTrue();
-    assertThat(Replicas.generation(joiner)).as("the joiner's switches").isZero();
-
-    admin.add(joiner, /* learner= */ true);
-    assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
+    return joiner;
   }
 }

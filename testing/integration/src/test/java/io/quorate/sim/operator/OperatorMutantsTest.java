@@ -422,6 +422,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt",
             "the joiner's switches"),
         MutantCase.story(
+            SourceMutant.named("forget a leader after one failed poll")
+                .replace(
+                    "io.quorate.core.runtime.switching.SwitchStatusPoller",
+                    "nowNanos - report.nanos < RECENT_LEADER_NANOS",
+                    "false"),
+            LeftoverGroupTest.class,
+            "joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt",
+            "the switches during a restart"),
+        MutantCase.story(
             SourceMutant.named("trust a directory from before S3 at any address")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendDirectoryManager",
