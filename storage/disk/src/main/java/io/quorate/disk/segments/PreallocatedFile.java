@@ -15,10 +15,15 @@ import java.nio.file.StandardOpenOption;
  * accumulate and stall a later sync. Not thread-safe.
  */
 final class PreallocatedFile {
-  private static final int CHUNK_BYTES = 1 << 20;
+  // A sync of the log may wait behind a chunk, so large chunks are used only to catch up.
+  private static final int CHUNK_BYTES_MIN = 256 << 10;
+  private static final int CHUNK_BYTES_MAX = 1 << 20;
+
+  /** Linux may cache one write as one unit (a folio). Small writes to a large one cost more CPU. */
+  private static final int WRITE_BYTES = 64 << 10;
 
   /** A shared read-only buffer of zeros. Each user duplicates it to get an independent position. */
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(WRITE_BYTES).asReadOnlyBuffer();
 
   private final Path path;
 
@@ -54,8 +59,9 @@ final class PreallocatedFile {
         FileDescriptors.open(path, () -> FileChannel.open(path, StandardOpenOption.WRITE))) {
       ByteBuffer zeros = ZEROS.duplicate();
       while (written < through) {
-        zeros.clear().limit((int) Math.min(bytes - written, zeros.capacity()));
-        while (zeros.hasRemaining()) {
+        long chunkEnd = written + Math.clamp(through - written, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
+        while (written < Math.min(chunkEnd, bytes)) {
+          zeros.clear().limit((int) Math.min(bytes - written, WRITE_BYTES));
           written += channel.write(zeros, written);
         }
         channel.force(/* metaData= */ true);

@@ -310,8 +310,8 @@ final class SegmentAllocator {
 
   /**
    * Preallocates part of the next segment file, so that the file is ready by the time the active
-   * segment is half full. This method never waits for the disk or throws. Any error is reported
-   * later, when the file is needed.
+   * segment is 75% full. The rest of a default segment can hold the largest command. This method
+   * never waits for the disk or throws. Any error is reported later, when the file is needed.
    */
   void preallocate(long used, long capacity) {
     if (used < PREALLOCATE_AFTER_BYTES
@@ -328,7 +328,7 @@ final class SegmentAllocator {
       return;
     }
     // The multiplication cannot overflow, because file sizes fit in 31 bits.
-    long due = Math.min(next.bytes(), 2 * used * next.bytes() / capacity);
+    long due = Math.min(next.bytes(), used * next.bytes() / (capacity * 3 / 4));
     if (next.written() < due) {
       PreallocatedFile stepping = next;
       step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS.get());
