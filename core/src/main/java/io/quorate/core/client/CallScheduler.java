@@ -87,7 +87,7 @@ final class CallScheduler {
       Function<Receipt, T> result,
       ResponseFuture<T> future,
       long nanos) {
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     start(new RetryingCall<>(this, request, kind, result, future, now + nanos, newBackoff()), now);
     return future;
   }
@@ -131,7 +131,7 @@ final class CallScheduler {
   }
 
   long nowNanos() {
-    return clock.now().monotonicNanos();
+    return clock.monotonicNanos();
   }
 
   void start(RetryingCall<?> call, long nowNanos) {
@@ -288,7 +288,7 @@ final class CallScheduler {
 
   void retryLater(RetryingCall<?> call, long pauseNanos) {
     synchronized (lock) {
-      retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, retrySequence++, call));
+      retries.add(new Retry(clock.monotonicNanos() + pauseNanos, retrySequence++, call));
     }
     wake();
   }

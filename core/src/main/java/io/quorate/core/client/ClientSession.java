@@ -120,7 +120,7 @@ final class ClientSession implements Session {
         new SendWindow(nextSequence, options.windowMax(), scheduler.sessionTotals(), this::trace);
     this.timer =
         new ResendTimer(window, scheduler.attemptTimeoutNanos(), scheduler.probeDelayNanos());
-    this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), clock.now().monotonicNanos());
+    this.keepAlives = new KeepAliveTimer(opened.ttlNanos(), clock.monotonicNanos());
     this.lifecycle = new SessionLifecycle(id, window, owner, openCommand == null);
     this.failures =
         new SessionFailureHandler(
@@ -144,7 +144,7 @@ final class ClientSession implements Session {
 
   private CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
     Objects.requireNonNull(command, "command");
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     return submit(new PendingSessionCommand(command, options, now + timeoutNanos), now);
   }
 
@@ -174,7 +174,7 @@ final class ClientSession implements Session {
 
   @Override
   public List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     long deadline = now + scheduler.timeoutNanos();
     List<PendingSessionCommand> calls = new ArrayList<>(commands.size());
     for (byte[] command : commands) {
@@ -247,7 +247,7 @@ final class ClientSession implements Session {
       throw new UnsupportedOperationException(
           "a resumed session does not support retry tickets. Open a new session");
     }
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     PendingSessionCommand call =
         new PendingSessionCommand(command, options, now + scheduler.timeoutNanos());
     call.held = true;
@@ -287,7 +287,7 @@ final class ClientSession implements Session {
       if (!ticketStored) {
         window.retire(call);
       }
-      long now = clock.now().monotonicNanos();
+      long now = clock.monotonicNanos();
       timer.restartIfNothingIsSent(now);
       sendPending(now);
     }
@@ -384,7 +384,7 @@ final class ClientSession implements Session {
    * @return the attempt to flush if later commands were sent as a result, otherwise null
    */
   @Nullable Attempt retire(PendingSessionCommand call, boolean hasResult) {
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     timer.onResponse(now);
     if (hasResult) {
       window.onResult(call, now);
@@ -395,7 +395,7 @@ final class ClientSession implements Session {
 
   /** Like {@link #retire}, for a call that has timed out without being sent. */
   @Nullable Attempt retireUnsent(PendingSessionCommand call) {
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     timer.restartIfNothingIsSent(now);
     return remove(call, now);
   }

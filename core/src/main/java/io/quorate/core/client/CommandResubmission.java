@@ -42,7 +42,7 @@ final class CommandResubmission implements RetryingCall.Request {
       SessionManager sessions,
       Clock clock,
       ResponseFuture<Receipt> future) {
-    long until = clock.now().monotonicNanos() + calls.timeoutNanos();
+    long until = clock.monotonicNanos() + calls.timeoutNanos();
     // Look up the session by repeating its open request, which contains a unique nonce. The session
     // id alone is not enough: in a recreated group, it could belong to another client.
     CompletableFuture<OpenSessionCommand.OpenResult> unused =
@@ -65,7 +65,7 @@ final class CommandResubmission implements RetryingCall.Request {
                         "session " + kept.session() + " has expired or was closed"));
               } else {
                 new CommandResubmission(kept, refOf(kept, found))
-                    .resubmit(calls, until - clock.now().monotonicNanos(), future);
+                    .resubmit(calls, until - clock.monotonicNanos(), future);
               }
             });
   }

@@ -123,7 +123,7 @@ final class EventWatch implements Watch {
     this.resumeIndex = from.index();
     this.history = history;
     this.search = new WatchSearch(client.calls().router());
-    this.pauseUntilNanos = clock.now().monotonicNanos();
+    this.pauseUntilNanos = clock.monotonicNanos();
   }
 
   @Override
@@ -138,7 +138,7 @@ final class EventWatch implements Watch {
 
   @Override
   public @Nullable Event next(Duration timeout) throws InterruptedException {
-    long deadline = clock.now().monotonicNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
+    long deadline = clock.monotonicNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
     if (!consumerLock.tryLock(
         Math.max(0, LogClient.toCappedNanos(timeout)), TimeUnit.NANOSECONDS)) {
       return null;
@@ -155,7 +155,7 @@ final class EventWatch implements Watch {
         if (event != null) {
           return event;
         }
-        long now = clock.now().monotonicNanos();
+        long now = clock.monotonicNanos();
         long again = proceed(now);
         if (again > now) {
           if (now >= deadline) {

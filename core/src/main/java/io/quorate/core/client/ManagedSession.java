@@ -60,7 +60,7 @@ final class ManagedSession {
 
   CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
     Objects.requireNonNull(command, "command");
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     PendingSessionCommand call;
     ClientSession open;
     synchronized (this) {
@@ -126,7 +126,7 @@ final class ManagedSession {
       if (failure == null) {
         onOpened(used, opened);
       } else {
-        onOpenFailed(clock.now().monotonicNanos() >= deadlineNanos);
+        onOpenFailed(clock.monotonicNanos() >= deadlineNanos);
       }
     });
     byte[] request = OpenSessionCommand.encodeRequest(used, SessionOptions.DEFAULT);
@@ -142,7 +142,7 @@ final class ManagedSession {
 
   private void onOpened(Nonce used, OpenSessionCommand.OpenResult opened) {
     var request = new OpenSessionCommand(used, SessionOptions.DEFAULT.order(), opened.ttlNanos());
-    long now = clock.now().monotonicNanos();
+    long now = clock.monotonicNanos();
     ClientSession open;
     synchronized (this) {
       opening = false;

@@ -9,4 +9,9 @@ public interface Clock {
 
   /** Returns the current readings of the monotonic clock and the wall clock. */
   Now now();
+
+  /** Reads only the monotonic clock, which can be faster than {@link #now}. */
+  default long monotonicNanos() {
+    return now().monotonicNanos();
+  }
 }

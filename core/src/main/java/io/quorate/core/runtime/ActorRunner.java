@@ -165,7 +165,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private synchronized void advanceTimer(long atNanos) {
     if (atNanos < timerNanos && !closed) {
       cancelTimer();
-      timer = SharedTimer.get().schedule(atNanos - clock.now().monotonicNanos(), this::onTimer);
+      timer = SharedTimer.get().schedule(atNanos - clock.monotonicNanos(), this::onTimer);
       timerNanos = atNanos;
     }
   }
@@ -181,7 +181,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
   private void onTimer() {
     cancelTimer();
     long due = dueNanos;
-    if (due <= clock.now().monotonicNanos()) {
+    if (due <= clock.monotonicNanos()) {
       wake();
     } else {
       advanceTimer(due);

@@ -13,4 +13,9 @@ public final class SystemClock implements Clock {
     Instant wall = Instant.now();
     return new Now(System.nanoTime(), wall.getEpochSecond() * 1_000_000_000L + wall.getNano());
   }
+
+  @Override
+  public long monotonicNanos() {
+    return System.nanoTime();
+  }
 }

@@ -51,7 +51,7 @@ public final class ApplyTracer implements Applier.ExecutionListener {
     command = null;
     if (tracer.traces(nonce, sequence)) {
       command = new Command(nonce, session, sequence);
-      beganNanos = clock.now().monotonicNanos();
+      beganNanos = clock.monotonicNanos();
     }
   }
 

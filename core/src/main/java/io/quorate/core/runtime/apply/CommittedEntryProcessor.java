@@ -91,7 +91,7 @@ public final class CommittedEntryProcessor {
     if (stalled && queue.repairs() != repairsWhenStalled) {
       stalled = false;
     }
-    lapStartNanos = clock.now().monotonicNanos();
+    lapStartNanos = clock.monotonicNanos();
     long endNanos = lapStartNanos + TURN_NANOS_MAX;
     for (int entries = 0; entries < ENTRIES_PER_TURN_MAX && lapStartNanos < endNanos; ) {
       boolean unreadable = stalled || retryNanos() != Long.MAX_VALUE;
@@ -138,7 +138,7 @@ public final class CommittedEntryProcessor {
         }
         case Task.Reads reads -> {
           requests.accept(reads, now);
-          lapStartNanos = clock.now().monotonicNanos();
+          lapStartNanos = clock.monotonicNanos();
         }
         case Task.Request request -> requests.accept(request, now);
       }
@@ -149,7 +149,7 @@ public final class CommittedEntryProcessor {
   /** Returns the time since the previous call, or since the start of the turn. */
   private long lapNanos() {
     long start = lapStartNanos;
-    lapStartNanos = clock.now().monotonicNanos();
+    lapStartNanos = clock.monotonicNanos();
     return lapStartNanos - start;
   }
 

@@ -150,7 +150,7 @@ public final class QueryExecutor {
       return;
     }
     if (preconditions.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
-      long nowNanos = clock.now().monotonicNanos();
+      long nowNanos = clock.monotonicNanos();
       if (nowNanos - preconditions.freshUntilNanos() > 0) {
         resubmit(call, nowNanos);
         return;
@@ -173,7 +173,7 @@ public final class QueryExecutor {
     } finally {
       // Measure only the queries for which isExpired has just read the clock.
       if (readsUntilClockReading == READS_PER_CLOCK_READING - 1) {
-        serviceTime.record(1, clock.now().monotonicNanos() - recentNanos);
+        serviceTime.record(1, clock.monotonicNanos() - recentNanos);
       }
     }
     metrics.readsServed().increment();
@@ -184,7 +184,7 @@ public final class QueryExecutor {
   private boolean isExpired(PendingReadRequest call) {
     if (readsUntilClockReading == 0) {
       readsUntilClockReading = READS_PER_CLOCK_READING;
-      recentNanos = clock.now().monotonicNanos();
+      recentNanos = clock.monotonicNanos();
     }
     readsUntilClockReading--;
     return recentNanos - call.deadlineNanos() > 0;

@@ -78,7 +78,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
 
   void end(Batch applied) {
     batch = null;
-    long elapsedNanos = clock.now().monotonicNanos() - applied.openedNanos();
+    long elapsedNanos = clock.monotonicNanos() - applied.openedNanos();
     metrics.commandTimes().add(elapsedNanos, applied.count());
     batcher.admission().release(applied.sizeBytes());
   }
@@ -123,7 +123,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
       sinksToFlush.add(sink);
     }
     if (++unflushed % REPLIES_PER_CLOCK_READ == 0) {
-      long now = clock.now().monotonicNanos();
+      long now = clock.monotonicNanos();
       if (unflushed == REPLIES_PER_CLOCK_READ) {
         flushDueNanos = now + HOLD_NANOS_MAX;
       } else if (now >= flushDueNanos) {

@@ -204,7 +204,7 @@ final class CommandHandler {
               session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
       if (repeated != 0) {
         byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
-        long deadline = clock.now().monotonicNanos() + limits.readTimeout().toNanos();
+        long deadline = clock.monotonicNanos() + limits.readTimeout().toNanos();
         apply.offer(
             new Retry(session, sequence, acknowledgedBelow, copy, sink, tag, repeated, deadline));
       }

@@ -76,7 +76,7 @@ final class ReplicaHealthReporter {
     this.transport = transport;
     this.metrics = metrics;
     this.clock = clock;
-    this.startedNanos = clock.now().monotonicNanos();
+    this.startedNanos = clock.monotonicNanos();
   }
 
   /**
@@ -183,7 +183,7 @@ final class ReplicaHealthReporter {
     counters.put(ReplicaReport.VERSION, (long) healthChecker.verifier().version());
     counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
     counters.put(ReplicaReport.VERIFIED_INDEX, healthChecker.verifier().verifiedIndex());
-    counters.put("uptime_ms", (clock.now().monotonicNanos() - startedNanos) / 1_000_000);
+    counters.put("uptime_ms", (clock.monotonicNanos() - startedNanos) / 1_000_000);
     counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
     counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);
     storage
@@ -237,7 +237,7 @@ final class ReplicaHealthReporter {
         status.commitSlot(),
         running
             ? status.peers().stream()
-                .map(peer -> loop.sleep().refresh(peer, clock.now().monotonicNanos()))
+                .map(peer -> loop.sleep().refresh(peer, clock.monotonicNanos()))
                 .toList()
             : List.of(),
         Collections.unmodifiableSortedMap(details));

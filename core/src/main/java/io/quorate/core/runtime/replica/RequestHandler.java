@@ -159,7 +159,7 @@ final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.
       return;
     }
     long wait = Math.clamp(query.waitNanos(), 0, readTimeout.toNanos());
-    long deadline = clock.now().monotonicNanos() + wait;
+    long deadline = clock.monotonicNanos() + wait;
     apply.offer(
         new Task.Watch(new WatchRequestQueue.WatchRequest(query.from(), sink, tag, deadline)));
   }
@@ -209,7 +209,7 @@ final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.
     if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
       return;
     }
-    long deadline = clock.now().monotonicNanos() + readTimeout.toNanos();
+    long deadline = clock.monotonicNanos() + readTimeout.toNanos();
     PendingReadRequest call =
         new PendingReadRequest(consistency, query, runtimeQuery, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {

@@ -69,9 +69,9 @@ final class SharedState {
             new AdmissionLimiter(limits.inFlightBytesMax()),
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
-            () -> clock.now().monotonicNanos());
+            () -> clock.monotonicNanos());
     recordRocksDigest(knownRocksDigest(components), storage.members());
-    tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.now().monotonicNanos()));
+    tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
     var replay = StartupReplay.of(applier, head);
     identity = new GroupIdentityTracker(storage.members(), replay, batcher);

@@ -115,7 +115,7 @@ public final class DiskMonitor {
       graceEndNanos =
           reason.isEmpty()
               ? Long.MAX_VALUE
-              : Math.min(graceEndNanos, clock.now().monotonicNanos() + GRACE_NANOS);
+              : Math.min(graceEndNanos, clock.monotonicNanos() + GRACE_NANOS);
       remoteFullReason = reason;
     }
   }
@@ -153,7 +153,7 @@ public final class DiskMonitor {
     }
     // Clients retry OVERLOADED, which blocks their later commands. That is right while a leader
     // hands over, and for a full object store, which accepts no deletes either.
-    boolean lasting = logIsLocal && clock.now().monotonicNanos() >= graceEndNanos;
+    boolean lasting = logIsLocal && clock.monotonicNanos() >= graceEndNanos;
     boolean fails = lasting && (kind.isUserCommand() || kind == CommandKind.OPEN_SESSION);
     return Refusal.of(fails ? RefusalCode.DISK_FULL : RefusalCode.OVERLOADED, reason);
   }

@@ -123,7 +123,7 @@ public final class LogWriter implements Actor {
       checkFreeSpace(0, now);
       return whileIdle(now);
     }
-    long begunNanos = clock.now().monotonicNanos();
+    long begunNanos = clock.monotonicNanos();
     try {
       store.write(group);
     } catch (NoSpace full) {
@@ -136,7 +136,7 @@ public final class LogWriter implements Actor {
     used = true;
     if (synced) {
       metrics.syncs().increment();
-      metrics.syncTimes().add(clock.now().monotonicNanos() - begunNanos, 1);
+      metrics.syncTimes().add(clock.monotonicNanos() - begunNanos, 1);
     }
     metrics.logBytesWritten().add(bytes);
     if (repaired > 0) {
