@@ -104,7 +104,11 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   @Override
   public void run() {
-    ThreadPools.setContext(name, loader);
+    switch (actor.workload()) {
+      // These actors change threads for nearly every batch, so they keep the name of the pool.
+      case PROTOCOL, DISK -> Thread.currentThread().setContextClassLoader(loader);
+      case GENERAL, SLOW -> ThreadPools.setContext(name, loader);
+    }
     WorkerPool current = pool();
     while (runTurn()) {
       if (current.isSaturated()) {
