@@ -43,4 +43,6 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports-${{ matrix.java }}-${{ matrix.part }}
-          path: "**/surefire-reports"
+          path: |
+            **/surefire-reports
+            target/speed
