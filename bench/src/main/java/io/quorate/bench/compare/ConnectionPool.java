@@ -24,13 +24,6 @@ public final class ConnectionPool implements LoadClient {
   }
 
   @Override
-  public void open(int clients) {
-    for (int i = 0; i < connections.size(); i++) {
-      connections.get(i).open(Math.ceilDiv(clients - i, connections.size()));
-    }
-  }
-
-  @Override
   public CompletableFuture<byte[]> write(int client, byte[] command) {
     return connectionOf(client).write(client / connections.size(), command);
   }

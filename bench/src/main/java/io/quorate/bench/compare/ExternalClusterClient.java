@@ -165,7 +165,6 @@ final class ExternalClusterClient implements ClusterUnderTest {
   @Override
   public void close() {
     try (target) {
-      connections.forEach(QuorateLoadClient::closeSessions);
       List<String> keys = driver.usedKeys();
       if (!keys.isEmpty()) {
         try (KvClient store = KvClient.open(client.log()).join()) {

@@ -15,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface LoadClient extends AutoCloseable {
 
-  /** Blocks until this instance is ready to send calls for client IDs 0 to {@code clients - 1}. */
-  default void open(int clients) {}
-
   /**
    * Submits a command with at-most-once semantics. Implementations must not retry the command if a
    * retry could apply it twice.

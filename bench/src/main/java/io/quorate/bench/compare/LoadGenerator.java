@@ -77,9 +77,8 @@ final class LoadGenerator {
                 task -> Thread.ofPlatform().name("load-timer").daemon().unstarted(task));
   }
 
-  /** Opens the connection to the system under test. */
+  /** Creates the callers. */
   void open() {
-    target.open(options.clients());
     SplittableRandom random = new SplittableRandom(options.seed());
     for (int i = 0; i < options.clients(); i++) {
       clients.add(new Client(i, random.split()));

@@ -5,32 +5,16 @@ package io.quorate.bench.compare;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.Session;
-import io.quorate.api.SessionOptions;
 import io.quorate.node.QuorateClient;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Sends benchmark requests to a Quorate group through the public client. */
 final class QuorateLoadClient implements LoadClient {
-  /**
-   * The maximum number of sessions. The benchmark clients share these sessions, in the same way
-   * that the threads of an application would.
-   */
-  private static final int SESSIONS_MAX = 4;
-
-  private static final SessionOptions SESSION =
-      new SessionOptions(SessionOptions.Order.NONE, Duration.ofMinutes(10));
-
   private final QuorateClient client;
   private final ReplicatedLog log;
   private final ReadConsistency reads;
   private final Function<Receipt, byte[]> toResult;
-  private final List<Session> sessions = new ArrayList<>();
 
   QuorateLoadClient(
       QuorateClient client, ReadConsistency reads, Function<Receipt, byte[]> toResult) {
@@ -41,15 +25,8 @@ final class QuorateLoadClient implements LoadClient {
   }
 
   @Override
-  public void open(int clients) {
-    for (int i = 0; i < Math.min(SESSIONS_MAX, clients); i++) {
-      sessions.add(log.openSession(SESSION).orTimeout(60, TimeUnit.SECONDS).join());
-    }
-  }
-
-  @Override
   public CompletableFuture<byte[]> write(int client, byte[] command) {
-    return submit(client, command).thenApply(toResult);
+    return log.submit(command).thenApply(toResult);
   }
 
   /**
@@ -58,11 +35,7 @@ final class QuorateLoadClient implements LoadClient {
    */
   @Override
   public byte[] writeAndWait(int client, byte[] command) {
-    return toResult.apply(submit(client, command).join());
-  }
-
-  private CompletableFuture<Receipt> submit(int client, byte[] command) {
-    return sessions.get(client % sessions.size()).submit(command);
+    return toResult.apply(log.submit(command).join());
   }
 
   /**
@@ -71,12 +44,7 @@ final class QuorateLoadClient implements LoadClient {
    */
   @Override
   public CompletableFuture<?> probe() {
-    return log.openSession(SESSION);
-  }
-
-  /** Closes the sessions, which would otherwise stay in the group until they expire. */
-  void closeSessions() {
-    sessions.forEach(Session::close);
+    return log.openSession();
   }
 
   @Override

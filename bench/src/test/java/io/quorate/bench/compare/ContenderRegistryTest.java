@@ -191,7 +191,6 @@ final class ContenderRegistryTest {
               "no leader",
               Duration.ofMinutes(1).toNanos(),
               () -> clients.probe().handle((result, failure) -> failure == null).join());
-      clients.open(connections);
       for (int client = 0; client < connections; client++) {
         clients.writeAndWait(client, BenchmarkStateMachine.command(client, 0, 1, 16));
       }
@@ -383,7 +382,6 @@ final class ContenderRegistryTest {
         ContenderRegistry.start(
             backend, OptionsBuilder.of(backend).roundTrip(roundTrip).options())) {
       group.awaitLeader();
-      group.target().open(1);
       for (int number = 1; number <= 20; number++) {
         long start = System.nanoTime();
         group.target().writeAndWait(0, BenchmarkStateMachine.command(0, 0, number, 16));
