@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.quorate.core.runtime.ProcessResource;
@@ -207,6 +208,10 @@ public final class EventLoops {
       // Keep Netty from loading its native libraries, which would trigger JVM warnings.
       setIfAbsent(SHADED + "transport.noNative");
       setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
+    }
+    if (System.getProperty(SHADED + "leakDetection.level") == null) {
+      // Netty would record a stack trace for every 128th buffer. Only gRPC uses this copy of Netty.
+      ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
     if (CONNECTION_LOGGER.getLevel() == null) {
       CONNECTION_LOGGER.setLevel(Level.WARNING);
