@@ -166,13 +166,13 @@ public final class ComparisonRunner {
   private void warmUp(Rotation rotation, List<String> cohort, boolean discarded)
       throws InterruptedException {
     boolean newProcesses = options.mode().layout() == BenchmarkRunConfig.Layout.PROCESS;
+    boolean hasOtherCode = false;
     int secondsMax = 0;
     for (String name : cohort) {
-      boolean slow =
-          newProcesses
-              || ContenderRegistry.PEERS.contains(name)
-              || !options.mode().otherBuild().isEmpty();
-      secondsMax += slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX;
+      boolean other =
+          ContenderRegistry.PEERS.contains(name) || !options.mode().otherBuild().isEmpty();
+      hasOtherCode |= other;
+      secondsMax += newProcesses || other ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX;
     }
     // Under its default limit, S3 waits for the store and not for the compiler.
     boolean paced =
@@ -182,7 +182,9 @@ public final class ComparisonRunner {
     if (!options.autoWarmup()) {
       rotation.load("warming up", options.warmup());
     } else if ((!discarded || paced) && !newProcesses) {
-      rotation.warmUpUntilCompilerIdle(options.warmup());
+      // The backends share most of their code, so unfinished compilation slows them equally.
+      rotation.warmUpUntilCompilerIdle(
+          options.warmup(), hasOtherCode ? 3 : 1, hasOtherCode ? 30 : 3);
     } else {
       cold.removeAll(cohort);
       cold.addAll(rotation.warmUpUntilSteady(secondsMax));

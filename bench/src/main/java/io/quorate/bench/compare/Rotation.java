@@ -21,7 +21,6 @@ final class Rotation {
   private static final int LATENCIES_PER_TURN = 25;
 
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final int SETTLE_PERIODS_MAX = 3;
 
   private final List<BenchmarkRun> runs;
   private final RandomGenerator random;
@@ -50,14 +49,18 @@ final class Rotation {
     }
   }
 
-  /** Warms up new groups in a warm JVM. Starting a group deoptimizes some code. */
-  void warmUpUntilCompilerIdle(Duration period) throws InterruptedException {
-    for (int i = 0; i < SETTLE_PERIODS_MAX; i++) {
+  /**
+   * Warms up new groups in a warm JVM. Starting a group deoptimizes some code.
+   *
+   * @param idlePeriods for how many consecutive periods the compiler must be idle. The JVM reports
+   *     a compilation only when it ends, so a single period can look idle during a long one
+   */
+  void warmUpUntilCompilerIdle(Duration period, int idlePeriods, int periodsMax)
+      throws InterruptedException {
+    for (int i = 0, idle = 0; i < periodsMax && idle < idlePeriods; i++) {
       long before = compileMillis();
       load("warming up", period.dividedBy(runs.size()));
-      if (SteadyStateDetector.isCompilerIdle(compileMillis() - before, period)) {
-        return;
-      }
+      idle = SteadyStateDetector.isCompilerIdle(compileMillis() - before, period) ? idle + 1 : 0;
     }
   }
 
