@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +149,29 @@ final class ComparisonRunnerTest {
     assertThat(results).extracting(RunResult::contender).isEqualTo(options.backends());
     assertThat(results)
         .allMatch(result -> result.verdict().passed() && result.calls().firstError().isEmpty());
+  }
+
+  @Test
+  void warmUpContinuesWhileLongCompilationsEnd() throws InterruptedException {
+    FakeGroup group = new FakeGroup(InjectedBug.NONE);
+    AtomicInteger periods = new AtomicInteger();
+    var progress =
+        new SilentProgress() {
+          @Override
+          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
+            group.compileMillis += periods.incrementAndGet() % 3 == 0 ? 1000 : 0;
+          }
+        };
+    BenchmarkRun run = new BenchmarkRun("fake", OPTIONS, group, progress);
+    try {
+      run.start();
+      new Rotation(List.of(run), new SplittableRandom(1))
+          .warmUpUntilCompilerIdle(Duration.ofMillis(10), 3, 12);
+    } finally {
+      run.stop();
+    }
+
+    assertThat(periods).hasValueGreaterThanOrEqualTo(12);
   }
 
   @Test
@@ -311,6 +336,7 @@ final class ComparisonRunnerTest {
     private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
     private long epoch = 7;
     private volatile boolean waiting;
+    private long compileMillis;
 
     FakeGroup(InjectedBug bug) {
       this.bug = bug;
@@ -381,6 +407,11 @@ final class ComparisonRunnerTest {
     public String injectFault(CompareOptions.Fault fault) {
       epoch++;
       return "killed the leader n1";
+    }
+
+    @Override
+    public long compileMillis() {
+      return compileMillis;
     }
 
     @Override
