@@ -4,6 +4,7 @@ package io.quorate.bench.compare;
 
 import io.quorate.core.log.Bytes;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Generates requests for {@link BenchmarkStateMachine} and verifies their results. */
@@ -26,12 +27,22 @@ record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
   @Override
   public HistoryValidationResult verify(
       List<LoadGenerator.Client> clients, ClusterUnderTest group) {
-    byte[] clientStats =
-        group
-            .target()
-            .readLinearizable(BenchmarkStateMachine.clientStats())
-            .orTimeout(60, TimeUnit.SECONDS)
-            .join();
+    byte[] clientStats;
+    try {
+      clientStats = readClientStats(group);
+    } catch (CompletionException e) {
+      // The clients of other libraries do not retry a read that meets an election.
+      group.awaitLeader();
+      clientStats = readClientStats(group);
+    }
     return RunHistoryValidator.validate(options, clients, clientStats, group.statesAgree());
+  }
+
+  private static byte[] readClientStats(ClusterUnderTest group) {
+    return group
+        .target()
+        .readLinearizable(BenchmarkStateMachine.clientStats())
+        .orTimeout(60, TimeUnit.SECONDS)
+        .join();
   }
 }

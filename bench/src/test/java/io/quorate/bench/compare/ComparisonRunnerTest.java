@@ -51,7 +51,8 @@ final class ComparisonRunnerTest {
     LOSE,
     REPEAT,
     ANSWER_STALE,
-    DISAGREE
+    DISAGREE,
+    LOSE_LEADER
   }
 
   private static HistoryValidationResult run(InjectedBug bug) throws InterruptedException {
@@ -290,6 +291,11 @@ final class ComparisonRunnerTest {
   }
 
   @Test
+  void checkWaitsForLeader() throws InterruptedException {
+    assertThat(run(InjectedBug.LOSE_LEADER).passed()).isTrue();
+  }
+
+  @Test
   void detectsLostWrite() throws InterruptedException {
     HistoryValidationResult verdict = run(InjectedBug.LOSE);
 
@@ -336,6 +342,7 @@ final class ComparisonRunnerTest {
     private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
     private long epoch = 7;
     private volatile boolean waiting;
+    private volatile boolean leaderless;
     private long compileMillis;
 
     FakeGroup(InjectedBug bug) {
@@ -385,7 +392,9 @@ final class ComparisonRunnerTest {
 
     @Override
     public CompletableFuture<byte[]> readLinearizable(byte[] query) {
-      return CompletableFuture.supplyAsync(() -> machine.query(query), thread);
+      return leaderless
+          ? CompletableFuture.failedFuture(new IllegalStateException("the leader is unknown"))
+          : CompletableFuture.supplyAsync(() -> machine.query(query), thread);
     }
 
     @Override
@@ -400,12 +409,14 @@ final class ComparisonRunnerTest {
 
     @Override
     public String awaitLeader() {
+      leaderless = false;
       return "n1";
     }
 
     @Override
     public String injectFault(CompareOptions.Fault fault) {
       epoch++;
+      leaderless = bug == InjectedBug.LOSE_LEADER;
       return "killed the leader n1";
     }
 
