@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,40 +114,17 @@ final class ContenderRegistryTest {
 
   @Tag("full")
   @Test
-  void etcdClientLeavesPausedLeader() throws IOException {
-    List<Integer> free = FreePorts.find(6);
-    List<Integer> ports = free.subList(0, 3);
-    var setup =
-        new ClusterUnderTestConfig(
-            "etcd",
-            "compare",
-            directory.toString(),
-            ports,
-            free.subList(3, 6).stream().map(List::of).toList(),
-            Collections.nCopies(3, ports),
-            8,
-            1,
-            null,
-            PROCESSES,
-            new TreeMap<>(),
-            null);
+  void etcdClientLeavesPausedLeader() {
+    ClusterUnderTestConfig setup = onFreePorts("etcd", 3, 1);
     Contender etcd = ContenderRegistry.named("etcd", BenchmarkRunConfig.DEFAULT);
     List<Replica> replicas = Stream.of(1, 2, 3).map(node -> etcd.start(setup, node)).toList();
-    var poller =
-        new ConditionPoller("etcd", () -> replicas.forEach(Replica::check), System::nanoTime);
     try (LoadClient client = etcd.connect(setup)) {
-      Runnable awaitResponse =
-          () ->
-              poller.await(
-                  "no leader",
-                  Duration.ofMinutes(1).toNanos(),
-                  () -> client.probe().handle((result, failure) -> failure == null).join());
-      awaitResponse.run();
+      await(replicas, () -> responds(client));
       replicas.stream().filter(each -> each.status().isLeader()).limit(1).forEach(Replica::pause);
 
       assertThat(client.probe().handle((result, failure) -> String.valueOf(failure)).join())
           .doesNotContain("DEADLINE_EXCEEDED");
-      awaitResponse.run();
+      await(replicas, () -> responds(client));
     } finally {
       replicas.forEach(replica -> replica.abort().join());
     }
@@ -158,9 +137,55 @@ final class ContenderRegistryTest {
   @ValueSource(strings = {"raft", "echo", "jraft", "ratis", "etcd"})
   void everyConnectionHasItsOwnSocket(String name) throws IOException {
     int connections = 6;
-    List<Integer> free = FreePorts.find(2);
-    List<Integer> ports = free.subList(0, 1);
-    var mode =
+    ClusterUnderTestConfig setup = onFreePorts(name, 1, connections);
+    Replica replica = ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).start(setup, 1);
+    try (LoadClient clients =
+        ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).connect(setup)) {
+      await(List.of(replica), () -> responds(clients));
+      for (int client = 0; client < connections; client++) {
+        clients.writeAndWait(client, BenchmarkStateMachine.command(client, 0, 1, 16));
+      }
+
+      assertThat(socketsTo(setup.ports().getFirst())).isGreaterThanOrEqualTo(connections);
+    } finally {
+      replica.abort().join();
+    }
+  }
+
+  @Tag("full")
+  @EnabledOnOs(OS.LINUX)
+  @Test
+  void ratisClientsFindLeaderWithoutWriting() throws IOException {
+    int connections = 12; // More than the replicas open to each other.
+    ClusterUnderTestConfig setup = onFreePorts("ratis", 3, connections);
+    Contender ratis = ContenderRegistry.named("ratis", BenchmarkRunConfig.DEFAULT);
+    List<Replica> replicas = new ArrayList<>(List.of(ratis.start(setup, 2), ratis.start(setup, 3)));
+    try (LoadClient clients = ratis.connect(setup)) {
+      await(replicas, () -> replicas.stream().anyMatch(each -> each.status().isLeader()));
+      replicas.addFirst(ratis.start(setup, 1)); // The clients try this follower first.
+      await(replicas, () -> replicas.getFirst().status().epoch() > 0);
+      await(replicas, () -> responds(clients));
+
+      assertThat(socketsTo(setup.ports().get(1)) + socketsTo(setup.ports().get(2)))
+          .isGreaterThanOrEqualTo(connections);
+    } finally {
+      replicas.forEach(replica -> replica.abort().join());
+    }
+  }
+
+  private ClusterUnderTestConfig onFreePorts(String name, int replicas, int connections) {
+    List<Integer> free = FreePorts.find(2 * replicas);
+    List<Integer> ports = free.subList(0, replicas);
+    return new ClusterUnderTestConfig(
+        name,
+        "compare",
+        directory.toString(),
+        ports,
+        free.subList(replicas, 2 * replicas).stream().map(List::of).toList(),
+        Collections.nCopies(replicas, ports),
+        8,
+        connections,
+        null,
         new BenchmarkRunConfig(
             Layout.LOCAL,
             Durability.FSYNC,
@@ -168,36 +193,18 @@ final class ContenderRegistryTest {
             BenchmarkRunConfig.CallerMode.CALLBACK,
             connections,
             0,
-            "");
-    var setup =
-        new ClusterUnderTestConfig(
-            name,
-            "compare",
-            directory.toString(),
-            ports,
-            List.of(free.subList(1, 2)),
-            List.of(ports),
-            8,
-            connections,
-            null,
-            mode,
-            new TreeMap<>(),
-            null);
-    Replica replica = ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).start(setup, 1);
-    try (LoadClient clients =
-        ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).connect(setup)) {
-      new ConditionPoller(name, replica::check, System::nanoTime)
-          .await(
-              "no leader",
-              Duration.ofMinutes(1).toNanos(),
-              () -> clients.probe().handle((result, failure) -> failure == null).join());
-      for (int client = 0; client < connections; client++) {
-        clients.writeAndWait(client, BenchmarkStateMachine.command(client, 0, 1, 16));
-      }
-      assertThat(socketsTo(ports.getFirst())).isGreaterThanOrEqualTo(connections);
-    } finally {
-      replica.abort().join();
-    }
+            ""),
+        new TreeMap<>(),
+        null);
+  }
+
+  private static void await(List<Replica> replicas, BooleanSupplier condition) {
+    new ConditionPoller("the group", () -> replicas.forEach(Replica::check), System::nanoTime)
+        .await("no leader", Duration.ofMinutes(1).toNanos(), condition);
+  }
+
+  private static boolean responds(LoadClient client) {
+    return client.probe().handle((result, failure) -> failure == null).join();
   }
 
   private static long socketsTo(int port) throws IOException {

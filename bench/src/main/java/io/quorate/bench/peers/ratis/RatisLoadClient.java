@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 
@@ -30,6 +31,15 @@ final class RatisLoadClient implements LoadClient {
   @Override
   public CompletableFuture<byte[]> readLinearizable(byte[] query) {
     return answer(client.async().sendReadOnlyUnordered(CounterStateMachine.message(query)));
+  }
+
+  /**
+   * Sends a request that only the leader accepts. A read would leave the client with its first
+   * server, and a follower must ask the leader for the index of every read.
+   */
+  @Override
+  public CompletableFuture<?> probe() {
+    return client.async().watch(0, ReplicationLevel.MAJORITY);
   }
 
   private static CompletableFuture<byte[]> answer(CompletableFuture<RaftClientReply> reply) {
