@@ -4,11 +4,19 @@ package io.quorate.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class EventLoopsTest {
+  @Test
+  void leakDetectionIsOffByDefault() {
+    EventLoops.get();
+
+    assertThat(ResourceLeakDetector.isEnabled()).isFalse();
+  }
+
   @Test
   void failureOfOneGroupDoesNotSkipTheOthers() {
     List<String> notified = new ArrayList<>();
