@@ -6,6 +6,7 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Generates requests for {@link BenchmarkStateMachine} and verifies their results. */
 record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
@@ -31,6 +32,9 @@ record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
     try {
       clientStats = readClientStats(group);
     } catch (CompletionException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        throw e;
+      }
       // The clients of other libraries do not retry a read that meets an election.
       group.awaitLeader();
       clientStats = readClientStats(group);

@@ -3,8 +3,10 @@
 package io.quorate.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.Bytes;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +55,8 @@ final class ComparisonRunnerTest {
     REPEAT,
     ANSWER_STALE,
     DISAGREE,
-    LOSE_LEADER
+    LOSE_LEADER,
+    HANG
   }
 
   private static HistoryValidationResult run(InjectedBug bug) throws InterruptedException {
@@ -296,6 +300,11 @@ final class ComparisonRunnerTest {
   }
 
   @Test
+  void checkFailsIfGroupHangs() {
+    assertThatThrownBy(() -> run(InjectedBug.HANG)).hasCauseInstanceOf(TimeoutException.class);
+  }
+
+  @Test
   void detectsLostWrite() throws InterruptedException {
     HistoryValidationResult verdict = run(InjectedBug.LOSE);
 
@@ -392,9 +401,11 @@ final class ComparisonRunnerTest {
 
     @Override
     public CompletableFuture<byte[]> readLinearizable(byte[] query) {
-      return leaderless
-          ? CompletableFuture.failedFuture(new IllegalStateException("the leader is unknown"))
-          : CompletableFuture.supplyAsync(() -> machine.query(query), thread);
+      if (leaderless) {
+        return CompletableFuture.failedFuture(
+            bug == InjectedBug.HANG ? new TimeoutException() : new IOException("no leader"));
+      }
+      return CompletableFuture.supplyAsync(() -> machine.query(query), thread);
     }
 
     @Override
@@ -416,7 +427,7 @@ final class ComparisonRunnerTest {
     @Override
     public String injectFault(CompareOptions.Fault fault) {
       epoch++;
-      leaderless = bug == InjectedBug.LOSE_LEADER;
+      leaderless = bug == InjectedBug.LOSE_LEADER || bug == InjectedBug.HANG;
       return "killed the leader n1";
     }
 
