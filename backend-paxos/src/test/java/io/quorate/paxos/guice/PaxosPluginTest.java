@@ -5,44 +5,32 @@ package io.quorate.paxos.guice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.node.config.ConfigDocument;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.PaxosConfig.Leases;
 import io.quorate.paxos.PaxosConfig.Pipeline;
 import io.quorate.paxos.PaxosConfig.Snapshots;
 import io.quorate.paxos.PaxosConfig.Timing;
+import io.quorate.sim.contract.QuorumPluginContract;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class PaxosPluginTest {
-  private static ConfigDocument document(String text) {
-    return ConfigDocument.parse("quorate.paxos {" + text + "}");
-  }
-
-  private static PaxosConfig read(ConfigDocument document) {
-    return PaxosPlugin.read(document.section("quorate").section("paxos"));
-  }
-
-  @Test
-  void emptySectionUsesDefaults() {
-    ConfigDocument document = document("");
-    assertThat(read(document)).isEqualTo(PaxosConfig.defaults());
-    assertThat(document.problems()).isEmpty();
+final class PaxosPluginTest extends QuorumPluginContract<PaxosConfig> {
+  PaxosPluginTest() {
+    super("paxos", PaxosPlugin::read, PaxosConfig.defaults(), "election-timeout = 500 ms .. 1 s");
   }
 
   @Test
   void readsAllKeys() {
-    ConfigDocument document =
-        document(
-            """
-            election-timeout = 500 ms .. 1 s, election-timeout-max = 4 s, heartbeat-interval = 40 ms
-            disk-stall-timeout = 3 s, accept-quorum = 2
-            lease-reads = true, clock-drift-max-permille = 20
-            accept-size-max = 2 MiB, out-of-order-bytes-max = 4 KiB
-            batches-in-flight-max = 7, uncommitted-bytes-max = 4 MiB, log-window = 8 MiB
-            snapshot-chunk = 256 KiB
-            """);
-    assertThat(read(document))
+    String text =
+        """
+        election-timeout = 500 ms .. 1 s, election-timeout-max = 4 s, heartbeat-interval = 40 ms
+        disk-stall-timeout = 3 s, accept-quorum = 2
+        lease-reads = true, clock-drift-max-permille = 20
+        accept-size-max = 2 MiB, out-of-order-bytes-max = 4 KiB
+        batches-in-flight-max = 7, uncommitted-bytes-max = 4 MiB, log-window = 8 MiB
+        snapshot-chunk = 256 KiB
+        """;
+    assertThat(read(text))
         .isEqualTo(
             new PaxosConfig(
                 new Timing(
@@ -55,43 +43,18 @@ final class PaxosPluginTest {
                 new Leases(true, 0.02),
                 new Pipeline(2 << 20, 4 << 10, 7, 4 << 20, 8 << 20),
                 new Snapshots(256 << 10)));
-    document.refuseUnknownKeys("quorate");
-    assertThat(document.problems()).isEmpty();
   }
 
   @Test
   void acceptQuorumIsClusterWideSetting() {
-    ConfigDocument two = document("accept-quorum = 2");
-    ConfigDocument usual = document("");
-    read(two);
-    read(usual);
-    assertThat(two.agreement()).isNotEqualTo(usual.agreement());
-  }
-
-  private static String agreement(String text) {
-    ConfigDocument document = document(text);
-    read(document);
-    assertThat(document.problems()).isEmpty();
-    return document.agreement();
-  }
-
-  @Test
-  void timeoutsMustMatchOnlyWithLeaseReads() {
-    assertThat(agreement("election-timeout = 500 ms .. 1 s")).isEqualTo(agreement(""));
-    assertThat(agreement("clock-drift-max-permille = 20")).isEqualTo(agreement(""));
-    String leases = agreement("lease-reads = true");
-    assertThat(leases).isNotEqualTo(agreement(""));
-    assertThat(agreement("lease-reads = true, election-timeout = 500 ms .. 1 s"))
-        .isNotEqualTo(leases);
-    assertThat(agreement("lease-reads = true, clock-drift-max-permille = 20")).isNotEqualTo(leases);
+    assertThat(agreement("accept-quorum = 2")).isNotEqualTo(agreement(""));
   }
 
   @Test
   void rejectsInconsistentTimeouts() {
-    assertThatThrownBy(() -> read(document("heartbeat-interval = 200 ms")))
+    assertThatThrownBy(() -> read("heartbeat-interval = 200 ms"))
         .hasMessageContaining("quorate.paxos.heartbeat-interval must be at most a third");
-    assertThatThrownBy(
-            () -> read(document("election-timeout = 3 s .. 5 s, election-timeout-max = 1 s")))
+    assertThatThrownBy(() -> read("election-timeout = 3 s .. 5 s, election-timeout-max = 1 s"))
         .hasMessageContaining("quorate.paxos.election-timeout-max must be at least");
   }
 }

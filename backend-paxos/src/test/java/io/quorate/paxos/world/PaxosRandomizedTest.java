@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.FlexibleQuorumContract;
+import io.quorate.sim.contract.QuorumSwarmContract;
 import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
@@ -20,26 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs simulated Paxos groups with random fault injection. If a seed fails, reproduce the failure
  * as a scripted scenario before fixing the bug.
  */
-final class PaxosRandomizedTest implements FlexibleQuorumContract {
+final class PaxosRandomizedTest implements QuorumSwarmContract, FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(PaxosWorlds.swarm()).time(Duration.ofSeconds(10));
-
-  private static final List<String> RARE_EVENTS =
-      List.of(
-          "node.frozen inside a turn",
-          "snapshot.installed",
-          "log.conflict truncated",
-          "note.paxos gap",
-          "note.paxos transfer",
-          "note.paxos repair",
-          "session.command logged again",
-          "node.crash inside a turn",
-          "disk.restart with uncertain head",
-          "operation.UNKNOWN Indeterminate",
-          "read.linearizable",
-          "read.bounded",
-          "read.lease",
-          "read.local");
 
   @Override
   public Simulation swarm() {
@@ -47,28 +31,20 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
   }
 
   @Override
-  public List<String> rare() {
-    return RARE_EVENTS;
+  public List<String> ownRareEvents() {
+    return List.of("note.paxos gap", "note.paxos transfer", "note.paxos repair");
   }
 
-  @Test
-  @Tag("full")
-  void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
-    assertThat(SwarmContract.runElectionStorms(SWARM))
-        .containsKeys(
-            "storm.held until the receiver follows a leader",
-            "storm.held until the receiver campaigns",
-            "storm.held until the sender has restarted and follows a leader",
-            "node.disk lost");
+  @Override
+  public List<String> ownStormEvents() {
+    return List.of(
+        "storm.held until the receiver follows a leader",
+        "storm.held until the receiver campaigns");
   }
 
-  /** Combines membership changes with crashes, partitions and leader changes. */
-  @Test
-  @Tag("full")
-  void staysCorrectDuringMembershipChanges() {
-    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
-    assertThat(SwarmContract.staysRight(changing, 1, 12))
-        .containsKeys("members.joint", "members.leader leaves");
+  @Override
+  public List<String> ownMembershipEvents() {
+    return List.of("members.joint");
   }
 
   /**

@@ -2,11 +2,9 @@
 
 package io.quorate.raft.world;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.QuorumSwarmContract;
 import io.quorate.sim.contract.RegressionSeedRunner;
-import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,26 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs simulated Raft groups with random fault injection. If a seed fails, reproduce the failure as
  * a scripted scenario before fixing the bug.
  */
-final class RaftRandomizedTest implements SwarmContract {
+final class RaftRandomizedTest implements QuorumSwarmContract {
   private static final Simulation SWARM =
       Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(10));
-
-  private static final List<String> RARE_EVENTS =
-      List.of(
-          "node.frozen inside a turn",
-          "snapshot.installed",
-          "log.conflict truncated",
-          "note.raft §6.2 check quorum",
-          "note.raft §3.10 transfer",
-          "session.command logged again",
-          "node.crash inside a turn",
-          "node.halted by storage",
-          "disk.restart with uncertain head",
-          "operation.UNKNOWN Indeterminate",
-          "read.linearizable",
-          "read.lease",
-          "read.bounded",
-          "read.local");
 
   @Override
   public Simulation swarm() {
@@ -45,33 +26,25 @@ final class RaftRandomizedTest implements SwarmContract {
   }
 
   @Override
-  public List<String> rare() {
-    return RARE_EVENTS;
+  public List<String> ownRareEvents() {
+    return List.of(
+        "note.raft §6.2 check quorum", "note.raft §3.10 transfer", "node.halted by storage");
   }
 
-  @Test
-  @Tag("full")
-  void electionStormsDelayMessagesAcrossFailoversAndDiskLoss() {
-    assertThat(SwarmContract.runElectionStorms(SWARM))
-        .containsKeys(
-            "storm.held until the receiver follows a leader",
-            "storm.held until the receiver campaigns",
-            "storm.held until the sender has restarted and follows a leader",
-            "node.disk lost");
+  @Override
+  public List<String> ownStormEvents() {
+    return List.of(
+        "storm.held until the receiver follows a leader",
+        "storm.held until the receiver campaigns");
   }
 
-  /** Combines membership changes with crashes, partitions and leader changes. */
-  @Test
-  @Tag("full")
-  void membershipChangesCoverRareEvents() {
-    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
-    assertThat(SwarmContract.staysRight(changing, 1, 24))
-        .containsKeys(
-            "members.joint",
-            "members.leader leaves",
-            "members.promotion cut short",
-            "members.restart in a change",
-            "members.removed stops");
+  @Override
+  public List<String> ownMembershipEvents() {
+    return List.of(
+        "members.joint",
+        "members.promotion cut short",
+        "members.restart in a change",
+        "members.removed stops");
   }
 
   // Replays seeds that exposed bugs. With seed 1251, a snapshot arrived while committed entries

@@ -2,10 +2,9 @@
 
 package io.quorate.vsr.world;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.sim.Simulation;
 import io.quorate.sim.contract.FlexibleQuorumContract;
+import io.quorate.sim.contract.QuorumSwarmContract;
 import io.quorate.sim.contract.RegressionSeedRunner;
 import io.quorate.sim.contract.SwarmContract;
 import java.time.Duration;
@@ -20,28 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs simulated VSR groups with random fault injection. If a seed fails, reproduce the failure as
  * a scripted scenario before fixing the bug.
  */
-final class VsrRandomizedTest implements FlexibleQuorumContract {
+final class VsrRandomizedTest implements QuorumSwarmContract, FlexibleQuorumContract {
   private static final Simulation SWARM =
       Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(10));
-
-  private static final List<String> RARE_EVENTS =
-      List.of(
-          "node.frozen inside a turn",
-          "snapshot.installed",
-          "log.conflict truncated",
-          "note.vsr §4.2 conflict",
-          "note.vsr §4.2 handover",
-          "note.vsr §4.1 resigns",
-          "note.vsr repair",
-          "session.command logged again",
-          "node.crash inside a turn",
-          "node.halted by storage",
-          "disk.restart with uncertain head",
-          "operation.UNKNOWN Indeterminate",
-          "read.linearizable",
-          "read.lease",
-          "read.bounded",
-          "read.local");
 
   @Override
   public Simulation swarm() {
@@ -49,32 +29,27 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
   }
 
   @Override
-  public List<String> rare() {
-    return RARE_EVENTS;
+  public List<String> ownRareEvents() {
+    return List.of(
+        "note.vsr §4.2 conflict",
+        "note.vsr §4.2 handover",
+        "note.vsr §4.1 resigns",
+        "note.vsr repair",
+        "node.halted by storage");
   }
 
-  @Test
-  @Tag("full")
-  void electionStormsDelayMessagesAcrossDiskLoss() {
-    assertThat(SwarmContract.runElectionStorms(SWARM))
-        .containsKeys(
-            "storm.held until the receiver gets another election message",
-            "storm.held until the sender has restarted and follows a leader",
-            "node.disk lost");
+  @Override
+  public List<String> ownStormEvents() {
+    return List.of("storm.held until the receiver gets another election message");
   }
 
-  /** Combines membership changes with crashes, partitions and leader changes. */
-  @Test
-  @Tag("full")
-  void membershipChangesCoverRareEvents() {
-    Simulation changing = SWARM.features("none").faults("members,crash,partition,takeover");
-    assertThat(SwarmContract.staysRight(changing, 1, 20))
-        .containsKeys(
-            "members.other voters proposed",
-            "members.leader leaves",
-            "members.promotion cut short",
-            "members.restart in a change",
-            "members.removed stops");
+  @Override
+  public List<String> ownMembershipEvents() {
+    return List.of(
+        "members.other voters proposed",
+        "members.promotion cut short",
+        "members.restart in a change",
+        "members.removed stops");
   }
 
   // Replays seeds that exposed bugs. With seed 217, a primary started a view that had already been
