@@ -2,8 +2,8 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.Launcher;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -90,35 +90,16 @@ final class ProcessReplica implements Replica {
       Path file = Path.of(setup.directory(), name + ".json");
       ReplicaMain.JSON.writeValue(file.toFile(), setup);
       Path log = logs.resolve(setup.contender() + "-" + name + ".log").toAbsolutePath();
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      flags.stream()
-          .filter(flag -> PARENT_ONLY_FLAGS.stream().noneMatch(flag::startsWith))
-          .forEach(command::add);
-      command.addAll(
-          List.of(
-              "-Dquorate.log=WARN",
-              ReplicaMain.class.getName(),
-              file.toString(),
-              Integer.toString(node)));
+      List<String> inherited = new ArrayList<>(flags);
+      inherited.removeIf(flag -> PARENT_ONLY_FLAGS.stream().anyMatch(flag::startsWith));
+      inherited.add("-Dquorate.log=WARN");
       ProcessBuilder builder =
-          new ProcessBuilder(command)
+          Launcher.jvm(inherited, ReplicaMain.class, List.of(file.toString(), "" + node))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-      builder
-          .environment()
-          .put("CLASSPATH", toAbsoluteClassPath(System.getProperty("java.class.path")));
       return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
     } catch (IOException e) {
       throw new UncheckedIOException("failed to start replica " + name, e);
     }
-  }
-
-  private static String toAbsoluteClassPath(String classPath) {
-    return String.join(
-        File.pathSeparator,
-        List.of(classPath.split(File.pathSeparator)).stream()
-            .map(each -> Path.of(each).toAbsolutePath().toString())
-            .toList());
   }
 
   private void readResponses() {

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.faults;
 
+import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.RunFailedException;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimBackend;
@@ -89,7 +90,7 @@ public record FaultMatrix(List<String> backends, int seeds, List<Row> rows, List
   }
 
   private static String replayCommand(SimBackend backend, FaultScenario fault, long seed) {
-    return "./quorate faults --backends %s --fault %s --seed %s --trace trace.txt"
-        .formatted(backend.name(), fault.optionValue(), seed);
+    return "%s faults --backends %s --fault %s --seed %s --trace trace.txt"
+        .formatted(Launcher.command(), backend.name(), fault.optionValue(), seed);
   }
 }

@@ -3,12 +3,11 @@
 package io.quorate.bench.faults;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.RunFailedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +40,10 @@ public final class FaultMatrixProcess implements AutoCloseable {
     if (process != null) {
       return;
     }
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // In such a short run, the optimizing compiler costs more time than it saves.
-    command.add("-XX:TieredStopAtLevel=1");
-    command.add(FaultMatrixProcess.class.getName());
-    command.addAll(backends);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    ProcessBuilder builder =
+        Launcher.jvm(List.of("-XX:TieredStopAtLevel=1"), FaultMatrixProcess.class, backends)
+            .redirectErrorStream(true);
     try {
       process = builder.start();
     } catch (IOException e) {

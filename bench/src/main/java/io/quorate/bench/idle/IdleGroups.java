@@ -5,6 +5,7 @@ package io.quorate.bench.idle;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,16 +109,11 @@ public final class IdleGroups implements AutoCloseable {
   }
 
   private void launch(int node) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx2g", "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(
-        List.of(
-            "-cp", System.getProperty("java.class.path"), IdleHost.class.getName(), "n" + node));
-    command.addAll(settings);
+    List<String> arguments = new ArrayList<>(List.of("n" + node));
+    arguments.addAll(settings);
     processes.put(
         node,
-        new ProcessBuilder(command)
+        Launcher.jvm(List.of("-Xmx2g"), IdleHost.class, arguments)
             .redirectError(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
             .start());
   }

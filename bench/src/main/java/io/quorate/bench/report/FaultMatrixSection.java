@@ -5,6 +5,7 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.Launcher;
 import io.quorate.bench.faults.FaultMatrix;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -86,7 +87,9 @@ public final class FaultMatrixSection {
       }
     }
     if (!verbose) {
-      notes.append("To replay a cell: ./quorate faults --backends NAME --fault NAME --verbose\n");
+      notes
+          .append("To replay a cell: " + Launcher.command())
+          .append(" faults --backends NAME --fault NAME --verbose\n");
     }
     return String.join("\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(counts()));
   }

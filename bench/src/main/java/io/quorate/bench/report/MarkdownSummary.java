@@ -3,6 +3,7 @@
 package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.Launcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ final class MarkdownSummary {
               .map(each -> quote(each.asText()))
               .collect(Collectors.joining(" "));
       // Unlike a fenced block, an indented one cannot be ended by its content.
-      blocks.add(("./quorate " + arguments).indent(4));
+      blocks.add((Launcher.command() + " " + arguments).indent(4));
     }
     addList(blocks, "Failures", problems);
     for (String point : root.get("table").findValuesAsText("point").stream().distinct().toList()) {

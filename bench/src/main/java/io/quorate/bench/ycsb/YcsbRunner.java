@@ -2,6 +2,7 @@
 
 package io.quorate.bench.ycsb;
 
+import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.ShutdownGuard;
 import io.quorate.bench.jmh.GrpcBenchmarkCluster;
 import io.quorate.samples.kv.KvStateMachine;
@@ -54,23 +55,17 @@ public record YcsbRunner(int records, int operations, int threads, Path director
         String name = backend + "-" + workload.name().toLowerCase(Locale.ROOT);
         progress.accept(backend + ", workload " + workload.label());
         if (loaded.add(workload.table())) {
-          YcsbResult unused = execute(command("-load", config, workload), name + "-load", records);
+          YcsbResult unused =
+              execute(arguments("-load", config, workload), name + "-load", records);
         }
-        results.put(workload, execute(command("-t", config, workload), name, operations));
+        results.put(workload, execute(arguments("-t", config, workload), name, operations));
       }
     }
     return results;
   }
 
-  private List<String> command(String phase, Path config, YcsbWorkload workload) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-Dquorate.log=WARN",
-            "--enable-native-access=ALL-UNNAMED",
-            Client.class.getName(),
-            phase));
+  private List<String> arguments(String phase, Path config, YcsbWorkload workload) {
+    List<String> arguments = new ArrayList<>(List.of(phase));
     Map<String, Object> properties = new TreeMap<>(workload.properties());
     properties.put("db", QuorateDb.class.getName());
     properties.put("workload", VerifyingWorkload.class.getName());
@@ -80,16 +75,17 @@ public record YcsbRunner(int records, int operations, int threads, Path director
     properties.put("operationcount", operations);
     properties.put("threadcount", threads);
     properties.put(QuorateDb.CONFIG, config.toAbsolutePath());
-    properties.forEach((key, value) -> command.addAll(List.of("-p", key + "=" + value)));
-    return command;
+    properties.forEach((key, value) -> arguments.addAll(List.of("-p", key + "=" + value)));
+    return arguments;
   }
 
-  private YcsbResult execute(List<String> command, String name, int expected)
+  private YcsbResult execute(List<String> arguments, String name, int expected)
       throws IOException, InterruptedException {
     Path log = directory.resolve(name + ".txt");
     ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        Launcher.jvm(List.of("-Dquorate.log=WARN"), Client.class, arguments)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile());
     try (ShutdownGuard guard = new ShutdownGuard()) {
       Process client = builder.start();
       guard.setCleanup(client::destroyForcibly);

@@ -4,6 +4,7 @@ package io.quorate.cli.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.FileErrors;
+import io.quorate.bench.Launcher;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
@@ -437,7 +438,8 @@ public final class SimCommand extends Subcommand {
   /** Returns the command that replays a scenario file. */
   private String replayCommand(Simulation simulation, Path file) {
     String name = file.toString();
-    return "./quorate sim --backend "
+    return Launcher.command()
+        + " sim --backend "
         + simulation.backend()
         + (switching ? " --switch" : "")
         + " --scenario "
