@@ -40,7 +40,7 @@ final class ClusterResources implements AutoCloseable {
   /** Allocates the resources for the group. This method must be called only once. */
   ClusterUnderTestConfig allocate(String contender, int extraPorts) throws IOException {
     ClusterUnderTestConfig.Store store =
-        ContenderRegistry.systemOf(contender).equals("s3") ? openStore() : null;
+        ContenderRegistry.usesBucket(contender) ? openStore() : null;
     List<Integer> free = FreePorts.find(options.replicas() * (1 + extraPorts));
     List<Integer> ports = free.subList(0, options.replicas());
     List<List<Integer>> extra = new ArrayList<>();

@@ -242,8 +242,9 @@ public record CompareOptions(
         "--fault partition-leader is not supported for "
             + String.join(" and ", peers)
             + ", whose connections cannot be proxied. Use network namespaces or a firewall");
+    boolean bucket = contenders.stream().anyMatch(ContenderRegistry::usesBucket);
     require(
-        fault != Fault.PARTITION_LEADER || store.url() == null || !contenders.contains("s3"),
+        fault != Fault.PARTITION_LEADER || store.url() == null || !bucket,
         "--fault partition-leader requires the embedded object store. Remove --s3");
     require(
         fault != Fault.STALL_DISK || peers.isEmpty(),
@@ -251,7 +252,7 @@ public record CompareOptions(
             + String.join(" and ", peers)
             + ", whose disk access cannot be intercepted. Remove --peers");
     require(
-        fault != Fault.STALL_DISK || !contenders.contains("s3"),
+        fault != Fault.STALL_DISK || !bucket,
         "--fault stall-disk does not apply to the s3 backend, which has no local log."
             + " Pass '--backends raft,vsr,paxos' or '--fault s3-503'");
     require(
@@ -266,7 +267,7 @@ public record CompareOptions(
             + String.join(" and ", peers)
             + ". Use linearizable reads, or remove --peers");
     require(
-        mode.durability() == BenchmarkRunConfig.Durability.FSYNC || !contenders.contains("s3"),
+        mode.durability() == BenchmarkRunConfig.Durability.FSYNC || !bucket,
         "--durability os does not apply to the s3 backend, which has no local log."
             + " Remove s3 from --backends");
   }

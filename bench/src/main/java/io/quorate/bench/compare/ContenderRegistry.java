@@ -2,7 +2,9 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.guice.BackendPlugins;
 import io.quorate.node.GroupConfig;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.plugin.StartException;
 import java.util.ArrayList;
@@ -60,10 +62,23 @@ public final class ContenderRegistry {
     return name.replaceFirst("@.*", "");
   }
 
+  /** Returns true if the contender keeps its log in a bucket, which {@code quorate.s3} names. */
+  static boolean usesBucket(String contender) {
+    String name = systemOf(contender);
+    if (name.equals("s3") || !BACKENDS.contains(name)) {
+      return name.equals("s3");
+    }
+    try {
+      return BackendPlugins.create(name, Map.of("quorate.s3.bucket", "any")).needs().objects();
+    } catch (ConfigurationException e) {
+      return false; // It requires settings of its own, so it does not rely on ours.
+    }
+  }
+
   /**
    * Validates the backend settings and checks access to the bucket before any replica is started.
    *
-   * @throws io.quorate.node.config.ConfigurationException if any are invalid; it lists all problems
+   * @throws ConfigurationException if any are invalid; it lists all problems
    */
   public static void check(CompareOptions options) {
     for (String name : options.backends()) {
@@ -73,7 +88,8 @@ public final class ContenderRegistry {
         named(name, options.mode()).checkInstalled();
       }
     }
-    if (options.store().url() != null && options.backends().contains("s3")) {
+    if (options.store().url() != null
+        && options.backends().stream().anyMatch(ContenderRegistry::usesBucket)) {
       new ExternalBucket(options).checkAccess();
     }
   }

@@ -67,7 +67,7 @@ final class QuorateContender implements Contender {
             Collections.nCopies(options.replicas(), ports),
             options.keys(),
             options.clients(),
-            backend.equals("s3")
+            ContenderRegistry.usesBucket(backend)
                 ? new ClusterUnderTestConfig.Store(urls, options.store().bucket(), "prefix", true)
                 : null,
             options.mode(),

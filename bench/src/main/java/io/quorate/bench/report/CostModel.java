@@ -59,8 +59,9 @@ record CostModel(
   private static final double STEP = 1.1;
 
   /**
-   * Estimates the cost of the measured group. Returns empty if the price list has no hosting prices
-   * or no call completed.
+   * Estimates the cost of the measured group. Returns empty if the price list has no hosting
+   * prices, no call completed, or the contender {@linkplain #isCustomStoreBackend batches
+   * differently}.
    */
   static Optional<CostModel> of(ParameterSweepResult run) {
     return of(run, run.options().replicas());
@@ -72,7 +73,10 @@ record CostModel(
     PriceList prices = measured.prices();
     HostingPrices hosting = prices.hosting();
     long answered = measured.calls().answered();
-    if (hosting == null || answered == 0 || run.options().deployment().runningGroup() != null) {
+    if (hosting == null
+        || answered == 0
+        || run.options().deployment().runningGroup() != null
+        || isCustomStoreBackend(run)) {
       return Optional.empty();
     }
     boolean store = measured.usesObjectStore();
@@ -106,6 +110,13 @@ record CostModel(
             1 - run.options().readPercent() / 100.0,
             measured.steadyPerSecond(),
             store ? SnapshotCost.of(run, hosting) : SnapshotCost.NONE));
+  }
+
+  /** Returns true for a backend that uses a bucket without the S3 backend's batching and limit. */
+  static boolean isCustomStoreBackend(ParameterSweepResult run) {
+    return run.measured().usesObjectStore()
+        && run.options().deployment().runningGroup() == null
+        && !run.measured().contender().matches("s3(@.*)?");
   }
 
   private static int putLimit(ParameterSweepResult run) {

@@ -270,7 +270,7 @@ public final class ResultsJson {
     int putLimit =
         Integer.parseInt(
             measured.description().effectiveSettings().getOrDefault(CostModel.PUT_LIMIT_KEY, "0"));
-    if (putLimit > 0 && measured.usesObjectStore()) {
+    if (putLimit > 0 && measured.usesObjectStore() && !CostModel.isCustomStoreBackend(run)) {
       node.put("putLimitPercent", round(100 * measured.batchesPerSecond() / putLimit));
     }
     if (!measured.warmedUp()) {

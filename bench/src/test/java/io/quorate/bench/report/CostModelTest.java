@@ -44,6 +44,14 @@ final class CostModelTest {
   }
 
   @Test
+  void anotherBackendOnABucketIsNotPricedLikeS3() {
+    ParameterSweepResult custom = SampleRuns.run("teaching-s3", 600, SampleRuns.GOOD);
+    custom.measured().counts().putAll(S3.measured().counts());
+
+    assertThat(CostModel.of(custom)).isEmpty();
+  }
+
+  @Test
   void unknownTrafficIsNotPriced() {
     ParameterSweepResult unmetered = SampleRuns.run("peer", 32_000, SampleRuns.GOOD);
     unmetered.measured().counts().remove("peer_bytes_sent");

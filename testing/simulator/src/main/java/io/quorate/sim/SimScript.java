@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * # description of the scenario
  * seed 7
  * time 20s
- * base calm          # or random options for: swarm, none, crash,partition, …
+ * base calm          # or random options for: swarm, none, crash,partition, store:swarm (S3), …
  * network calm       # no background message loss, duplication or reordering; or distant
  * nodes 3
  * quorum 2           # replicas that commit an entry, if the protocol has flexible quorums

@@ -10,6 +10,7 @@ import io.quorate.sim.RandomSimulationPlanGenerator.StorageModel;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
+import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.machine.StateMachineTestConfig;
 import io.quorate.sim.machine.StateMachineWorkload;
@@ -304,6 +305,9 @@ public final class Simulation {
             options.nodes,
             selection.isNone(),
             features.contains(SimFeature.SLEEP));
+    if (model == StorageModel.STORE && !BUILT_IN.contains(backend.name())) {
+      plan = withRequestedMemberChanges(plan);
+    }
     for (SimFeature feature : features) {
       plan = plan.with(feature, true);
     }
@@ -453,6 +457,15 @@ public final class Simulation {
     return run(plan, context -> SimulationExtension.NONE);
   }
 
+  /** A custom backend on an object store need not discover members that the configuration omits. */
+  private SimPlan withRequestedMemberChanges(SimPlan plan) {
+    String family = FaultKind.CHANGE_MEMBERS.family();
+    return List.of(options.faults.split(",")).contains(family)
+        ? plan
+        : plan.withFaults(
+            plan.faults().stream().filter(each -> !each.kind().family().equals(family)).toList());
+  }
+
   /** Returns a shell command that reproduces this simulation. */
   public String reproduce() {
     if (options.command != null) {
@@ -461,7 +474,8 @@ public final class Simulation {
     if (options.nodes != 0) {
       return "a test with " + options.nodes + " replicas and seed " + options.seed;
     }
-    return "./quorate sim --backend "
+    return System.getProperty("quorate.command", "./quorate")
+        + " sim --backend "
         + (options.storageModel == StorageModel.ALL ? "all" : backend.name())
         + (options.switching ? " --switch" : "")
         + " --seed "
