@@ -93,7 +93,7 @@ final class Format {
   }
 
   private static List<Path> sources() throws IOException {
-    List<Path> roots = new ArrayList<>(List.of(Path.of("build")));
+    List<Path> roots = new ArrayList<>(List.of(Path.of("build"), Path.of("samples/teaching")));
     Pattern.compile("<module>([^<]+)</module>")
         .matcher(Files.readString(Path.of("pom.xml")))
         .results()

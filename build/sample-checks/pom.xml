@@ -13,7 +13,7 @@
 
   <artifactId>quorate-sample-checks</artifactId>
   <name>quorate-sample-checks</name>
-  <description>Runs the static checks on the teaching Raft, whose own POM inherits nothing.</description>
+  <description>Runs the static checks on the teaching backends.</description>
 
   <properties>
     <module.name>example.raft</module.name>
@@ -33,6 +33,22 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>../../samples/teaching-raft/src/main/java</sourceDirectory>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${root.dir}/samples/teaching-raft/src/main/java</root>
+                <root>${root.dir}/samples/teaching/src/main/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

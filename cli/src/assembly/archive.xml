@@ -35,6 +35,10 @@
       </excludes>
     </fileSet>
     <fileSet>
+      <directory>${root.dir}/samples/teaching</directory>
+      <outputDirectory>samples/teaching</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${root.dir}/transport-grpc/src/main/protobuf</directory>
       <outputDirectory>proto</outputDirectory>
       <includes>

@@ -2,6 +2,7 @@
 
 package example.raft;
 
+import example.host.MemoryLog;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
@@ -23,7 +24,7 @@ sealed interface Message extends ProtocolMessage {
   record AppendEntries(
       long term, long prevLogIndex, long prevLogTerm, List<Entry> entries, long leaderCommit)
       implements Message {
-    static final int ENTRIES_MAX = 8;
+    static final int ENTRIES_MAX = MemoryLog.ENTRIES_MAX;
 
     public AppendEntries {
       if (entries.size() > ENTRIES_MAX) {

@@ -26,6 +26,8 @@ final class Raft {
   static final int ELECTION_MILLIS_MIN = 150;
   static final int ELECTION_MILLIS_MAX = 300;
 
+  // ---- State ----
+
   private final Host host;
 
   // Persistent state. The log saves itself, and the rest is saved by host.persist.
@@ -47,6 +49,8 @@ final class Raft {
     this.host = host;
     this.log = log;
   }
+
+  // ---- Start and timer ----
 
   /** Starts as a follower, with the values last passed to {@link Host#persist}, or 0 and null. */
   void onStart(long savedTerm, @Nullable NodeId savedVote) {
@@ -72,6 +76,12 @@ final class Raft {
     countVote(host.self());
   }
 
+  private void resetElectionTimer() {
+    host.setTimer(host.random().nextInt(ELECTION_MILLIS_MIN, ELECTION_MILLIS_MAX));
+  }
+
+  // ---- Leader change ----
+
   /** Grants or refuses a vote (§5.2, §5.4.1). */
   void onRequestVote(NodeId from, RequestVote request) {
     observeTerm(request.term());
@@ -95,6 +105,38 @@ final class Raft {
       countVote(from);
     }
   }
+
+  private void countVote(NodeId voter) {
+    votes.add(voter);
+    if (isMajority(votes.size())) {
+      role = Role.LEADER;
+      leader = host.self();
+      for (NodeId peer : host.peers()) {
+        nextIndex.put(peer, log.lastIndex() + 1);
+        matchIndex.put(peer, 0L);
+      }
+      sendHeartbeats();
+    }
+  }
+
+  private void observeTerm(long term) {
+    if (term > currentTerm) {
+      if (role == Role.LEADER) {
+        resetElectionTimer();
+      }
+      role = Role.FOLLOWER;
+      leader = null;
+      setTermAndVote(term, null);
+    }
+  }
+
+  private void setTermAndVote(long term, @Nullable NodeId vote) {
+    currentTerm = term;
+    votedFor = vote;
+    host.persist(currentTerm, votedFor);
+  }
+
+  // ---- Replication ----
 
   /** Replicates the entry that the host has just appended to this leader's log (§5.3). */
   void onNewEntry() {
@@ -138,6 +180,23 @@ final class Raft {
     host.send(from, new AppendReply(currentTerm, true, index));
   }
 
+  private void sendHeartbeats() {
+    host.peers().forEach(this::sendEntries);
+    host.setTimer(HEARTBEAT_MILLIS);
+  }
+
+  private void sendEntries(NodeId peer) {
+    long prev = nextIndexOf(peer) - 1;
+    List<Entry> entries = log.entriesFrom(prev + 1);
+    host.send(peer, new AppendEntries(currentTerm, prev, log.termAt(prev), entries, commitIndex));
+  }
+
+  private long nextIndexOf(NodeId peer) {
+    return Objects.requireNonNull(nextIndex.get(peer));
+  }
+
+  // ---- Commit ----
+
   /** Records a follower's progress and commits, or retries with earlier entries (§5.3, §5.4.2). */
   void onAppendReply(NodeId from, AppendReply reply) {
     observeTerm(reply.term());
@@ -158,51 +217,6 @@ final class Raft {
     }
   }
 
-  private void observeTerm(long term) {
-    if (term > currentTerm) {
-      if (role == Role.LEADER) {
-        resetElectionTimer();
-      }
-      role = Role.FOLLOWER;
-      leader = null;
-      setTermAndVote(term, null);
-    }
-  }
-
-  private void setTermAndVote(long term, @Nullable NodeId vote) {
-    currentTerm = term;
-    votedFor = vote;
-    host.persist(currentTerm, votedFor);
-  }
-
-  private void resetElectionTimer() {
-    host.setTimer(host.random().nextInt(ELECTION_MILLIS_MIN, ELECTION_MILLIS_MAX));
-  }
-
-  private void countVote(NodeId voter) {
-    votes.add(voter);
-    if (isMajority(votes.size())) {
-      role = Role.LEADER;
-      leader = host.self();
-      for (NodeId peer : host.peers()) {
-        nextIndex.put(peer, log.lastIndex() + 1);
-        matchIndex.put(peer, 0L);
-      }
-      sendHeartbeats();
-    }
-  }
-
-  private void sendHeartbeats() {
-    host.peers().forEach(this::sendEntries);
-    host.setTimer(HEARTBEAT_MILLIS);
-  }
-
-  private void sendEntries(NodeId peer) {
-    long prev = nextIndexOf(peer) - 1;
-    List<Entry> entries = log.entriesFrom(prev + 1);
-    host.send(peer, new AppendEntries(currentTerm, prev, log.termAt(prev), entries, commitIndex));
-  }
-
   private void advanceCommitIndex() {
     // A majority does not protect an entry of an earlier term from being replaced (Figure 8).
     for (long n = log.lastIndex(); n > commitIndex && log.termAt(n) == currentTerm; n--) {
@@ -218,9 +232,5 @@ final class Raft {
 
   private boolean isMajority(long servers) {
     return 2 * servers > host.peers().size() + 1;
-  }
-
-  private long nextIndexOf(NodeId peer) {
-    return Objects.requireNonNull(nextIndex.get(peer));
   }
 }

@@ -3,6 +3,13 @@
 package example.raft;
 
 import com.google.inject.Module;
+import example.host.Server;
+import example.host.Server.Storage;
+import example.host.WireFormat;
+import example.raft.Message.AppendEntries;
+import example.raft.Message.AppendReply;
+import example.raft.Message.RequestVote;
+import example.raft.Message.VoteReply;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ReplicaCore;
@@ -11,6 +18,7 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
+import java.util.List;
 
 /**
  * Registers the backend with Quorate and its simulator. It is not for production: its log grows
@@ -31,12 +39,13 @@ public record TeachingBackend(boolean electionsOnly) implements Backend, Backend
 
   @Override
   public ReplicaCore core(Seat seat) {
-    return new Server(seat, electionsOnly);
+    return new Server(seat, electionsOnly ? Storage.NONE : Storage.DISK, RaftAdapter::new);
   }
 
   @Override
   public MessageCodec codec() {
-    return new WireFormat();
+    return new WireFormat(
+        List.of(RequestVote.class, VoteReply.class, AppendEntries.class, AppendReply.class));
   }
 
   @Override

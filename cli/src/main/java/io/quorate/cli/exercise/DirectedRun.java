@@ -85,6 +85,14 @@ final class DirectedRun {
     return status(scenario.node(server)).epoch();
   }
 
+  Role role(int server) {
+    return status(scenario.node(server)).role();
+  }
+
+  long lastIndex(int server) {
+    return status(scenario.node(server)).lastSlot();
+  }
+
   boolean leads(int server) {
     return scenario.node(server).isLeader();
   }
@@ -98,7 +106,21 @@ final class DirectedRun {
   }
 
   void settle() {
-    scenario.run(SETTLE_TIME);
+    pause(SETTLE_TIME);
+  }
+
+  void pause(Duration time) {
+    scenario.run(time);
+  }
+
+  void allowElections(int server) {
+    backend.allowElections(scenario.node(server).id()::equals);
+  }
+
+  /** Hands the roles of n2 and n3 to the script. */
+  ScriptedPeers scriptPeers() {
+    narrate("from now on, the test sends the messages of n2 and n3");
+    return new ScriptedPeers(this, network, backend.codec());
   }
 
   /** Cuts every link except those between the given servers. */
@@ -171,7 +193,7 @@ final class DirectedRun {
   }
 
   private void campaign(int server, BooleanSupplier done, String problem) {
-    backend.allowElections(scenario.node(server).id()::equals);
+    allowElections(server);
     await(done, "n" + server + " " + problem);
     backend.allowElections(node -> false);
     settle();
@@ -293,7 +315,7 @@ final class DirectedRun {
     }
   }
 
-  private AssertionError fail(Property property, String problem) {
+  AssertionError fail(Property property, String problem) {
     if (world.failure() == null) {
       violated = property;
       world.fail(problem);

@@ -28,20 +28,25 @@ final class ExerciseTemplate {
     return Path.of(System.getProperty("quorate.root", "."), "samples", "teaching-raft");
   }
 
-  static void create(Path directory) throws IOException {
-    Path sample = sample();
-    if (!Files.exists(sample.resolve(RULES))) {
+  /** Returns the sample's {@code Raft.java}, or fails if it is missing. */
+  static Path solution() {
+    Path file = sample().resolve(RULES);
+    if (!Files.exists(file)) {
       throw CommandException.failed(
-          sample.resolve(RULES) + " is missing. Restore it from Quorate's sources or archive");
+          file + " is missing. Restore it from Quorate's sources or archive");
     }
+    return file;
+  }
+
+  static void create(Path directory) throws IOException {
+    String solution = Files.readString(solution()).replace("\r\n", "\n");
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS) && !isEmptyDirectory(directory)) {
       throw CommandException.usageError(
           directory + " already exists. Choose a new or empty directory");
     }
     for (String part : List.of("pom.xml", "README.md", "src")) {
-      copy(sample.resolve(part), directory.resolve(part));
+      copy(sample().resolve(part), directory.resolve(part));
     }
-    String solution = Files.readString(sample.resolve(RULES)).replace("\r\n", "\n");
     String handlers = HELPER.matcher(solution).replaceAll("");
     Files.writeString(
         directory.resolve(RULES), HANDLER.matcher(handlers).replaceAll("$1\n    // TODO\n  }"));

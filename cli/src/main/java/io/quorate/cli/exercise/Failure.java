@@ -75,6 +75,6 @@ record Failure(Property property, String message, List<TraceLine> trace) {
         .replace("epoch ", "term ")
         .replace("slot ", "index ")
         .replace("  FAULT  ", "  test  ")
-        .replace(": Figure 2", "");
+        .replaceFirst(": (teaching|Figure 2)$", "");
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.Backend;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +26,21 @@ import picocli.CommandLine.Parameters;
     name = "grade",
     sortOptions = false,
     description = "Compiles an exercise and tests it in the simulator.",
-    footer = {"", "Stops at the first failure, and exits with status 1."})
+    footer = {"", "Exits with status 1 if a test fails. Without --json, it stops at that test."})
 final class GradeCommand extends Subcommand {
   private static final Duration HANDLER_TIME_MAX = Duration.ofSeconds(10);
 
-  @Parameters(paramLabel = "<directory>", description = "The directory of the exercise.")
-  private Path directory;
+  /** Java cannot stop a looping thread, so each one slows down all later tests. */
+  private static final int ENDLESS_LOOPS_MAX = 3;
+
+  private record FailedRun(long seed, Failure failure, GradedBackend backend) {}
+
+  @Parameters(
+      paramLabel = "<directory|file>",
+      description =
+          "The directory of the exercise, or only its Raft.java, which is then graded with"
+              + " Quorate's own copy of the other files.")
+  private Path exercise;
 
   @Option(
       names = "--stage",
@@ -53,6 +63,11 @@ final class GradeCommand extends Subcommand {
       description = "The seeds with which each test runs; default ${DEFAULT-VALUE}.")
   private SeedRange seeds;
 
+  @Option(
+      names = "--json",
+      description = "Run all tests, and print each result in one JSON object.")
+  private boolean json;
+
   static String commandFor(Path directory) {
     return "./quorate exercise grade " + FormatUtils.shellQuote(directory.toString());
   }
@@ -60,15 +75,16 @@ final class GradeCommand extends Subcommand {
   @Override
   public Integer call() throws InterruptedException {
     List<Stage> stages = selectStages();
-    try (Submission submission = Submission.compile(directory, err())) {
-      for (Stage stage : stages) {
-        if (!grade(stage, submission)) {
-          return 1;
-        }
+    try (Submission submission = Submission.compile(exercise, err())) {
+      if (json) {
+        return gradeAll(stages, submission) ? 0 : 1;
       }
-      return 0;
+      if (submission == null) {
+        throw CommandException.failed("the exercise does not compile. Fix the errors above");
+      }
+      return gradeUntilFailure(stages, submission) ? 0 : 1;
     } catch (IOException e) {
-      throw CommandException.failed("cannot grade " + directory + ": " + FileErrors.reason(e));
+      throw CommandException.failed("cannot grade " + exercise + ": " + FileErrors.reason(e));
     }
   }
 
@@ -100,27 +116,67 @@ final class GradeCommand extends Subcommand {
     }
   }
 
-  private boolean grade(Stage stage, Submission submission)
+  private boolean gradeUntilFailure(List<Stage> stages, Submission submission)
       throws IOException, InterruptedException {
-    Backend backend = submission.backend(stage.electionsOnly());
-    for (Stage.Test test : selectTests(stage)) {
-      for (long i = 0; i < seeds.count(); i++) {
-        long seed = seeds.first() + i;
-        GradedBackend graded = new GradedBackend(backend);
-        Optional<Failure> failure = Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
-        if (failure.isPresent()) {
+    for (Stage stage : stages) {
+      for (Stage.Test test : selectTests(stage)) {
+        FailedRun failed = run(stage, test, submission);
+        if (failed != null) {
           out().println(stage.name() + ": FAILED in test " + test.name());
-          report(test, seed, failure.get(), graded);
+          report(test, failed, submission);
           return false;
         }
       }
+      out().println(Objects.requireNonNullElse(onlyTest, stage.name()) + ": passed");
     }
-    out().println(Objects.requireNonNullElse(onlyTest, stage.name()) + ": passed");
     return true;
   }
 
-  private void report(Stage.Test test, long seed, Failure failure, GradedBackend backend)
-      throws IOException {
+  private boolean gradeAll(List<Stage> stages, @Nullable Submission submission)
+      throws InterruptedException {
+    JsonReport report = new JsonReport(submission != null);
+    // A student's debugging output must not become part of the JSON.
+    PrintStream stdout = System.out;
+    System.setOut(System.err);
+    int endlessLoops = 0;
+    for (Stage stage : stages) {
+      for (Stage.Test test : selectTests(stage)) {
+        if (submission == null || endlessLoops == ENDLESS_LOOPS_MAX) {
+          report.addSkipped(stage, test);
+          continue;
+        }
+        FailedRun failed = run(stage, test, submission);
+        if (failed == null) {
+          report.addPassed(stage, test);
+        } else {
+          report.addFailed(stage, test, failed.seed(), failed.failure());
+          endlessLoops += failed.failure().property() == Property.TERMINATION ? 1 : 0;
+        }
+      }
+    }
+    if (endlessLoops == 0) {
+      System.setOut(stdout);
+    }
+    out().println(report);
+    return report.passed();
+  }
+
+  private @Nullable FailedRun run(Stage stage, Stage.Test test, Submission submission)
+      throws InterruptedException {
+    Backend backend = submission.backend(stage.electionsOnly());
+    for (long i = 0; i < seeds.count(); i++) {
+      long seed = seeds.first() + i;
+      GradedBackend graded = new GradedBackend(backend);
+      Optional<Failure> failure = Watchdog.run(test.runner(), graded, seed, HANDLER_TIME_MAX);
+      if (failure.isPresent()) {
+        return new FailedRun(seed, failure.get(), graded);
+      }
+    }
+    return null;
+  }
+
+  private void report(Stage.Test test, FailedRun run, Submission submission) throws IOException {
+    Failure failure = run.failure();
     out().println();
     out().println("Scenario  " + test.description());
     out().println("Violated  " + failure.property());
@@ -129,15 +185,11 @@ final class GradeCommand extends Subcommand {
     if (!failure.trace().isEmpty()) {
       failure.shortTrace().forEach(out()::println);
       out().println();
-      backend.describeServers().forEach(out()::println);
+      run.backend().describeServers().forEach(out()::println);
       out().println();
-      out()
-          .println(
-              "Trace     "
-                  + Files.write(directory.resolve("target/trace.txt"), failure.fullTrace()));
+      out().println("Trace     " + Files.write(submission.traceFile(), failure.fullTrace()));
     }
-    out()
-        .println(
-            "Replay    " + commandFor(directory) + " --test " + test.name() + " --seed " + seed);
+    String options = " --test " + test.name() + " --seed " + run.seed();
+    out().println("Replay    " + commandFor(exercise) + options);
   }
 }

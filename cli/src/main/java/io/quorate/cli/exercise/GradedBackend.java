@@ -97,7 +97,8 @@ final class GradedBackend extends ForwardingBackend {
 
     @Override
     public long deadlineNanos() {
-      return Math.max(core.deadlineNanos(), postponedUntilNanos);
+      boolean leads = status().role() == Role.LEADER;
+      return leads ? core.deadlineNanos() : Math.max(core.deadlineNanos(), postponedUntilNanos);
     }
 
     @Override

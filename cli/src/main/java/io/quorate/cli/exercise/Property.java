@@ -17,6 +17,20 @@ enum Property {
   MONOTONIC_TERMS(
       "Monotonic Terms: a server never returns to an earlier term, and rejects its requests"
           + " (§5.1)."),
+  MONOTONIC_COMMITS("Monotonic Commits: commitIndex never decreases (Figure 2)."),
+  HIGHER_TERMS(
+      "Higher Terms: a server adopts a higher term in any request or reply, and becomes a follower"
+          + " (§5.1)."),
+  VOTING("Voting: a server votes for the first candidate of a term, as often as it asks (§5.2)."),
+  ELECTION_TIMER(
+      "Election Timer: a follower restarts it only for the current leader's AppendEntries, and"
+          + " when it grants a vote (§5.2)."),
+  CANDIDATES(
+      "Candidates: they vote for themselves, ask every peer, and follow a leader of their term"
+          + " (§5.2)."),
+  LEADERS(
+      "Leaders: they send AppendEntries at once, from each follower's nextIndex, and get a reply"
+          + " (§5.2, §5.3)."),
   STABLE_LEADER("Stable Leadership: heartbeats prevent new elections (§5.2)."),
   PERSISTENCE("Persistence: currentTerm and votedFor survive a restart (Figure 2)."),
   LEADER_COMPLETENESS(

@@ -101,6 +101,13 @@ final class RaftScenarios {
     run.converge();
   }
 
+  static void half(DirectedRun run) {
+    run.elect(1);
+    run.connectOnly(1, 2);
+    run.propose(1, 1);
+    run.converge();
+  }
+
   static void shortLog(DirectedRun run) {
     run.elect(1);
     run.connectOnly(1, 2);

@@ -64,7 +64,57 @@ record Stage(String name, boolean electionsOnly, List<Test> tests) {
               "re-election",
               5,
               RaftScenarios::reElection,
-              "Two leaders in a row are cut off, and later return."));
+              "Two leaders in a row are cut off, and later return."),
+          directed(
+              "candidate",
+              3,
+              RuleScenarios::candidate,
+              "n1 finds no votes, tries again, and then hears from a leader."),
+          directed(
+              "vote-again",
+              3,
+              RuleScenarios::voteAgain,
+              "n2 asks n1 for its vote twice, and then n3 asks in the next term."),
+          directed(
+              "old-candidate",
+              3,
+              RuleScenarios::oldCandidate,
+              "n1 receives RequestVote from an earlier term."),
+          directed(
+              "old-append",
+              3,
+              RuleScenarios::oldAppend,
+              "n1 receives AppendEntries from an earlier term."),
+          directed(
+              "term-in-request",
+              3,
+              RuleScenarios::termInRequest,
+              "n1 receives requests from a later term, as a candidate and as a leader."),
+          directed(
+              "term-in-reply",
+              3,
+              RuleScenarios::termInReply,
+              "n1 receives both kinds of reply from a later term, in each role."),
+          directed(
+              "first-heartbeat",
+              3,
+              RuleScenarios::firstHeartbeat,
+              "n1 receives the vote that makes it the leader."),
+          directed(
+              "timer-after-vote",
+              3,
+              RuleScenarios::timerAfterVote,
+              "n1 grants a vote every few milliseconds."),
+          directed(
+              "timer-after-refusal",
+              3,
+              RuleScenarios::timerAfterRefusal,
+              "n1 has voted for n2, and n3 keeps asking for its vote."),
+          directed(
+              "timer-after-old-leader",
+              3,
+              RuleScenarios::timerAfterOldLeader,
+              "n1 receives heartbeats only from the leader of an earlier term."));
 
   private static final List<Test> REPLICATION =
       List.of(
@@ -100,7 +150,28 @@ record Stage(String name, boolean electionsOnly, List<Test> tests) {
               "late-reply",
               5,
               RaftScenarios::lateReply,
-              "n1 leads again, and receives copies of replies from its first term."),
+              "n1 leads again with another log, and then receives replies from its first term."),
+          directed(
+              "timer-after-short-log",
+              3,
+              RuleScenarios::timerAfterShortLog,
+              "n3 lacks entries, and keeps asking for n1's vote in new terms."),
+          directed("half", 4, RaftScenarios::half, "The leader reaches only one of three peers."),
+          directed(
+              "mismatch",
+              3,
+              RuleScenarios::mismatch,
+              "The candidate n1 hears from a leader whose log is longer."),
+          directed(
+              "late-heartbeat",
+              3,
+              RuleScenarios::lateHeartbeat,
+              "n1 receives an old heartbeat of its leader, and is then elected."),
+          directed(
+              "next-index",
+              3,
+              RuleScenarios::nextIndex,
+              "n1 becomes the leader with entries in its log, and n3 accepts its new entry."),
           new Test(
               "random-network",
               "Clients write and read during random network faults.",
@@ -113,6 +184,11 @@ record Stage(String name, boolean electionsOnly, List<Test> tests) {
               3,
               RaftScenarios::savedVote,
               "n1 and n3 vote and restart. Then n2 asks for votes in the same term."),
+          directed(
+              "saved-refusal",
+              3,
+              RuleScenarios::savedRefusal,
+              "n1 refuses a candidate of a new term, and restarts."),
           directed(
               "saved-term",
               3,

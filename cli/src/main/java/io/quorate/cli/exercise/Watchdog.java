@@ -24,7 +24,28 @@ final class Watchdog {
   static Optional<Failure> run(Stage.Runner test, GradedBackend backend, long seed, Duration limit)
       throws InterruptedException {
     FutureTask<Optional<Failure>> task = new FutureTask<>(() -> test.run(backend, seed));
-    Thread thread = Thread.ofPlatform().daemon().name("exercise").start(task);
+    Thread thread = Thread.ofPlatform().daemon().name("exercise").unstarted(task);
+    Thread hook = new Thread(() -> failIfExiting(thread));
+    Runtime.getRuntime().addShutdownHook(hook);
+    thread.start();
+    Optional<Failure> failure = await(task, thread, backend, limit);
+    Runtime.getRuntime().removeShutdownHook(hook);
+    return failure;
+  }
+
+  /** A lecturer's script would otherwise take a student's {@code System.exit(0)} for a pass. */
+  private static void failIfExiting(Thread thread) {
+    if (Arrays.stream(thread.getStackTrace())
+        .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"))) {
+      System.err.println(
+          "quorate: remove the call of System.exit at " + locationInExercise(thread));
+      Runtime.getRuntime().halt(1);
+    }
+  }
+
+  private static Optional<Failure> await(
+      FutureTask<Optional<Failure>> task, Thread thread, GradedBackend backend, Duration limit)
+      throws InterruptedException {
     // Counting polls instead of time keeps a suspended process from looking like a loop.
     int stuckPolls = 0;
     while (true) {

@@ -4,13 +4,18 @@ package io.quorate.cli.exercise;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.Launcher;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.Main;
+import io.quorate.cli.support.Json;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimPlugin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +106,7 @@ final class ExerciseTest {
   @Test
   void theVerdictOfASimulationQuotesWhyAReplicaHalted() throws IOException {
     solveWith("", "");
-    Path server = rules().resolveSibling("Server.java");
+    Path server = directory.resolve("src/main/java/example/host/Server.java");
     Files.writeString(
         server, Files.readString(server).replace("throw new StorageFault(", "out.halt("));
     try (Submission submission = compile()) {
@@ -118,56 +123,19 @@ final class ExerciseTest {
       delimiter = ';',
       textBlock =
           """
-          && available; ''; election; one-vote; ELECTION_SAFETY
-          && upToDate; ''; replication; short-log; LEADER_COMPLETENESS
-          && log.termAt(index) != entry.epoch(); ''; replication; late-append; DURABILITY
-          votedFor = savedVote; votedFor = null; recovery; saved-vote; PERSISTENCE
-          && log.termAt(n) == currentTerm; ''; figure8; old-term; LEADER_COMPLETENESS
+          && available; ''; election; ELECTION_SAFETY
+          && upToDate; ''; replication; LEADER_COMPLETENESS
+          && log.termAt(index) != entry.epoch(); ''; replication; DURABILITY
+          votedFor = savedVote; votedFor = null; recovery; PERSISTENCE
+          && log.termAt(n) == currentTerm; ''; figure8; LEADER_COMPLETENESS
           """)
-  void aClassicMistakeFailsItsOwnStageWithEverySeed(
-      String text, String replacement, String stage, String test, Property property)
-      throws Exception {
-    aMistakeFailsItsTestWithEverySeed(text, replacement, test, property);
+  void aClassicMistakeFailsItsOwnStage(
+      String text, String replacement, String stage, Property property) throws IOException {
+    solveWith(text, replacement);
     CommandResult result = grade("--seed", "1.." + SEEDS);
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.out()).contains(stage + ": FAILED", property.toString());
     assertThat(result.out().lines()).hasSizeLessThan(45);
-  }
-
-  @ParameterizedTest
-  @Tag("slow")
-  @CsvSource(
-      delimiter = ';',
-      textBlock =
-          """
-          host.random().nextInt; Math.min; first-election; LIVENESS
-          host.setTimer(HEARTBEAT_MILLIS); host.setTimer(400); first-election; STABLE_LEADER
-          Set<NodeId> votes = new TreeSet; List<NodeId> votes = new java.util.ArrayList; duplicate-vote; ELECTION_SAFETY
-          && reply.term() == currentTerm; ''; late-vote; ELECTION_SAFETY
-          isMajority(copiesOf(n)); copiesOf(n) > 1; minority; DURABILITY
-          request.lastLogTerm() == log.lastTerm(); true; conflict; LEADER_COMPLETENESS
-          || log.termAt(index) != request.prevLogTerm(); ''; conflict; STATE_MACHINE_SAFETY
-          || reply.term() != currentTerm; ''; late-reply; DURABILITY
-          host.random(); new java.util.Random(); same-seed; DETERMINISM
-          2 * servers >; 2 * servers >=; even-split; ELECTION_SAFETY
-          votes.clear(); ''; old-votes; ELECTION_SAFETY
-          request.term() < currentTerm; false; old-leader; MONOTONIC_TERMS
-          leaderCommit(), index); leaderCommit(), log.lastIndex()); unchecked-suffix; STATE_MACHINE_SAFETY
-          log.truncateFrom(index); log.append(entry); conflict; LOG_MATCHING
-          currentTerm = savedTerm; 'currentTerm = savedTerm; commitIndex = log.lastIndex()'; power-failure; DURABILITY
-          host.persist(; if (vote != null) host.persist(; saved-term; PERSISTENCE
-          """)
-  void aMistakeFailsItsTestWithEverySeed(
-      String text, String replacement, String name, Property property) throws Exception {
-    solveWith(text, replacement);
-    try (Submission submission = compile()) {
-      for (int seed = 1; seed <= 5 * SEEDS; seed++) {
-        Failure failure = run(submission, name, seed, Duration.ofMinutes(1));
-        assertThat(failure.property())
-            .as("seed %s: %s", seed, failure.message())
-            .isEqualTo(property);
-      }
-    }
   }
 
   @ParameterizedTest
@@ -230,7 +198,7 @@ final class ExerciseTest {
   void anEndlessLoopIsLocated() throws Exception {
     solveWith(REQUEST_VOTE, "while (!Thread.currentThread().isInterrupted()) {}" + REQUEST_VOTE);
     try (Submission submission = compile()) {
-      assertThat(run(submission, "one-vote", 1, Duration.ofSeconds(1)).message())
+      assertThat(Figure2Test.run(submission, "one-vote", 1, Duration.ofSeconds(1)).message())
           .containsPattern("does not return, at \\w+.java:\\d+");
     }
   }
@@ -241,6 +209,76 @@ final class ExerciseTest {
     CommandResult result = grade();
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.err()).containsPattern("Raft.java:\\d+").contains("does not compile");
+  }
+
+  @Test
+  void aSingleFileIsGradedWithoutTheStudentsOtherFiles() throws IOException {
+    solveWith("&& available", "");
+    Files.writeString(rules().resolveSibling("Log.java"), "tampered");
+    Path file = Files.copy(rules(), directory.resolve("ann's.java"));
+    for (Path each : List.of(rules(), file)) {
+      CommandResult result =
+          CommandResult.of("exercise", "grade", each.toString(), "--test", "one-vote");
+      assertThat(result.out()).contains("Election Safety", "Trace ");
+      Files.delete(Path.of(result.out().replaceFirst("(?s).*\nTrace +(\\S+).*", "$1")));
+    }
+    assertThat(directory.resolve("target")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "windows-1252, false"})
+  void aFileFromAnotherEditorIsRead(Charset charset, boolean byteOrderMark) throws IOException {
+    String code = (byteOrderMark ? "\uFEFF" : "") + Files.readString(ExerciseTemplate.solution());
+    Path file = Files.writeString(directory.resolve("Raft.java"), code, charset);
+    CommandResult result =
+        CommandResult.of("exercise", "grade", file.toString(), "--test", "only-voter");
+    assertThat(result.err()).isEmpty();
+    assertThat(result.code()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void aLeaderMaySendItsFirstHeartbeatFromItsTimer() throws IOException {
+    solveWith("      }\n      sendHeartbeats();", "      }\n      host.setTimer(0);");
+    assertThat(grade("--test", "first-heartbeat").code()).isZero();
+  }
+
+  @Test
+  @Tag("full")
+  void exitingIsNotAPass() throws Exception {
+    solveWith(REQUEST_VOTE, "System.exit(0);" + REQUEST_VOTE);
+    List<String> arguments = List.of("exercise", "grade", directory.toString());
+    Process grader = Launcher.jvm(List.of(), Main.class, arguments).start();
+    assertThat(grader.getErrorStream())
+        .asString(Charset.defaultCharset())
+        .contains("System.exit at Raft.java:");
+    assertThat(grader.waitFor()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("full")
+  void jsonHasEveryTestAfterAFailure() throws IOException {
+    solveWith("request.term() == currentTerm && available", "available");
+    CommandResult result = grade("--json", "--stage", "election", "--seed", "1");
+    assertThat(result.code()).isEqualTo(1);
+    JsonNode report = Json.parse(result.out());
+    assertThat(report.get("passed").asBoolean()).isFalse();
+    assertThat(report.get("tests"))
+        .hasSameSizeAs(Stage.ALL.getFirst().tests())
+        .filteredOn(test -> !test.get("result").asText().equals("passed"))
+        .singleElement()
+        .asString()
+        .contains("\"test\":\"old-candidate\"", "\"seed\":1", "Monotonic Terms");
+  }
+
+  @Test
+  void jsonReportsACompileError() throws IOException {
+    solveWith(REQUEST_VOTE, "int available =");
+    CommandResult result = grade("--json");
+    assertThat(result.code()).isEqualTo(1);
+    JsonNode report = Json.parse(result.out());
+    assertThat(report.get("compiled").asBoolean()).isFalse();
+    assertThat(report.findValuesAsText("result")).isNotEmpty().containsOnly("skipped");
   }
 
   @Test
@@ -259,26 +297,13 @@ final class ExerciseTest {
     assertThat(grade("--stage", "5").err()).contains("election, replication, recovery, figure8");
     assertThat(grade("--test", "x").err()).contains("one-vote");
     assertThat(grade("--test", "one-vote", "--stage", "election").code()).isEqualTo(2);
+    assertThat(CommandResult.of("exercise", "grade", directory + "/pom.xml").err())
+        .contains("not a Java file");
     Files.delete(rules());
     assertThat(grade().err()).contains("quorate exercise new");
   }
 
   private Submission compile() throws IOException {
     return Submission.compile(directory, new PrintWriter(System.err, true, StandardCharsets.UTF_8));
-  }
-
-  /** Runs a test that must fail. */
-  private static Failure run(Submission submission, String name, long seed, Duration limit)
-      throws InterruptedException {
-    for (Stage stage : Stage.ALL) {
-      for (Stage.Test test : stage.tests()) {
-        if (test.name().equals(name)) {
-          GradedBackend backend = new GradedBackend(submission.backend(stage.electionsOnly()));
-          return Watchdog.run(test.runner(), backend, seed, limit)
-              .orElseThrow(() -> new AssertionError(name + " passed with seed " + seed));
-        }
-      }
-    }
-    throw new AssertionError("unknown test " + name);
   }
 }

@@ -9,13 +9,17 @@ import java.util.regex.Pattern;
  * Adds options to a documented command so that it finishes quickly and contacts only this machine.
  */
 final class CommandOverrides {
+  private static final String TEACHING = "samples/teaching/run.sh";
   private static final String ONE_COMBINATION =
       " -p batch=1 -p sessions=1 -p keys=1000 -p clients=16 -p outstanding=1";
 
   private CommandOverrides() {}
 
   static String apply(String command) {
-    if (command.equals("./quorate faults")) {
+    if (command.startsWith(TEACHING)) {
+      return apply(command.replace(TEACHING, "./quorate")).replace("./quorate", TEACHING);
+    }
+    if (command.startsWith("./quorate faults") && !command.contains("--seed")) {
       return set(command, "--seed", "1");
     }
     if (command.startsWith("./quorate compare")) {

@@ -38,12 +38,13 @@ final class BackendSpiTest {
   }
 
   @Test
-  void theTeachingRaftUsesExactlyThePromisedTypesAndTheApi() throws IOException {
+  void theTeachingBackendsUseExactlyThePromisedTypesAndTheApi() throws IOException {
     Set<String> used = new TreeSet<>();
-    try (Stream<Path> files =
-        Files.walk(DocumentationFiles.ROOT.resolve("samples/teaching-raft/src"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        TYPE.matcher(Files.readString(file)).results().forEach(type -> used.add(type.group()));
+    for (String sources : List.of("samples/teaching-raft/src", "samples/teaching/src")) {
+      try (Stream<Path> files = Files.walk(DocumentationFiles.ROOT.resolve(sources))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          TYPE.matcher(Files.readString(file)).results().forEach(type -> used.add(type.group()));
+        }
       }
     }
     used.removeIf(type -> type.startsWith("io.quorate.api."));

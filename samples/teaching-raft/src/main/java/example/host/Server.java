@@ -1,14 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package example.raft;
+package example.host;
 
-import example.raft.Message.AppendEntries;
-import example.raft.Message.AppendReply;
-import example.raft.Message.RequestVote;
-import example.raft.Message.VoteReply;
+import example.host.Protocol.Status;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.api.statemachine.Codec;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
@@ -19,8 +16,11 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
@@ -31,38 +31,58 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the rules in {@link Raft} to Quorate's runtime, and serves clients (§8). */
-final class Server implements ReplicaCore, Host {
-  private static final int UNCOMMITTED_MAX = 16;
+/** Connects a {@link Protocol} to Quorate's runtime, and serves clients. */
+public final class Server implements ReplicaCore, Environment {
   private static final int MESSAGES_PER_STEP_MAX = 10_000;
   private static final int LOAD_BYTES_MAX = 1 << 20;
-  private static final Codec<HardState> HARD_STATE = Codec.of(HardState.class);
+  private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  record HardState(long term, @Nullable NodeId vote) {}
+  /** Where the log is kept. */
+  public enum Storage {
+    /** The log stays empty, as in the first stage of the Raft exercise. */
+    NONE(0),
+    /** The server writes the log to its own disk. */
+    DISK(16),
+    /** The protocol writes one entry at a time to a bucket, so a longer queue only adds delay. */
+    BUCKET(2);
 
-  private record PendingWrite(long token, long commitIndex) {}
+    private final int uncommittedMax;
 
-  private record PendingRead(long id, long index) {}
+    Storage(int uncommittedMax) {
+      this.uncommittedMax = uncommittedMax;
+    }
+  }
+
+  private record PendingWrite(long token, long commitSlot) {}
+
+  private record PendingRead(long id, long slot) {}
 
   static final class MessageStormException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    MessageStormException(Message message) {
+    MessageStormException(ProtocolMessage message) {
       super("a handler keeps sending " + message);
     }
   }
 
   private final Seat seat;
   private final List<NodeId> peers;
-  private final boolean electionsOnly;
-  private final Log log = new Log();
-  private final Raft raft;
+  private final Storage storage;
+  private final MemoryLog log = new MemoryLog();
+  private final Protocol protocol;
   private final List<Outgoing> outbox = new ArrayList<>();
+  private final List<ObjectRequest> requests = new ArrayList<>();
+  private final Map<Long, Consumer<ObjectResult>> handlers = new HashMap<>();
   private final Deque<PendingWrite> writes = new ArrayDeque<>();
   private final Deque<PendingRead> reads = new ArrayDeque<>();
 
@@ -73,21 +93,26 @@ final class Server implements ReplicaCore, Host {
   private boolean started;
   private long deadlineNanos = Long.MAX_VALUE;
   private long token;
+  private long sentRequests;
   private long committed;
 
-  Server(Seat seat, boolean electionsOnly) {
+  /** Creates a server that runs the protocol that {@code factory} returns. */
+  public Server(Seat seat, Storage storage, BiFunction<Environment, MemoryLog, Protocol> factory) {
     this.seat = seat;
     this.peers = seat.members().stream().filter(member -> !member.equals(seat.self())).toList();
-    this.electionsOnly = electionsOnly;
-    this.raft = new Raft(this, log);
+    this.storage = storage;
+    this.protocol = factory.apply(this, log);
   }
 
   @Override
   public void restore(DurableState state, Now now, Effects out) {
-    if (!state.headCertain()) {
+    if (storage == Storage.BUCKET) {
+      out.members(Configuration.ofVoters(seat.members()));
+    } else if (state.headCertain()) {
+      stored = state;
+    } else {
       throw new StorageFault("the disk lost synced writes, which this backend cannot recover");
     }
-    stored = state;
     committed = state.snapshot() == null ? 0 : state.snapshot().slot();
     step(new Event.Loaded(0, List.of()), now, out);
   }
@@ -98,81 +123,78 @@ final class Server implements ReplicaCore, Host {
     switch (event) {
       case Event.Tick() -> {
         deadlineNanos = Long.MAX_VALUE;
-        raft.onTimeout();
+        protocol.onTimeout();
       }
-      case Event.Received(NodeId from, Message message) when started -> receive(from, message);
+      case Event.Received(NodeId from, var message) when started ->
+          protocol.onMessage(from, message);
       case Event.Submitted(Proposal proposal) -> propose(proposal, out);
       case Event.ReadRequested read ->
-          reads.add(new PendingRead(read.readId(), log.lastIndex() + 1));
+          reads.add(new PendingRead(read.readId(), log.lastSlot() + 1));
+      case Event.ObjectDone(long id, ObjectResult result) ->
+          Objects.requireNonNull(handlers.remove(id)).accept(result);
       case Event.Loaded loaded -> load(loaded.entries(), out);
       case Event.Persisted(long durable) -> {
         while (!writes.isEmpty() && writes.getFirst().token() <= durable) {
-          commit(writes.removeFirst().commitIndex(), out);
+          commit(writes.removeFirst().commitSlot(), out);
         }
       }
       case Event.Admin admin ->
           out.adminDone(
               admin.requestId(),
-              Refusal.of(RefusalCode.UNSUPPORTED, "the teaching backend has no admin commands"));
+              Refusal.of(RefusalCode.UNSUPPORTED, "the teaching backends have no admin commands"));
       default -> {}
     }
     reportRole(out);
     serveReads(out);
-    flush(out);
+    if (storage == Storage.BUCKET) {
+      flushToBucket(out);
+    } else {
+      flushToDisk(out);
+    }
   }
 
   private void load(List<Entry> entries, Effects out) {
     log.restore(entries);
-    if (log.lastIndex() < stored.head().slot()) {
-      out.load(0, log.lastIndex() + 1, stored.head().slot(), LOAD_BYTES_MAX);
+    if (log.lastSlot() < stored.head().slot()) {
+      out.load(0, log.lastSlot() + 1, stored.head().slot(), LOAD_BYTES_MAX);
       return;
     }
-    byte[] bytes = stored.hardState();
-    HardState saved = bytes == null ? new HardState(0, null) : HARD_STATE.decode(bytes);
     started = true;
-    raft.onStart(saved.term(), saved.vote());
-  }
-
-  private void receive(NodeId from, Message message) {
-    switch (message) {
-      case RequestVote request -> raft.onRequestVote(from, request);
-      case VoteReply reply -> raft.onVoteReply(from, reply);
-      case AppendEntries request -> raft.onAppendEntries(from, request);
-      case AppendReply reply -> raft.onAppendReply(from, reply);
-    }
+    protocol.onStart(stored.hardState());
   }
 
   private void propose(Proposal proposal, Effects out) {
-    if (raft.role != Role.LEADER) {
-      out.reject(proposal, Refusal.notLeader(raft.leader));
+    Status status = protocol.status();
+    if (status.role() != Role.LEADER) {
+      out.reject(proposal, Refusal.notLeader(status.leader()));
       return;
     }
     LogHead head = log.head();
     long time = Math.max(now.wallNanos(), head.timeFloorNanos());
     Entry entry =
-        proposal.seal(head.slot() + 1, raft.currentTerm, head.nextIndex(), time, head.hash());
+        proposal.seal(head.slot() + 1, status.epoch(), head.nextIndex(), time, head.hash());
     out.proposed(proposal, entry);
     log.append(entry);
-    raft.onNewEntry();
+    protocol.onNewEntry();
   }
 
   private void appendEmpty(EntryKind kind) {
     LogHead head = log.head();
     long time = Math.max(now.wallNanos(), head.timeFloorNanos());
     long slot = head.slot() + 1;
-    log.append(
-        Entry.control(
-            kind, slot, raft.currentTerm, head.nextIndex(), time, head.hash(), new byte[0]));
-    raft.onNewEntry();
+    long epoch = protocol.status().epoch();
+    log.append(Entry.control(kind, slot, epoch, head.nextIndex(), time, head.hash(), new byte[0]));
+    protocol.onNewEntry();
   }
 
   private void reportRole(Effects out) {
-    NodeId leader = raft.role == Role.LEADER ? self() : raft.leader;
-    RoleChange current = new RoleChange(raft.role, raft.currentTerm, leader, "Figure 2");
+    Status status = protocol.status();
+    NodeId leader = status.role() == Role.LEADER ? self() : status.leader();
+    RoleChange current = new RoleChange(status.role(), status.epoch(), leader, "teaching");
     if (started && !current.equals(reported)) {
       reported = current;
       out.role(current);
-      if (raft.role == Role.LEADER && !electionsOnly) {
+      if (status.role() == Role.LEADER && storage != Storage.NONE) {
         appendEmpty(EntryKind.TAKEOVER);
       }
     }
@@ -180,35 +202,43 @@ final class Server implements ReplicaCore, Host {
 
   /** A read waits until a later entry commits, which proves that this server was still leading. */
   private void serveReads(Effects out) {
-    while (!reads.isEmpty() && raft.role != Role.LEADER) {
-      out.rejectRead(reads.removeFirst().id(), Refusal.notLeader(raft.leader));
+    Status status = protocol.status();
+    while (!reads.isEmpty() && status.role() != Role.LEADER) {
+      out.rejectRead(reads.removeFirst().id(), Refusal.notLeader(status.leader()));
     }
-    while (!reads.isEmpty() && reads.getFirst().index() <= raft.commitIndex) {
-      out.answer(reads.removeFirst().id(), raft.commitIndex);
+    while (!reads.isEmpty() && reads.getFirst().slot() <= status.commitSlot()) {
+      out.answer(reads.removeFirst().id(), status.commitSlot());
     }
-    if (!reads.isEmpty() && reads.getFirst().index() > log.lastIndex()) {
+    if (!reads.isEmpty() && reads.getFirst().slot() > log.lastSlot()) {
       appendEmpty(EntryKind.COMMANDS);
     }
   }
 
-  /** Holds back messages and commits until all writes are durable, as Figure 2 assumes. */
-  private void flush(Effects out) {
+  /** Holds back messages and commits until all writes are durable, as the papers assume. */
+  private void flushToDisk(Effects out) {
+    long commitSlot = protocol.status().commitSlot();
     DurableWrite write = log.takeChanges(++token, unsavedState);
     if (write.isNote() && writes.isEmpty()) {
       outbox.forEach(out::send);
-      commit(raft.commitIndex, out);
+      commit(commitSlot, out);
     } else if (!write.isNote() || !outbox.isEmpty()) {
       out.persist(write, List.copyOf(outbox));
-      writes.add(new PendingWrite(token, raft.commitIndex));
+      writes.add(new PendingWrite(token, commitSlot));
     }
     unsavedState = null;
     outbox.clear();
   }
 
-  private void commit(long index, Effects out) {
-    if (index > committed) {
-      committed = index;
-      out.commit(index);
+  private void flushToBucket(Effects out) {
+    requests.forEach(request -> out.object(sentRequests++, request, REQUEST_TIMEOUT_NANOS));
+    requests.clear();
+    commit(protocol.status().commitSlot(), out);
+  }
+
+  private void commit(long slot, Effects out) {
+    if (slot > committed) {
+      committed = slot;
+      out.commit(slot);
     }
   }
 
@@ -219,8 +249,8 @@ final class Server implements ReplicaCore, Host {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return raft.role == Role.LEADER
-        && (electionsOnly || log.lastIndex() - committed >= UNCOMMITTED_MAX);
+    return protocol.status().role() == Role.LEADER
+        && log.lastSlot() - committed >= storage.uncommittedMax;
   }
 
   @Override
@@ -230,8 +260,8 @@ final class Server implements ReplicaCore, Host {
 
   @Override
   public ReplicaStatus status() {
-    long last = started ? log.lastIndex() : stored.head().slot();
-    long durable = writes.isEmpty() ? last : committed;
+    long last = Math.max(committed, started ? log.lastSlot() : stored.head().slot());
+    long durable = writes.isEmpty() && storage != Storage.BUCKET ? last : committed;
     return new ReplicaStatus(
         self(),
         reported.role(),
@@ -257,7 +287,7 @@ final class Server implements ReplicaCore, Host {
   }
 
   @Override
-  public void send(NodeId to, Message message) {
+  public void send(NodeId to, ProtocolMessage message) {
     if (!peers.contains(to)) {
       throw new IllegalArgumentException(to + " is not one of the peers " + peers);
     }
@@ -268,8 +298,14 @@ final class Server implements ReplicaCore, Host {
   }
 
   @Override
-  public void persist(long currentTerm, @Nullable NodeId votedFor) {
-    unsavedState = HARD_STATE.encode(new HardState(currentTerm, votedFor));
+  public void persist(byte[] state) {
+    unsavedState = state;
+  }
+
+  @Override
+  public void request(ObjectRequest request, Consumer<ObjectResult> handler) {
+    handlers.put(sentRequests + requests.size(), handler);
+    requests.add(request);
   }
 
   @Override

@@ -1,0 +1,128 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.exercise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.SimResult;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.contract.SwarmContract;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the three teaching backends in the simulator, and checks the page that describes them. */
+final class TeachingBackendsTest {
+  private static final Path SAMPLE = ExerciseTemplate.sample().resolveSibling("teaching");
+  private static final Map<String, String> PLUGINS =
+      Map.of(
+          "Raft", "example.raft.TeachingBackend",
+          "Paxos", "example.paxos.PaxosBackend",
+          "S3Log", "example.s3.S3LogBackend");
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Raft", "Paxos", "S3Log"})
+  @Tag("full")
+  @Tag("essential")
+  void survivesRandomFaults(String protocol) throws Exception {
+    assertPasses(protocol, 1, 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Raft", "Paxos", "S3Log"})
+  @Tag("slow")
+  void survivesManyNewSeeds(String protocol) throws Exception {
+    assertPasses(protocol, Long.getLong("quorate.seed", 0) + 100, 200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @Tag("full")
+  void theWorksheetHasTheRightAnswer(int number) throws Exception {
+    MatchResult command = find("--seed 1\\.\\.(\\d+) --time (\\d+)s");
+    MatchResult change = find("(?m)^\\| " + number + " \\| `(\\w+)` \\| `(.+)` \\| `(.+)` \\|$");
+    String file = change.group(1) + ".java";
+    String outcome = "No problem";
+    try (Submission classes =
+        Figure2Test.compileMutant(sources(), file, change.group(2), change.group(3), directory)) {
+      Simulation simulation =
+          simulationOf(classes, change.group(1))
+              .time(Duration.ofSeconds(Long.parseLong(command.group(2))));
+      for (int seed = 1; seed <= Integer.parseInt(command.group(1)); seed++) {
+        SimResult result = simulation.seed(seed).run();
+        if (result.failure() != null) {
+          boolean stuck = Property.violatedIn(result.trace()) == Property.LIVENESS;
+          outcome = stuck ? "No progress" : "Safety violation";
+          break;
+        }
+      }
+    }
+    assertThat(outcome).isEqualTo(find("(?m)^" + number + "\\. \\*\\*(.+?)\\.\\*\\*").group(1));
+  }
+
+  @Test
+  void theFilesHaveTheSameSectionsAndTheMethodsThatThePageNames() throws IOException {
+    List<String> protocols = List.of("Raft", "Paxos", "S3Log");
+    for (int column = 0; column < protocols.size(); column++) {
+      String file = protocols.get(column) + ".java";
+      String code =
+          Files.readString(sources().stream().filter(each -> each.endsWith(file)).findAny().get());
+      assertThat(matches("// ---- (.+) ----", code))
+          .containsExactly("State", "Start and timer", "Leader change", "Replication", "Commit");
+      String cell = "(?m)^\\| [a-z][\\w ]+ \\|(?:[^|]+\\|){" + column + "}([^|]+)";
+      String steps = page().substring(0, page().indexOf("## What production adds"));
+      assertThat(matches("`([a-z]\\w+)`", String.join(" ", matches(cell, steps))))
+          .hasSizeGreaterThan(3)
+          .allSatisfy(method -> assertThat(code).contains(" " + method + "("));
+    }
+  }
+
+  private static void assertPasses(String protocol, long firstSeed, int seeds) throws Exception {
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    try (Submission classes = Submission.compile(sources(), err)) {
+      Simulation simulation = simulationOf(classes, protocol).time(Duration.ofSeconds(10));
+      assertThat(SwarmContract.staysRight(simulation, firstSeed, seeds))
+          .containsKey("leader.elected");
+    }
+  }
+
+  private static Simulation simulationOf(Submission classes, String protocol)
+      throws ReflectiveOperationException {
+    Object plugin = classes.loadClass(PLUGINS.get(protocol)).getConstructor().newInstance();
+    return Simulation.of(((SimPlugin) plugin).backend());
+  }
+
+  private static List<Path> sources() throws IOException {
+    List<Path> sources = new ArrayList<>(Submission.sourcesOf(ExerciseTemplate.sample()));
+    sources.addAll(Submission.sourcesOf(SAMPLE));
+    return sources;
+  }
+
+  private static String page() throws IOException {
+    return Files.readString(SAMPLE.resolve("README.md"));
+  }
+
+  private static MatchResult find(String pattern) throws IOException {
+    return Pattern.compile(pattern).matcher(page()).results().findFirst().orElseThrow();
+  }
+
+  private static List<String> matches(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).toList();
+  }
+}
