@@ -3,6 +3,8 @@
 #
 # Keeps what a release wrote and what was written for it, for the tests of all later commits:
 # `keep.sh CHECKOUT FOLDER [PART...]` runs the jars of a built checkout. See README.md beside this.
+# The parts are data, switched, backup, program, witness, api, wire, files and results. The fixtures
+# for locales with non-ASCII digits need the part "languages".
 
 set -euo pipefail
 

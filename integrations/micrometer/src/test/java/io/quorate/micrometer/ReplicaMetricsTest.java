@@ -139,7 +139,7 @@ final class ReplicaMetricsTest {
   }
 
   /**
-   * Checks that {@code docs/operating/metrics.md} lists exactly the registered meters, units and
+   * Checks that {@code docs/operating/metrics.md} lists exactly the registered meters and
    * descriptions.
    */
   @Test
@@ -157,6 +157,7 @@ final class ReplicaMetricsTest {
 
       SortedSet<String> rows = new TreeSet<>();
       registry.getMeters().forEach(meter -> rows.add(row(registry, meter)));
+      rows.removeIf(row -> row.contains("_time_within_total")); // One sentence covers the buckets.
       Path page = Path.of(System.getProperty("quorate.root")).resolve("docs/operating/metrics.md");
       assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("| `quorate_")))
           .containsExactlyInAnyOrderElementsOf(rows);
@@ -167,9 +168,7 @@ final class ReplicaMetricsTest {
     Meter.Id id = meter.getId();
     String prometheus =
         registry.config().namingConvention().name(id.getName(), id.getType(), id.getBaseUnit());
-    String unit = id.getBaseUnit() == null ? "" : id.getBaseUnit();
     String total = id.getType() == Meter.Type.COUNTER ? "_total" : "";
-    return "| `%s` | `%s` | %s | %s |"
-        .formatted(prometheus + total, id.getName(), unit, id.getDescription());
+    return "| `%s` | %s |".formatted(prometheus + total, id.getDescription());
   }
 }

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigurationDocsTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
-  /** Matches a table row, and captures its key, unit and default. */
+  /** Matches a table row, and captures its keys and default. */
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([a-z0-9.-]+)` \\| ([^|]+) \\| ([^|]+) \\| [^|]+ \\|$");
+      Pattern.compile("(?m)^\\| `([a-z0-9.`, -]+)` \\| ([^|]+) \\| [^|]+ \\|$");
 
   private static final Pattern VALUE = Pattern.compile("`([^`]+)`");
   private static final Pattern UNSET = Pattern.compile("(?m)^ *# not set: (.+)$");
@@ -68,11 +68,13 @@ class ConfigurationDocsTest {
     SortedMap<String, String> documented = new TreeMap<>();
     String page = Files.readString(ROOT.resolve("docs/operating/configuration.md"));
     for (MatchResult row : ROW.matcher(page).results().toList()) {
-      Matcher value = VALUE.matcher(row.group(3));
-      String before = documented.put(row.group(1), value.matches() ? value.group(1) : "");
-      assertThat(before).as("duplicate row for " + row.group(1)).isNull();
+      Matcher value = VALUE.matcher(row.group(2));
+      for (String key : row.group(1).split("`, `")) {
+        String before = documented.put(key, value.matches() ? value.group(1) : "");
+        assertThat(before).as("duplicate row for " + key).isNull();
+      }
       if (!value.matches()) {
-        assertThat(row.group(3)).as(row.group(1)).isIn("none", "required");
+        assertThat(row.group(2)).as(row.group(1)).isIn("none", "required");
       }
     }
     return documented;
