@@ -11,7 +11,7 @@ trap 'rm -rf "$classes"' EXIT
 QUORATE_CLASSPATH='' QUORATE_MAIN=com.sun.tools.javac.Main "$here/../../quorate" \
   -g -proc:none -encoding UTF-8 -d "$classes" {"$raft","$here"}/src/main/java/example/*/*.java || exit
 
-# A student's own Raft on QUORATE_CLASSPATH comes first, and so replaces the solution.
-export QUORATE_CLASSPATH=${QUORATE_CLASSPATH:-}:$classes:$raft/src/main/resources:$here/src/main/resources
+# These classes come first, so that a student's own Raft cannot hide an edit from the worksheet.
+export QUORATE_CLASSPATH=$classes:$raft/src/main/resources:$here/src/main/resources:${QUORATE_CLASSPATH:-}
 export QUORATE_OPTS="-Dquorate.command=samples/teaching/run.sh ${QUORATE_OPTS:-}"
 "$here/../../quorate" "$@"

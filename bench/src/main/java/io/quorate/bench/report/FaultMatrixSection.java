@@ -76,6 +76,9 @@ public final class FaultMatrixSection {
   public String text(boolean verbose) {
     List<List<String>> times = new ArrayList<>(List.of(header("")));
     StringBuilder notes = new StringBuilder();
+    if (!List.of("", "raft", "vsr", "paxos", "s3").containsAll(header(""))) {
+      notes.append("These notes describe only the built-in backends.\n");
+    }
     for (JsonNode row : matrix.get("rows")) {
       String name = row.get("fault").asText();
       times.add(line(name, row.get("cells"), FaultMatrixSection::formatCell));
