@@ -10,7 +10,7 @@ import io.quorate.paxos.PaxosConfig.Leases;
 import io.quorate.paxos.PaxosConfig.Pipeline;
 import io.quorate.paxos.PaxosConfig.Snapshots;
 import io.quorate.paxos.PaxosConfig.Timing;
-import io.quorate.sim.contract.QuorumPluginContract;
+import io.quorate.sim.contract.guice.QuorumPluginContract;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

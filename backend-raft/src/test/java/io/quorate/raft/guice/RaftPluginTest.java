@@ -9,7 +9,7 @@ import io.quorate.raft.RaftConfig.Pipeline;
 import io.quorate.raft.RaftConfig.Safeguards;
 import io.quorate.raft.RaftConfig.Snapshots;
 import io.quorate.raft.RaftConfig.Timing;
-import io.quorate.sim.contract.QuorumPluginContract;
+import io.quorate.sim.contract.guice.QuorumPluginContract;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

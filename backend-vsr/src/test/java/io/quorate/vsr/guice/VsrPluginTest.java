@@ -4,7 +4,7 @@ package io.quorate.vsr.guice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sim.contract.QuorumPluginContract;
+import io.quorate.sim.contract.guice.QuorumPluginContract;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.VsrConfig.Pipeline;
 import io.quorate.vsr.VsrConfig.Safeguards;
