@@ -274,14 +274,14 @@ class ThreadHostTest {
 
   @Test
   void inlineTurnUpdatesDeadline() throws Exception {
-    CompletableFuture<String> deadlineThread = new CompletableFuture<>();
+    CompletableFuture<Void> deadlineTurn = new CompletableFuture<>();
     AtomicInteger turns = new AtomicInteger();
     Handle handle =
         host.host(
             "test",
             now -> {
               if (turns.incrementAndGet() == 3) {
-                deadlineThread.complete(Thread.currentThread().getName());
+                deadlineTurn.complete(null);
               }
               return turns.get() == 2 ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
             },
@@ -290,7 +290,8 @@ class ThreadHostTest {
       Thread.onSpinWait(); // Wait for the actor's first run, which happens on a pool thread.
     }
     handle.wakeHere();
-    assertThat(deadlineThread.get(30, TimeUnit.SECONDS)).isEqualTo("test");
+    // If the deadline passes before wakeHere returns, its turn also runs on this thread.
+    assertThat(deadlineTurn).succeedsWithin(30, TimeUnit.SECONDS);
     handle.close();
   }
 
