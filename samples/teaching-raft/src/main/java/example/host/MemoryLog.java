@@ -110,6 +110,10 @@ public final class MemoryLog implements LogView {
     written = entries.size();
   }
 
+  boolean hasNewEntries() {
+    return written < entries.size();
+  }
+
   DurableWrite takeChanges(long token, byte @Nullable [] hardState) {
     List<Entry> appended = List.copyOf(entries.subList(written, entries.size()));
     DurableWrite write = new DurableWrite(token, hardState, truncatedFrom, null, appended);

@@ -63,7 +63,7 @@ public final class Server implements ReplicaCore, Environment {
     }
   }
 
-  private record PendingWrite(long token, long commitSlot) {}
+  private record PendingWrite(long token, long commitSlot, boolean hasEntries) {}
 
   private record PendingRead(long id, long slot) {}
 
@@ -164,15 +164,14 @@ public final class Server implements ReplicaCore, Environment {
   }
 
   private void propose(Proposal proposal, Effects out) {
-    Status status = protocol.status();
-    if (status.role() != Role.LEADER) {
-      out.reject(proposal, Refusal.notLeader(status.leader()));
+    if (reported.role() != Role.LEADER) {
+      out.reject(proposal, Refusal.notLeader(reported.leader()));
       return;
     }
     LogHead head = log.head();
     long time = Math.max(now.wallNanos(), head.timeFloorNanos());
     Entry entry =
-        proposal.seal(head.slot() + 1, status.epoch(), head.nextIndex(), time, head.hash());
+        proposal.seal(head.slot() + 1, reported.epoch(), head.nextIndex(), time, head.hash());
     out.proposed(proposal, entry);
     log.append(entry);
     protocol.onNewEntry();
@@ -191,7 +190,8 @@ public final class Server implements ReplicaCore, Environment {
     Status status = protocol.status();
     NodeId leader = status.role() == Role.LEADER ? self() : status.leader();
     RoleChange current = new RoleChange(status.role(), status.epoch(), leader, "teaching");
-    if (started && !current.equals(reported)) {
+    // A new Paxos leader has just adopted entries, and takes office once they are on its disk.
+    if (started && !current.equals(reported) && (status.role() != Role.LEADER || !isWriting())) {
       reported = current;
       out.role(current);
       if (status.role() == Role.LEADER && storage != Storage.NONE) {
@@ -200,11 +200,16 @@ public final class Server implements ReplicaCore, Environment {
     }
   }
 
+  private boolean isWriting() {
+    return storage == Storage.DISK
+        && (log.hasNewEntries() || writes.stream().anyMatch(PendingWrite::hasEntries));
+  }
+
   /** A read waits until a later entry commits, which proves that this server was still leading. */
   private void serveReads(Effects out) {
     Status status = protocol.status();
-    while (!reads.isEmpty() && status.role() != Role.LEADER) {
-      out.rejectRead(reads.removeFirst().id(), Refusal.notLeader(status.leader()));
+    while (!reads.isEmpty() && reported.role() != Role.LEADER) {
+      out.rejectRead(reads.removeFirst().id(), Refusal.notLeader(reported.leader()));
     }
     while (!reads.isEmpty() && reads.getFirst().slot() <= status.commitSlot()) {
       out.answer(reads.removeFirst().id(), status.commitSlot());
@@ -217,13 +222,14 @@ public final class Server implements ReplicaCore, Environment {
   /** Holds back messages and commits until all writes are durable, as the papers assume. */
   private void flushToDisk(Effects out) {
     long commitSlot = protocol.status().commitSlot();
+    boolean hasEntries = log.hasNewEntries();
     DurableWrite write = log.takeChanges(++token, unsavedState);
     if (write.isNote() && writes.isEmpty()) {
       outbox.forEach(out::send);
       commit(commitSlot, out);
     } else if (!write.isNote() || !outbox.isEmpty()) {
       out.persist(write, List.copyOf(outbox));
-      writes.add(new PendingWrite(token, commitSlot));
+      writes.add(new PendingWrite(token, commitSlot, hasEntries));
     }
     unsavedState = null;
     outbox.clear();

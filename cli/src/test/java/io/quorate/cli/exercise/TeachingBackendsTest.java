@@ -51,6 +51,12 @@ final class TeachingBackendsTest {
     assertPasses(protocol, Long.getLong("quorate.seed", 0) + 100, 200);
   }
 
+  @Test
+  @Tag("full")
+  void aPaxosLeaderTakesOfficeAfterItHasWrittenTheAdoptedValues() throws Exception {
+    assertPasses("Paxos", 720_328, 1);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   @Tag("full")
