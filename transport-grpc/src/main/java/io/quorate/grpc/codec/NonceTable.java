@@ -13,15 +13,26 @@ public final class NonceTable {
   /** Part of the wire format. */
   private static final int SLOTS = 256;
 
-  private final @Nullable Nonce[] nonces = new @Nullable Nonce[SLOTS];
+  private static final int PAGE_SLOTS = 16;
+
+  /** Pages are allocated on first use, because most streams have only one session. */
+  private final @Nullable Nonce[] @Nullable [] pages = new Nonce[SLOTS / PAGE_SLOTS][];
 
   /** Returns the nonce for a command with this session field, or null if it has none. */
   public @Nullable Nonce get(long session) {
-    return nonces[(int) session & (SLOTS - 1)];
+    int slot = (int) session & (SLOTS - 1);
+    @Nullable Nonce[] page = pages[slot / PAGE_SLOTS];
+    return page == null ? null : page[slot % PAGE_SLOTS];
   }
 
   /** Replaces the nonce in the session's slot. */
   public void set(long session, @Nullable Nonce nonce) {
-    nonces[(int) session & (SLOTS - 1)] = nonce;
+    int slot = (int) session & (SLOTS - 1);
+    @Nullable Nonce[] page = pages[slot / PAGE_SLOTS];
+    if (page == null) {
+      page = new @Nullable Nonce[PAGE_SLOTS];
+      pages[slot / PAGE_SLOTS] = page;
+    }
+    page[slot % PAGE_SLOTS] = nonce;
   }
 }

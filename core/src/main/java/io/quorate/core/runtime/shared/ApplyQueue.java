@@ -70,9 +70,8 @@ public final class ApplyQueue {
   }
 
   // The queue itself is unbounded, because the replica loop limits the size of the queued entries
-  // and reads have their own limit.
-  private final MpscUnboundedAtomicArrayQueue<Task> tasks =
-      new MpscUnboundedAtomicArrayQueue<>(1024);
+  // and reads have their own limit. Its chunks are small, because an idle group keeps one.
+  private final MpscUnboundedAtomicArrayQueue<Task> tasks = new MpscUnboundedAtomicArrayQueue<>(64);
   private final AtomicLong backlogBytes = new AtomicLong();
   private final AtomicLong repairs = new AtomicLong();
   private final AtomicLong submissions = new AtomicLong();

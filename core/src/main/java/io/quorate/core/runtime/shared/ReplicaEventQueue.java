@@ -33,7 +33,7 @@ public final class ReplicaEventQueue {
    * by the outstanding requests of the protocol.
    */
   public final MpscUnboundedAtomicArrayQueue<Event> completions =
-      new MpscUnboundedAtomicArrayQueue<>(256);
+      new MpscUnboundedAtomicArrayQueue<>(INITIAL_CAPACITY);
 
   public final MessagePassingQueue<PendingReadRequest> reads;
   public final MpscAtomicArrayQueue<AdminCall> adminCalls = new MpscAtomicArrayQueue<>(64);

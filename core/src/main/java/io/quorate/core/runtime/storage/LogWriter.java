@@ -49,7 +49,7 @@ public final class LogWriter implements Actor {
 
   // A leader limits its own proposals, and a follower checks isBacklogged().
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
-      new SpscUnboundedAtomicArrayQueue<>(256);
+      new SpscUnboundedAtomicArrayQueue<>(64);
   private final AtomicLong queuedBytes = new AtomicLong();
   private final LogStore store;
   private final PeerSender sender;
