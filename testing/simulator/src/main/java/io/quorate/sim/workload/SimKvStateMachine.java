@@ -128,6 +128,12 @@ public final class SimKvStateMachine implements StateMachine {
     return codeVersion;
   }
 
+  /** Returns what the default would, but without reflection, which the lab's runtime lacks. */
+  @Override
+  public boolean validatesConcurrently() {
+    return true;
+  }
+
   @Override
   public int snapshotVersion() {
     return stateVersion;
