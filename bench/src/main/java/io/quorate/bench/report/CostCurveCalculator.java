@@ -38,17 +38,23 @@ final class CostCurveCalculator {
   static void fill(ObjectNode costs, ArrayNode table, List<ParameterSweepResult> runs) {
     ArrayNode assumptions = costs.putArray("assumptions");
     List<Line> lines = new ArrayList<>();
+    List<String> unpriced = new ArrayList<>();
     String point = WinnerSelector.peakPoint(table);
     for (JsonNode row : table) {
       if (row.get("point").textValue().equals(point) && !RunAggregator.isReference(row)) {
         ParameterSweepResult run = runs.get(row.get("shown").intValue());
-        if (assumptions.isEmpty() || run.measured().usesObjectStore()) {
+        if (CostModel.isCustomStoreBackend(run)) {
+          unpriced.add(
+              "The cost of %s is not estimated, because its batching at other loads is unknown."
+                  .formatted(run.measured().contender()));
+        } else if (assumptions.isEmpty() || run.measured().usesObjectStore()) {
           assumptions.removeAll();
           CostModel.assumptions(run).forEach(assumptions::add);
         }
         addCurves(run, lines);
       }
     }
+    unpriced.forEach(assumptions::add);
     costs.put("point", point);
     ArrayNode loads = costs.putArray("perSecond");
     for (double load : LOADS) {

@@ -481,6 +481,16 @@ final class ComparisonReportTest {
   }
 
   @Test
+  void explainsWhyACustomBackendOnABucketHasNoCost() throws IOException {
+    ParameterSweepResult s3 = SampleRuns.run("s3", 9_000, SampleRuns.GOOD);
+    ParameterSweepResult custom = SampleRuns.run("teaching-s3", 600, SampleRuns.GOOD);
+    custom.measured().counts().putAll(s3.measured().counts());
+
+    assertThat(report(NONE, List.of(s3, custom), null).page())
+        .contains("Each snapshot uploads all stored data", "cost of teaching-s3 is not estimated");
+  }
+
+  @Test
   void recommendsFromTheFaultMatrix() throws IOException {
     var faults = List.of(FaultScenario.NONE, FaultScenario.CONSTRAINED_ELECTION);
     var runs =
