@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The rules of a protocol. {@link Server} calls one handler at a time, and none may block. */
 public interface Protocol {
   /**
-   * What the server reads after each handler.
+   * The state that the server reads after each handler.
    *
    * @param epoch the term, ballot or epoch
    * @param leader the leader of that epoch, or null if it is unknown

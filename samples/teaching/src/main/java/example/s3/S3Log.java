@@ -53,7 +53,7 @@ final class S3Log implements Protocol {
   private @Nullable NodeId leader;
   private long commitSlot;
 
-  // What the last reads of the leader object showed.
+  // The results of the last reads of the leader object.
   private String lastEtag = "";
   private int silentPolls;
   private long announcedSlot;

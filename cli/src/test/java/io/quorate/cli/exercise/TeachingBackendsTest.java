@@ -5,6 +5,7 @@ package io.quorate.cli.exercise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimResult;
+import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.contract.SwarmContract;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,8 +55,15 @@ final class TeachingBackendsTest {
 
   @Test
   @Tag("full")
-  void aPaxosLeaderTakesOfficeAfterItHasWrittenTheAdoptedValues() throws Exception {
-    assertPasses("Paxos", 720_328, 1);
+  void reportingAPaxosLeaderBeforeItsWriteViolatesLeaderCompleteness() throws Exception {
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    List<Path> sources = sources();
+    try (Submission original = Submission.compile(sources, err);
+        Submission mutant =
+            Figure2Test.compileMutant(sources, "Server.java", "!isWriting()", "true", directory)) {
+      assertThat(violationsOfALateCommit(original)).isEmpty();
+      assertThat(violationsOfALateCommit(mutant)).containsOnly(Property.LEADER_COMPLETENESS);
+    }
   }
 
   @ParameterizedTest
@@ -106,6 +115,31 @@ final class TeachingBackendsTest {
       assertThat(SwarmContract.staysRight(simulation, firstSeed, seeds))
           .containsKey("leader.elected");
     }
+  }
+
+  /**
+   * Lets n1 commit an entry that n3 has adopted but cannot write. The elections are random, so only
+   * about half of the seeds get there.
+   */
+  private static List<Property> violationsOfALateCommit(Submission classes)
+      throws ReflectiveOperationException {
+    String script =
+        """
+        time 4s
+        nodes 3
+        clients 0
+        at 50ms crash n2+n3 for 1s
+        at 2s cut n1 n3 for 1s
+        at 2s clog n2 n1 for 500ms
+        at 2010ms write-to n1 by 7
+        when n3 sends Prepare after 2s stall-disk n3 for 1s
+        """;
+    Simulation simulation = simulationOf(classes, "Paxos");
+    return IntStream.rangeClosed(1, 20)
+        .mapToObj(seed -> simulation.run(SimScript.parse("seed " + seed + "\n" + script)))
+        .filter(result -> result.failure() != null)
+        .map(result -> Property.violatedIn(result.trace()))
+        .toList();
   }
 
   private static Simulation simulationOf(Submission classes, String protocol)
