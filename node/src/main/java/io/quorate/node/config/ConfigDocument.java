@@ -31,14 +31,12 @@ import org.jspecify.annotations.Nullable;
  * problems found. This class is not thread-safe.
  */
 public final class ConfigDocument {
-  /** The effective value of a key that was read. */
-  private record EffectiveValue(String value, boolean clusterWide) {}
-
   private final Config config;
   private final Supplier<Config> source;
   private final List<String> problems = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  private final SortedMap<String, EffectiveValue> reads = new TreeMap<>();
+  private final SortedMap<String, String> reads = new TreeMap<>();
+  private final SortedSet<String> clusterWideKeys = new TreeSet<>();
   private final SortedMap<String, String> clusterWideValues = new TreeMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private final SortedSet<String> aliases = new TreeSet<>();
@@ -86,6 +84,7 @@ public final class ConfigDocument {
     ConfigDocument copy = new ConfigDocument(next);
     copy.clusterWideValues.putAll(clusterWideValues);
     copy.reads.putAll(reads);
+    copy.clusterWideKeys.addAll(clusterWideKeys);
     for (String path : paths) {
       copy.reads.keySet().removeIf(key -> key.startsWith(path + "."));
     }
@@ -179,15 +178,15 @@ public final class ConfigDocument {
   public String effective(String path) {
     StringBuilder out = new StringBuilder(path).append(" {\n");
     List<String> unset = new ArrayList<>();
-    reads.forEach((key, read) -> {
+    reads.forEach((key, value) -> {
       if (!key.startsWith(path + ".")) {
         return;
       }
       String name = key.substring(path.length() + 1);
-      if (read.value().isEmpty()) {
+      if (value.isEmpty()) {
         unset.add(name);
       } else {
-        out.append("  ").append(name).append(" = ").append(quote(read.value())).append('\n');
+        out.append("  ").append(name).append(" = ").append(quote(value)).append('\n');
       }
     });
     if (!unset.isEmpty()) {
@@ -205,9 +204,9 @@ public final class ConfigDocument {
   public String agreementBut(String what) {
     SortedMap<String, String> all = new TreeMap<>(clusterWideValues);
     all.remove(what);
-    reads.forEach((key, read) -> {
-      if (read.clusterWide()) {
-        all.put(key, read.value());
+    reads.forEach((key, value) -> {
+      if (clusterWideKeys.contains(key)) {
+        all.put(key, value);
       }
     });
     StringBuilder text = new StringBuilder();
@@ -248,7 +247,13 @@ public final class ConfigDocument {
 
   void read(String path, String value, boolean clusterWide) {
     // Thousands of groups in one process have the same keys, and mostly the same values.
-    reads.put(path.intern(), new EffectiveValue(value.intern(), clusterWide));
+    String key = path.intern();
+    reads.put(key, value.intern());
+    if (clusterWide) {
+      clusterWideKeys.add(key);
+    } else {
+      clusterWideKeys.remove(key);
+    }
   }
 
   /** Formats a location as {@code " (line 3 of quorate.conf)"}, or as empty if it is unknown. */

@@ -19,6 +19,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.CallbackExecutor;
 import io.quorate.core.session.Nonce;
+import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
@@ -27,7 +28,6 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.NonceTable;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -87,7 +87,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final Object sendLock = new Object();
 
   private @Nullable GroupHistory lastSentHistory; // Guarded by sendLock.
-  private final NonceTable sentNonces = new NonceTable(); // Guarded by sendLock.
+
+  /** A nonce is sent again only after another session has used its slot. Guarded by sendLock. */
+  private final SessionSlots<Nonce> sentNonces = new SessionSlots<>();
+
   private long lastSentGroupId; // Guarded by sendLock.
 
   ClientStream(

@@ -77,7 +77,7 @@ public final class RecordBatch {
     public static final int EXPECTED_GROUP = 8;
 
     /**
-     * Updates the stream's {@link NonceTable}. The two fields after the session hold the nonce, and
+     * Updates the stream's table of nonces. The two fields after the session hold the nonce, and
      * the detail byte is 1, or 0 for no nonce. Earlier releases refuse it like {@link #GROUP}.
      */
     public static final int NONCE = 9;

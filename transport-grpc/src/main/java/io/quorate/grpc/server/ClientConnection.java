@@ -22,13 +22,13 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
+import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
-import io.quorate.grpc.codec.NonceTable;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -98,7 +98,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private boolean handshakeDone;
   private boolean fromReplica;
   private boolean external;
-  private final NonceTable nonces = new NonceTable();
+
+  /** The nonces that the client has announced on this stream. */
+  private final SessionSlots<Nonce> nonces = new SessionSlots<>();
+
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
   private @Nullable GroupHistory expectedHistory;
 

@@ -7,7 +7,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.session.Nonce;
-import org.jspecify.annotations.Nullable;
+import io.quorate.core.session.SessionSlots;
 
 /**
  * Keeps a command out of the log unless its session id still means the sender's session. Ids are
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * does not store the nonce of each command, so the apply loop cannot check it. Thread-safe.
  */
 final class SessionNonceChecker {
-  private static final int CACHE_SLOTS = 256;
-
   enum Verdict {
     /** The session is the sender's, or no session can ever have this id again. */
     SAFE,
@@ -31,15 +29,14 @@ final class SessionNonceChecker {
   private final ApplyProgress progress;
 
   /** Avoids the table's lock. Races are harmless, because a match is immutable and stays safe. */
-  private final @Nullable Match[] matches = new @Nullable Match[CACHE_SLOTS];
+  private final SessionSlots<Match> matches = new SessionSlots<>();
 
   SessionNonceChecker(ApplyProgress progress) {
     this.progress = progress;
   }
 
   Verdict check(long session, Nonce nonce) {
-    int slot = (int) session & (CACHE_SLOTS - 1);
-    Match cached = matches[slot];
+    Match cached = matches.get(session);
     if (cached != null && cached.session == session && cached.nonce.equals(nonce)) {
       return Verdict.SAFE;
     }
@@ -52,7 +49,7 @@ final class SessionNonceChecker {
     if (!actual.equals(nonce)) {
       return Verdict.REUSED;
     }
-    matches[slot] = new Match(session, nonce);
+    matches.set(session, new Match(session, nonce));
     return Verdict.SAFE;
   }
 

@@ -1,16 +1,15 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.codec;
+package io.quorate.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.session.Nonce;
 import org.junit.jupiter.api.Test;
 
-final class NonceTableTest {
+final class SessionSlotsTest {
   @Test
   void sessionsShareASlotModulo256AsTheWireFormatRequires() {
-    NonceTable table = new NonceTable();
+    SessionSlots<Nonce> table = new SessionSlots<>();
     for (long session = 0; session < 256; session++) {
       assertThat(table.get(session)).isNull();
       table.set(session, new Nonce(session, 1));
