@@ -528,6 +528,26 @@ final class ReplacedDiskScenariosTest {
     }
   }
 
+  @Test
+  void faultsCountVotersThatWereWipedBeforeTheSwitchAsLostDisks() {
+    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 5)) {
+      Scenario s = group.scenario;
+      s.untilEqual();
+      SimNode leader = s.leader();
+      List<SimNode> wiped = List.of(s.follower(1), s.follower(2));
+      wiped.forEach(SimNode::wipe);
+      group.requestSwitch("raft");
+      group.awaitGeneration(leader, 1);
+
+      s.happens("lose-disk " + leader.id() + " for 100ms");
+
+      assertThat(s.cluster().expended()).isEmpty();
+      wiped.forEach(SimNode::start);
+      s.puts(2, 3, 0);
+      s.check();
+    }
+  }
+
   private static void startWithJoin(SimCluster cluster, SimNode node) {
     node.writeConfigFile(
         new StartupConfig(

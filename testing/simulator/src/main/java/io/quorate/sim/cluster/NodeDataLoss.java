@@ -20,6 +20,7 @@ final class NodeDataLoss {
   private boolean dead;
   private boolean rolledBack;
   private boolean wiped;
+  private boolean stoppedEmpty;
 
   NodeDataLoss(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
@@ -41,6 +42,14 @@ final class NodeDataLoss {
     return wiped && known != null && !known.isMember();
   }
 
+  boolean isEmptyAfterWipe() {
+    return node.isUp() ? isRejoiningAfterWipe() : stoppedEmpty;
+  }
+
+  void beforeCrash() {
+    stoppedEmpty = isEmptyAfterWipe();
+  }
+
   /** Gives up on a disk from which no replica can start. Fails the run if no fault explains it. */
   void onUnreadable(StorageFault fault) {
     dead = true;
@@ -54,6 +63,7 @@ final class NodeDataLoss {
     node.crash();
     world.coverage().hit("node.wiped");
     wiped = true;
+    stoppedEmpty = true;
     if (cluster.bucket() == null) {
       disk.wipe();
     } else {

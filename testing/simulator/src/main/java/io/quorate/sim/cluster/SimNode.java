@@ -314,6 +314,11 @@ public final class SimNode implements SimActorHost.HostMachine {
     return data.isRejoiningAfterWipe();
   }
 
+  /** Like {@link #isRejoiningAfterWipe}, but also true if the replica is down in that state. */
+  public boolean isEmptyAfterWipe() {
+    return data.isEmptyAfterWipe();
+  }
+
   /**
    * Returns the replica's view of the membership. Returns null if the replica is down or paused, or
    * if its last backend has failed to start.
@@ -357,6 +362,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Simulates a power failure, which stops the replica and discards its unsynced writes. */
   public void crash() {
+    data.beforeCrash();
     process.stop();
     disk.losePower();
   }

@@ -285,7 +285,9 @@ public final class FaultInjector {
    * damage.
    */
   private boolean tryAllowDiskDamage(SimNode node) {
-    return hasMajorityQuorums() && cluster.expend(node.machine());
+    return hasMajorityQuorums()
+        && !HealthyQuorum.losesMajority(cluster, node)
+        && cluster.expend(node.machine());
   }
 
   /**

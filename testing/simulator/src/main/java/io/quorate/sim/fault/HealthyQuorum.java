@@ -54,6 +54,25 @@ public final class HealthyQuorum {
   }
 
   /**
+   * Returns true if the loss of this disk leaves most voters without one. Wipes under S3 are not
+   * limited, but those replicas count if a switch makes them voters while they are still empty.
+   */
+  static boolean losesMajority(SimCluster cluster, SimNode victim) {
+    Configuration members = configurations(cluster).getFirst();
+    List<SimNode> voters =
+        cluster.nodes().stream()
+            .filter(
+                node -> cluster.bucket() == null ? members.isVoter(node.id()) : node.isReserved())
+            .toList();
+    List<SimNode> intact =
+        voters.stream()
+            .filter(node -> !node.equals(victim) && !cluster.expended().contains(node.machine()))
+            .toList();
+    long empty = intact.stream().filter(SimNode::isEmptyAfterWipe).count();
+    return !cluster.isOperated() && empty > 0 && 2 * (intact.size() - empty) < voters.size();
+  }
+
+  /**
    * Returns true if a replica has lost its disk, and cannot recover because another voter is dead.
    * It may have voted for that one, so Raft and Paxos need a response from every voter.
    */
