@@ -179,8 +179,13 @@ final class BackendDirectoryManager {
    * because a peer that missed the switch may have no record of its startups. In a group of one or
    * two voters, no such peer can exist.
    */
-  boolean isWipedVoter(LogSeal seal, Configuration members) {
+  private boolean isWipedVoter(LogSeal seal, Configuration members) {
     return needsRecoveryIfWiped(seal, members) && isReplacedVoter(seal, members);
+  }
+
+  /** Returns true if an earlier directory of this voter may have voted since the seal. */
+  boolean mayHaveVoted(LogSeal seal, Configuration members) {
+    return isWipedVoter(seal, members) || isEmptySkippedVoter(seal, members);
   }
 
   /**

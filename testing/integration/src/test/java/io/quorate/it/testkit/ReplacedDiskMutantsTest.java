@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplacedDiskMutantsTest implements MutantSuite {
   private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
   private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
+  private static final String MANAGER = "io.quorate.core.runtime.switching.BackendDirectoryManager";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
 
   /** This check hides a wrong reading of the bucket if the outdated peer has met the replica. */
@@ -61,6 +62,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             .replace(DRIVER, "|| accepted.contains(seal.id())", "|| true")
             .replace(DRIVER, HAS_MET, "false");
     return List.of(
+        scenario(
+            SourceMutant.named("let an empty skipped voter join like a new member")
+                .replace(MANAGER, "|| isEmptySkippedVoter(seal, members)", ""),
+            "skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords",
+            "two leaders"),
         scenario(
             SourceMutant.named("discard unapplied entries without a snapshot")
                 .replace(DRIVER, "replica.lastSlot() == 0", "replica.appliedSlot() == 0"),

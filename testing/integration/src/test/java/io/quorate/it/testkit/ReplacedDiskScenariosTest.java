@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -23,6 +24,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that outdated machines and messages do not get a replica with a new disk excluded. */
 @Tag("full")
@@ -529,12 +532,51 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void faultsCountVotersThatWereWipedBeforeTheSwitchAsLostDisks() {
-    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 5)) {
+  void skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords() {
+    for (String backend : BACKENDS) {
+      try (var group = new BackendSwitchScenarioFixture("s3")) {
+        Scenario s = group.scenario;
+        SimNode current = s.leader();
+        SimNode outdated = s.follower(1);
+        SimNode skipped = s.follower(2);
+        skipped.crash();
+        LogSeal seal = group.checkSwitch(backend, List.of(current, outdated));
+        s.cluster().network().link(current.toString(), outdated.toString()).cut();
+        s.cluster().network().link(outdated.toString(), current.toString()).cut();
+        var unused = group.requestSeal(seal);
+        group.awaitGeneration(current, 1);
+        group.awaitGeneration(outdated, 1);
+        s.run(PAUSE);
+        outdated.crash();
+        skipped.start();
+        s.run(Duration.ofSeconds(10));
+        s.puts(2, 3, 0);
+        s.run(Duration.ofSeconds(10));
+        current.crash();
+        skipped.wipe();
+
+        outdated.start();
+        startWithJoin(s.cluster(), skipped);
+        s.run(TIMEOUT);
+
+        assertThat(List.of(outdated, skipped)).as(backend).noneMatch(SimNode::isLeader);
+        s.heal();
+        s.puts(2, 3, 0);
+        skipped.loseDisk();
+        skipped.start();
+        s.check();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void faultsCountVotersThatWereWipedBeforeTheSwitchAsLostDisks(int voters) {
+    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), voters)) {
       Scenario s = group.scenario;
       s.untilEqual();
       SimNode leader = s.leader();
-      List<SimNode> wiped = List.of(s.follower(1), s.follower(2));
+      List<SimNode> wiped = List.of(s.follower(1), s.follower(2)).subList(0, voters - 3);
       wiped.forEach(SimNode::wipe);
       group.requestSwitch("raft");
       group.awaitGeneration(leader, 1);

@@ -54,7 +54,7 @@ public final class HealthyQuorum {
   }
 
   /**
-   * Returns true if the loss of this disk leaves most voters without one. Wipes under S3 are not
+   * Returns true if the loss of this disk leaves no majority with one. Wipes under S3 are not
    * limited, but those replicas count if a switch makes them voters while they are still empty.
    */
   static boolean losesMajority(SimCluster cluster, SimNode victim) {
@@ -69,7 +69,7 @@ public final class HealthyQuorum {
             .filter(node -> !node.equals(victim) && !cluster.expended().contains(node.machine()))
             .toList();
     long empty = intact.stream().filter(SimNode::isEmptyAfterWipe).count();
-    return !cluster.isOperated() && empty > 0 && 2 * (intact.size() - empty) < voters.size();
+    return !cluster.isOperated() && empty > 0 && 2 * (intact.size() - empty) <= voters.size();
   }
 
   /**
