@@ -185,7 +185,9 @@ final class BackendDirectoryManager {
 
   /** Returns true if an earlier directory of this voter may have voted since the seal. */
   boolean mayHaveVoted(LogSeal seal, Configuration members) {
-    return isWipedVoter(seal, members) || isEmptySkippedVoter(seal, members);
+    // A member that was added after the seal is unchecked too, but it must wait for admission.
+    return isWipedVoter(seal, members)
+        || (seal.members().isVoter(self) && isEmptySkippedVoter(seal, members));
   }
 
   /**

@@ -64,9 +64,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
     return List.of(
         scenario(
             SourceMutant.named("let an empty skipped voter join like a new member")
-                .replace(MANAGER, "|| isEmptySkippedVoter(seal, members)", ""),
+                .replace(MANAGER, "seal.members().isVoter(self)", "false"),
             "skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords",
             "two leaders"),
+        scenario(
+            SourceMutant.named("treat a voter that was added after the switch as skipped")
+                .replace(MANAGER, "seal.members().isVoter(self)", "true"),
+            "voterAddedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
+            "without the committed"),
         scenario(
             SourceMutant.named("discard unapplied entries without a snapshot")
                 .replace(DRIVER, "replica.lastSlot() == 0", "replica.appliedSlot() == 0"),

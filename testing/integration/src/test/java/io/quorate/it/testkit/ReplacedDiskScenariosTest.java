@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Handshake;
+import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.peers.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
@@ -541,8 +544,7 @@ final class ReplacedDiskScenariosTest {
         SimNode skipped = s.follower(2);
         skipped.crash();
         LogSeal seal = group.checkSwitch(backend, List.of(current, outdated));
-        s.cluster().network().link(current.toString(), outdated.toString()).cut();
-        s.cluster().network().link(outdated.toString(), current.toString()).cut();
+        cut(s, current, outdated);
         var unused = group.requestSeal(seal);
         group.awaitGeneration(current, 1);
         group.awaitGeneration(outdated, 1);
@@ -567,6 +569,55 @@ final class ReplacedDiskScenariosTest {
         s.check();
       }
     }
+  }
+
+  @Test
+  void voterAddedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimCluster cluster = s.cluster();
+      cluster.expectChanges();
+      group.requestSwitch("raft", List.copyOf(cluster.nodes()));
+      s.run(Duration.ofSeconds(10));
+      SimNode current = s.leader();
+      SimNode outdated = s.follower(1);
+      SimNode removed = s.follower(2);
+      NodeId name = cluster.nextName();
+      cluster.join(name);
+      SimNode added = cluster.node(name);
+      cut(s, outdated, added);
+      s.run(PAUSE);
+      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ true));
+      outdated.order(new AdminCommand.TakeSnapshot());
+      s.run(PAUSE);
+      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
+      change(s, new MemberChange.Remove(removed.id()));
+      removed.retire();
+      outdated.crash();
+      s.puts(2, 3, 0);
+      current.crash();
+      added.wipe();
+      cluster.network().heal();
+
+      outdated.start();
+      List<NodeId> listed = List.of(current.id(), outdated.id(), name);
+      added.writeConfigFile(
+          new StartupConfig(cluster.group(), name, "data", listed, true, cluster.spec(1)));
+      added.start();
+      s.run(TIMEOUT);
+
+      assertThat(List.of(outdated, added)).noneMatch(SimNode::isLeader);
+    }
+  }
+
+  private static void change(Scenario s, MemberChange change) {
+    s.leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
+    s.run(Duration.ofSeconds(8));
+  }
+
+  private static void cut(Scenario s, SimNode one, SimNode other) {
+    s.cluster().network().link(one.toString(), other.toString()).cut();
+    s.cluster().network().link(other.toString(), one.toString()).cut();
   }
 
   @ParameterizedTest
