@@ -60,7 +60,9 @@ final class AdmissionHandler {
           + " Mount the right disk. If it is lost, restore a backup or run"
           + " 'quorate recover --force-members'";
     }
-    return peers.isAnyConnected() ? null : waitReason;
+    // A follower without records accepts a recovering replica that the leader may reject forever.
+    String reason = waitReason;
+    return reason != null && (!peers.isAnyConnected() || handshakes.isRecovering()) ? reason : null;
   }
 
   @Nullable String admit(NodeId from, Handshake handshake, boolean dialed, boolean compatible) {

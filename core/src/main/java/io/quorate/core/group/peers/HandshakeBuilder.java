@@ -184,7 +184,7 @@ final class HandshakeBuilder {
     return new Met(known.last(), acknowledged);
   }
 
-  private boolean isRecovering() {
+  boolean isRecovering() {
     return replicaStatus().role() == Role.RECOVERING;
   }
 

@@ -480,7 +480,7 @@ public final class Membership {
     return record().exclusion();
   }
 
-  /** Returns why no peer accepts this directory under its name yet, or null. */
+  /** Returns why the group does not accept this directory under its name yet, or null. */
   public @Nullable String waitReason() {
     return admissions.waitReason();
   }
