@@ -11,6 +11,7 @@ import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.BackendSwitchScheduler;
 import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.fault.MissedSwitchInjector;
+import io.quorate.sim.fault.SkippedVoterInjector;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -41,7 +42,11 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
       faults = faults.andThen(new MissedSwitchInjector(cluster, run.injector())::onStep);
     }
     var switching = new SimBackendSwitchManager(cluster, plugins(run.backend().name()), faults);
-    var operator = new BackendSwitchScheduler(cluster, switching);
+    BackendSwitchScheduler.Checks checks =
+        run.plan().source().contains(FaultScheduleGenerator.SWITCH_SKIPPED)
+            ? new SkippedVoterInjector(cluster, run.injector(), switching)
+            : (leader, members) -> List.of(leader);
+    var operator = new BackendSwitchScheduler(cluster, switching, checks);
     operator.start();
     return new BackendSwitchExtension(switching, operator);
   }

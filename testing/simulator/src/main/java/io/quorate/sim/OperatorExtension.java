@@ -35,7 +35,9 @@ record OperatorExtension(OperatorRun run) implements SimulationExtension {
   static SimPlan addSteps(SimPlan plan, String faults, int nodes) {
     List<String> families = List.of(faults.split(","));
     families.forEach(OperatorExtension::check);
-    reject(families.contains("switch-missed"), "the fault family \"switch-missed\"");
+    for (String family : List.of("switch-missed", "switch-skipped")) {
+      reject(families.contains(family), "the fault family \"" + family + "\"");
+    }
     SimRandom random = new SimRandom(plan.seed()).child("operator steps");
     int size = nodes == 0 ? random.pick(OperatorRun.GROUP_SIZES) : nodes;
     List<Fault> schedule = new ArrayList<>(plan.faults());

@@ -175,36 +175,39 @@ final class BackendDirectoryManager {
   }
 
   /**
-   * Returns true if a replaced voter must recover from its peers. It must detect this itself,
-   * because a peer that missed the switch may have no record of its startups. In a group of one or
-   * two voters, no such peer can exist.
+   * Returns true if an empty directory must copy this snapshot and recover, instead of waiting for
+   * admission. The snapshot must lead {@link #plan} to the same result, or the copy would make the
+   * directory a member that nobody has admitted.
+   *
+   * @param current the membership that the snapshot's owner reports
    */
-  private boolean isWipedVoter(LogSeal seal, Configuration members) {
-    return needsRecoveryIfWiped(seal, members) && isReplacedVoter(seal, members);
+  boolean mustRecoverFrom(LogSeal seal, SnapshotRef snapshot, Configuration current) {
+    return needsRecoveryIfWiped(seal, current)
+        && mayHaveVoted(seal, Configuration.decode(snapshot.configuration()), true);
   }
 
-  /** Returns true if an earlier directory of this voter may have voted since the seal. */
-  boolean mayHaveVoted(LogSeal seal, Configuration members) {
-    // A member that was added after the seal is unchecked too, but it must wait for admission.
-    return isWipedVoter(seal, members)
-        || (seal.members().isVoter(self) && isEmptySkippedVoter(seal, members));
+  /**
+   * Returns true if an earlier directory of this voter may have voted since the seal. The replica
+   * must detect this itself, because a peer that missed the switch may have no record of its
+   * startups. In a group of one or two voters, no such peer can exist.
+   */
+  private boolean mayHaveVoted(LogSeal seal, Configuration members, boolean hasOnlyCopiedState) {
+    return needsRecoveryIfWiped(seal, members)
+        && (isReplacedVoter(seal, members) || (hasOnlyCopiedState && isEmptySkippedVoter(seal)));
   }
 
   /**
    * Returns true if a switch from an object store skipped this voter, and the directory shows no
-   * trace of the group. Its predecessor may then have voted, and some peers have no record of it.
-   * It recovers from the checked voters, which a switch requires to be a quorum.
+   * trace of the group. It recovers from the checked voters, which a switch requires to be a
+   * quorum.
    */
-  private boolean isEmptySkippedVoter(LogSeal seal, Configuration members) {
-    boolean skipped =
-        wasSkippedAfterStore(seal)
-            && seal.members().quorumHolds(voter -> seal.checked().contains(voter));
-    boolean empty =
-        record == null
-            && storedLog() == null
-            && !membersFile().hasGroupId()
-            && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
-    return skipped && empty && needsRecoveryIfWiped(seal, members);
+  private boolean isEmptySkippedVoter(LogSeal seal) {
+    return wasSkippedAfterStore(seal)
+        && seal.members().quorumHolds(voter -> seal.checked().contains(voter))
+        && record == null
+        && storedLog() == null
+        && !membersFile().hasGroupId()
+        && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
   }
 
   private boolean wasSkippedAfterStore(LogSeal seal) {
@@ -279,9 +282,7 @@ final class BackendDirectoryManager {
         snapshot == null
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)
             : new GroupView(snapshot.slot(), Configuration.decode(snapshot.configuration()));
-    lostDisk |= isWipedVoter(seal, members.configuration());
-    lostDisk |=
-        mayBeDownloaded && !hasApplied && isEmptySkippedVoter(seal, members.configuration());
+    lostDisk |= mayHaveVoted(seal, members.configuration(), mayBeDownloaded && !hasApplied);
     byte[] hardState =
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
     boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();

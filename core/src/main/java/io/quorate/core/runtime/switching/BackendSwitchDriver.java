@@ -542,7 +542,10 @@ final class BackendSwitchDriver implements Actor {
                 + "). To add it again, start it with an empty data directory and --join");
         return;
       }
-      if (!canVote && !remote && empty && !directory.mayHaveVoted(seal, status.members())) {
+      if (!canVote
+          && !remote
+          && empty
+          && !directory.mustRecoverFrom(seal, snapshot, status.members())) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
         // A download that has failed may have come from another history.
         source = null;

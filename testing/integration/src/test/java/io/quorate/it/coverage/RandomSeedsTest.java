@@ -37,7 +37,8 @@ final class RandomSeedsTest {
           "--backend paxos",
           "--backend s3",
           "--backend raft --switch",
-          "--backend raft --operator");
+          "--backend raft --operator",
+          "--backend s3 --switch --faults switch-skipped --time 15s");
 
   @Test
   void listedDecisionsExist() throws IOException {

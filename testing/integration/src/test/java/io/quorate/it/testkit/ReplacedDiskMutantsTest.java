@@ -37,6 +37,13 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
     }
   }
 
+  static final class SkippedVoters implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return run(Simulation.of("s3").switching().faults("switch-skipped"), seed);
+    }
+  }
+
   private static @Nullable String run(Simulation simulation, long seed) {
     return simulation
         .features("none")
@@ -61,15 +68,31 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         SourceMutant.named("let an empty S3 replica follow a peer without reading its bucket")
             .replace(DRIVER, "|| accepted.contains(seal.id())", "|| true")
             .replace(DRIVER, HAS_MET, "false");
+    SourceMutant likeNewMember =
+        SourceMutant.named("let an empty skipped voter join like a new member")
+            .replace(
+                MANAGER, "snapshot.configuration()), true)", "snapshot.configuration()), false)");
     return List.of(
+        new MutantCase(
+            likeNewMember, new MutantCase.Worlds(SkippedVoters.class, 1, 100), "two leaders"),
+        new MutantCase(
+            SourceMutant.named("hide the leader's objection while a follower is connected")
+                .replace(
+                    "io.quorate.core.group.peers.AdmissionHandler",
+                    "handshakes.isRecovering()",
+                    "false"),
+            new MutantCase.Worlds(SkippedVoters.class, 1, 100),
+            "no recovery"),
         scenario(
-            SourceMutant.named("let an empty skipped voter join like a new member")
-                .replace(MANAGER, "seal.members().isVoter(self)", "false"),
+            likeNewMember,
             "skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords",
             "two leaders"),
         scenario(
-            SourceMutant.named("treat a voter that was added after the switch as skipped")
-                .replace(MANAGER, "seal.members().isVoter(self)", "true"),
+            SourceMutant.named("copy a snapshot that does not list the replica as a voter")
+                .replace(
+                    MANAGER,
+                    "Configuration.decode(snapshot.configuration()), true",
+                    "current, true"),
             "voterAddedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
             "without the committed"),
         scenario(

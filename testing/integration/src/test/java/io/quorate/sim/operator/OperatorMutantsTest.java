@@ -337,7 +337,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("let an empty directory vote for a skipped voter")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendDirectoryManager",
-                    "skipped && empty",
+                    "hasOnlyCopiedState && isEmptySkippedVoter(seal)",
                     "false"),
             SkippedVoterTest.class,
             "emptyDirectoryWithTheS3FileDoesNotReplaceItEither",

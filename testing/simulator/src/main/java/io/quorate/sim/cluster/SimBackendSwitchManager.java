@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Some disk faults are restricted in these runs. Only a minority may start on an empty disk
  * without learning of a switch from its peers. {@code wipe} applies only while the group uses S3,
- * and counts as a lost disk once a switch is being checked. On S3, {@code old-copy} restores no
- * copy from before the last switch.
+ * and counts as a lost disk once a switch is being checked. Voters that are still empty count too.
+ * On S3, {@code old-copy} restores no copy from before the last switch.
  */
 public final class SimBackendSwitchManager implements AutoCloseable {
   private final SimCluster cluster;

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.fault;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
@@ -23,11 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Simulates operators who switch the backend at random times. They check only the leader's status,
+ * Simulates operators who switch the backend at random times. They read only the leader's status,
  * so a switch may start while other members are down or have not completed the previous switch.
  */
 public final class BackendSwitchScheduler {
@@ -36,15 +38,24 @@ public final class BackendSwitchScheduler {
   private final World world;
   private final SimCluster cluster;
   private final SimBackendSwitchManager switching;
+  private final Checks checks;
   private final SimRandom random;
   private final long meanGapNanos;
   private boolean stopped;
 
+  /** Chooses the replicas that the operator checks. */
+  public interface Checks {
+    /** Returns the replicas to check for a switch that starts now, or none to cancel it. */
+    List<SimNode> begin(SimNode leader, Configuration members);
+  }
+
   /** Creates a scheduler that does nothing until it is started. */
-  public BackendSwitchScheduler(SimCluster cluster, SimBackendSwitchManager switching) {
+  public BackendSwitchScheduler(
+      SimCluster cluster, SimBackendSwitchManager switching, Checks checks) {
     this.world = cluster.world();
     this.cluster = cluster;
     this.switching = switching;
+    this.checks = checks;
     random = world.random("switch operator");
     meanGapNanos = random.logBetween(200 * MILLI, 1_500 * MILLI);
   }
@@ -80,7 +91,8 @@ public final class BackendSwitchScheduler {
       members
           .members()
           .forEach(member -> cluster.node(member.node()).reserveFor(status.generation() + 1));
-      validateAndSwitch(leader, status, members, random.chance(0.4) ? 2 : 1, List.of());
+      List<SimNode> toCheck = checks.begin(leader, members);
+      validateAndSwitch(leader, status, members, toCheck, random.chance(0.4) ? 2 : 1, List.of());
     }
     start();
   }
@@ -128,6 +140,7 @@ public final class BackendSwitchScheduler {
       SimNode leader,
       BackendSwitchStatus status,
       Configuration members,
+      List<SimNode> toCheck,
       int count,
       List<LogSeal> checked) {
     if (checked.size() == count) {
@@ -135,25 +148,31 @@ public final class BackendSwitchScheduler {
       return;
     }
     BackendSpec target = switching.randomBackend(random);
-    send(
-        leader,
-        new BackendSwitchRequest.Check(target, members),
-        response -> {
-          BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response);
-          if (result.problem().isEmpty()) {
-            List<LogSeal> seals = new ArrayList<>(checked);
-            seals.add(
-                new LogSeal(
-                        status.generation() + 1,
-                        new UUID(random.nextLong(), random.nextLong()),
-                        target,
-                        members,
-                        status.backend(),
-                        result.currentLog())
-                    .withCheckedStarts(Map.of(leader.id(), result.startId())));
-            validateAndSwitch(leader, status, members, count, seals);
-          }
-        });
+    Map<NodeId, Long> starts = new TreeMap<>();
+    for (SimNode node : toCheck) {
+      send(
+          node,
+          new BackendSwitchRequest.Check(target, members),
+          response -> {
+            BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response);
+            if (result.problem().isEmpty()) {
+              starts.put(node.id(), result.startId());
+            }
+            if (result.problem().isEmpty() && starts.size() == toCheck.size()) {
+              List<LogSeal> seals = new ArrayList<>(checked);
+              seals.add(
+                  new LogSeal(
+                          status.generation() + 1,
+                          new UUID(random.nextLong(), random.nextLong()),
+                          target,
+                          members,
+                          status.backend(),
+                          result.currentLog())
+                      .withCheckedStarts(starts));
+              validateAndSwitch(leader, status, members, toCheck, count, seals);
+            }
+          });
+    }
   }
 
   private void commit(SimNode leader, LogSeal seal) {

@@ -81,6 +81,10 @@ public final class FaultInjector {
     heal();
   }
 
+  boolean isStopped() {
+    return stopped;
+  }
+
   private void heal() {
     if (storm != null) {
       storm.stop();
@@ -284,7 +288,7 @@ public final class FaultInjector {
    * Allows permanent damage to a node's disk. Returns false if the group might not survive the
    * damage.
    */
-  private boolean tryAllowDiskDamage(SimNode node) {
+  boolean tryAllowDiskDamage(SimNode node) {
     return hasMajorityQuorums()
         && !HealthyQuorum.losesMajority(cluster, node)
         && cluster.expend(node.machine());

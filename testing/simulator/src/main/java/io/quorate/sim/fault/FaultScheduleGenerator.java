@@ -79,8 +79,11 @@ public final class FaultScheduleGenerator {
   /** The fault family of {@link MissedSwitchInjector}, which has no schedule either. */
   public static final String SWITCH_MISSED = "switch-missed";
 
+  /** The fault family of {@link SkippedVoterInjector}. It is not part of {@code swarm}. */
+  public static final String SWITCH_SKIPPED = "switch-skipped";
+
   /** The fault families that apply only to runs with backend switches. */
-  public static final List<String> SWITCHING = List.of(SWITCH_STEP, SWITCH_MISSED);
+  public static final List<String> SWITCHING = List.of(SWITCH_STEP, SWITCH_MISSED, SWITCH_SKIPPED);
 
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
 
