@@ -68,6 +68,10 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         SourceMutant.named("let an empty S3 replica follow a peer without reading its bucket")
             .replace(DRIVER, "|| accepted.contains(seal.id())", "|| true")
             .replace(DRIVER, HAS_MET, "false");
+    SourceMutant oldSnapshot =
+        SourceMutant.named("copy a snapshot that does not list the replica as a voter")
+            .replace(
+                MANAGER, "Configuration.decode(snapshot.configuration()), true", "current, true");
     SourceMutant likeNewMember =
         SourceMutant.named("let an empty skipped voter join like a new member")
             .replace(
@@ -88,11 +92,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords",
             "two leaders"),
         scenario(
-            SourceMutant.named("copy a snapshot that does not list the replica as a voter")
-                .replace(
-                    MANAGER,
-                    "Configuration.decode(snapshot.configuration()), true",
-                    "current, true"),
+            oldSnapshot,
+            "learnerPromotedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
+            "without the committed"),
+        scenario(
+            oldSnapshot,
             "voterAddedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
             "without the committed"),
         scenario(

@@ -573,12 +573,22 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void voterAddedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot() {
-    try (var group = new BackendSwitchScenarioFixture("s3")) {
+    wipeAPromotedLearner(/* addedAfterSwitch= */ true);
+  }
+
+  @Test
+  void learnerPromotedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot() {
+    wipeAPromotedLearner(/* addedAfterSwitch= */ false);
+  }
+
+  private static void wipeAPromotedLearner(boolean addedAfterSwitch) {
+    try (var group = new BackendSwitchScenarioFixture(addedAfterSwitch ? "s3" : "vsr")) {
       Scenario s = group.scenario;
       SimCluster cluster = s.cluster();
       cluster.expectChanges();
-      group.requestSwitch("raft", List.copyOf(cluster.nodes()));
-      s.run(Duration.ofSeconds(10));
+      if (addedAfterSwitch) {
+        switchToRaft(group);
+      }
       SimNode current = s.leader();
       SimNode outdated = s.follower(1);
       SimNode removed = s.follower(2);
@@ -588,6 +598,10 @@ final class ReplacedDiskScenariosTest {
       cut(s, outdated, added);
       s.run(PAUSE);
       change(s, new MemberChange.Add(name, name + ":1", /* learner= */ true));
+      if (!addedAfterSwitch) {
+        switchToRaft(group);
+        s.leader().order(new AdminCommand.TransferLeadership(current.id()));
+      }
       outdated.order(new AdminCommand.TakeSnapshot());
       s.run(PAUSE);
       change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
@@ -608,6 +622,11 @@ final class ReplacedDiskScenariosTest {
 
       assertThat(List.of(outdated, added)).noneMatch(SimNode::isLeader);
     }
+  }
+
+  private static void switchToRaft(BackendSwitchScenarioFixture group) {
+    group.requestSwitch("raft", List.copyOf(group.scenario.cluster().nodes()));
+    group.scenario.run(Duration.ofSeconds(10));
   }
 
   private static void change(Scenario s, MemberChange change) {

@@ -8,6 +8,7 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,9 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
       }
       cluster.world().coverage().hit("switch.skipped voter is wiped");
       others.forEach(node -> inject(FaultKind.CRASH, node));
+      boolean joins = random.chance(0.7);
+      String fault = "wipe " + skipped.id() + (joins ? ", add --join" : "") + ", heal the network";
+      cluster.world().tell(TraceKind.FAULT, "world", null, fault, 0);
       skipped.wipe();
       skipped.writeConfigFile(
           new StartupConfig(
@@ -105,7 +109,7 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
               skipped.id(),
               "the disk of " + skipped.id(),
               cluster.members(),
-              /* join= */ random.chance(0.7),
+              joins,
               cluster.spec(generation)));
       cluster.network().heal();
       inject(FaultKind.RESTART, outdated);
