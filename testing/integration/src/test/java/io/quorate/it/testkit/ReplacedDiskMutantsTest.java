@@ -93,6 +93,10 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "two leaders"),
         scenario(
             oldSnapshot,
+            "voterOfAGroupThatGrewToThreeDoesNotTakeItsPlaceFromAnOldSnapshot",
+            "without the committed"),
+        scenario(
+            oldSnapshot,
             "learnerPromotedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
             "without the committed"),
         scenario(

@@ -607,21 +607,53 @@ final class ReplacedDiskScenariosTest {
       change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
       change(s, new MemberChange.Remove(removed.id()));
       removed.retire();
-      outdated.crash();
-      s.puts(2, 3, 0);
-      current.crash();
-      added.wipe();
-      cluster.network().heal();
 
-      outdated.start();
-      List<NodeId> listed = List.of(current.id(), outdated.id(), name);
-      added.writeConfigFile(
-          new StartupConfig(cluster.group(), name, "data", listed, true, cluster.spec(1)));
-      added.start();
-      s.run(TIMEOUT);
-
-      assertThat(List.of(outdated, added)).noneMatch(SimNode::isLeader);
+      assertWipedJoinerElectsNoLeader(s, current, outdated, added);
     }
+  }
+
+  @Test
+  void voterOfAGroupThatGrewToThreeDoesNotTakeItsPlaceFromAnOldSnapshot() {
+    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 2)) {
+      Scenario s = group.scenario;
+      SimCluster cluster = s.cluster();
+      cluster.expectChanges();
+      s.puts(1, 3, 0);
+      switchToRaft(group);
+      SimNode current = s.leader();
+      SimNode wiped = s.follower(1);
+      NodeId name = cluster.nextName();
+      cluster.join(name);
+      SimNode outdated = cluster.node(name);
+      cut(s, outdated, wiped);
+      s.run(PAUSE);
+      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ true));
+      outdated.order(new AdminCommand.TakeSnapshot());
+      s.run(PAUSE);
+      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
+
+      assertWipedJoinerElectsNoLeader(s, current, outdated, wiped);
+    }
+  }
+
+  /** Commits without {@code outdated}, and then leaves it alone with an empty directory. */
+  private static void assertWipedJoinerElectsNoLeader(
+      Scenario s, SimNode current, SimNode outdated, SimNode wiped) {
+    SimCluster cluster = s.cluster();
+    outdated.crash();
+    s.puts(2, 3, 0);
+    current.crash();
+    wiped.wipe();
+    cluster.network().heal();
+
+    outdated.start();
+    List<NodeId> listed = List.of(current.id(), outdated.id(), wiped.id());
+    wiped.writeConfigFile(
+        new StartupConfig(cluster.group(), wiped.id(), "data", listed, true, cluster.spec(1)));
+    wiped.start();
+    s.run(TIMEOUT);
+
+    assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
   }
 
   private static void switchToRaft(BackendSwitchScenarioFixture group) {
