@@ -16,6 +16,9 @@ final class CommandPrerequisites implements AutoCloseable {
   private static final String OPERATING = "docs/operating/README.md";
   private static final String SECURITY = "docs/operating/security.md";
   private static final String TESTING = "docs/using/testing-your-state-machine.md";
+  private static final String BUCKET_RECIPE = "docs/using/leader-from-a-bucket.md";
+  private static final String SOLVE_EXERCISE =
+      "mkdir my-raft; cp -R samples/teaching-raft/src my-raft";
   private static final Pattern NEEDS_GROUP =
       Pattern.compile(
           "\\./quorate (kv|lock|status|compare --config|admin (?!restore|verify|effects)).*");
@@ -54,8 +57,11 @@ final class CommandPrerequisites implements AutoCloseable {
               + DocumentationFiles.ROOT
               + "/cli/target/quorate/lib/*' Puts.java");
     }
-    if (command.contains("--backend teaching")) {
-      shell.run("mkdir my-raft; cp -R samples/teaching-raft/src my-raft");
+    if (command.contains("Raft.java")) {
+      shell.run(SOLVE_EXERCISE);
+    }
+    if (command.startsWith("./quorate sim --backend teaching")) {
+      shell.run(SOLVE_EXERCISE);
       shell.run("./quorate exercise grade my-raft --test agreement");
       shell.export("QUORATE_CLASSPATH=my-raft/target/graded");
     }
@@ -116,11 +122,22 @@ final class CommandPrerequisites implements AutoCloseable {
       replicas.ensureRunning("F");
       replicas.stop("n3");
       replicas.serve("./quorate serve --config F --node n3 --join 10.0.0.9:7101");
+    } else if (command.contains("locks list --connect")) {
+      startNightly(DocumentedGroup.option(command, "--connect"));
     } else if (NEEDS_GROUP.matcher(command).matches() || command.contains("--join")) {
       if (!command.contains("s3.conf")) {
         replicas.ensureRunning(DocumentedGroup.option(command, "--config"));
       }
     }
+  }
+
+  private void startNightly(String address) throws IOException {
+    shell.write("Nightly.java", DocumentationFiles.codeBlock(BUCKET_RECIPE, "class Nightly"));
+    shell.write("jobs.properties", DocumentationFiles.codeBlock(BUCKET_RECIPE, "s3.folder"));
+    String line =
+        "\"$JAVA_HOME/bin/java\" -cp '%s/cli/target/quorate/lib/*' Nightly.java jobs.properties"
+            + " pod-1 %s";
+    shell.start(line.formatted(DocumentationFiles.ROOT, address)).awaitLine("leading with token");
   }
 
   private void writeAccessFiles() throws IOException {
