@@ -61,13 +61,14 @@ record MembershipRecord(
 
   /**
    * Returns true if another directory may have joined and voted under a member's name without this
-   * replica's knowledge. A member without a logged address may be starting for the first time, and
-   * so may any member if this replica has met none since a switch from an object store.
+   * replica's knowledge. An initial member, which has no logged address, may be starting for the
+   * first time if this replica has been there from the start. So may any member if this replica has
+   * met none since a switch from an object store.
    */
   boolean mayHaveMissedHolder(NodeId self, NodeId name, Configuration latest) {
     Member member = latest.member(name);
     return member != null
-        && !member.address().isEmpty()
+        && (!member.address().isEmpty() || memberState.joinSlot() > 0)
         && !peers.isEmpty()
         && peer(name).equals(PeerRecord.NONE)
         && (!latest.isVoter(name) || latest.quorumHolds(voter -> !voter.equals(self)));

@@ -96,6 +96,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             "voterOfAGroupThatGrewToThreeDoesNotTakeItsPlaceFromAnOldSnapshot",
             "without the committed"),
         scenario(
+            SourceMutant.named("let an added voter admit an initial voter that it has never met")
+                .replace(
+                    "io.quorate.core.group.peers.MembershipRecord",
+                    "memberState.joinSlot() > 0",
+                    "false"),
+            "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet",
+            "without the committed"),
+        scenario(
             oldSnapshot,
             "learnerPromotedAfterTheSwitchDoesNotTakeItsPlaceFromAnOldSnapshot",
             "without the committed"),

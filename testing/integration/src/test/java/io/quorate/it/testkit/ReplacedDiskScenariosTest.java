@@ -614,7 +614,17 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void voterOfAGroupThatGrewToThreeDoesNotTakeItsPlaceFromAnOldSnapshot() {
-    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 2)) {
+    growToThreeAndWipe("s3");
+  }
+
+  /** Below feature level 1, the log has neither the address nor the directory of that voter. */
+  @Test
+  void addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet() {
+    growToThreeAndWipe("vsr");
+  }
+
+  private static void growToThreeAndWipe(String firstBackend) {
+    try (var group = new BackendSwitchScenarioFixture(Backends.simulated(firstBackend), 2)) {
       Scenario s = group.scenario;
       SimCluster cluster = s.cluster();
       cluster.expectChanges();
