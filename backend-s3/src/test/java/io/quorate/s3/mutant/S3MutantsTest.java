@@ -9,6 +9,7 @@ import io.quorate.s3.probe.StoreProbeTest;
 import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
+import io.quorate.s3.protocol.MemberRegistryTest;
 import io.quorate.s3.protocol.TakeoverTest;
 import io.quorate.s3.scenario.DegradedStorageScenariosTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;
@@ -300,6 +301,24 @@ final class S3MutantsTest implements MutantSuite {
         swarm(S3Mutants.haltWithoutConfirmation(), 1),
         new MutantCase(
             S3Mutants.listsPartialName(), new Worlds(RandomSimulation.class, 1, 20), "final slash"),
+        story(
+            SourceMutant.named("stop dialing a configured member that has left")
+                .replace(
+                    "io.quorate.core.runtime.shared.MembershipTracker",
+                    "members.mayHaveUnregisteredPeers()",
+                    "false"),
+            S3MembersTest.class,
+            "onlyConfiguredMembersAreDialedAfterTheyHaveLeft",
+            "dials the configured member"),
+        story(
+            SourceMutant.named("rely on the registrations under a leader of the first release")
+                .replace(
+                    "io.quorate.s3.protocol.members.MemberRegistry",
+                    "memberView.onLegacyLeader(now);",
+                    ""),
+            MemberRegistryTest.class,
+            "followerOfLegacyLeaderKeepsTheConfiguredMembers",
+            "the members"),
         story(
             S3Mutants.undiscoveredLeaderSuspected(),
             S3MembersTest.class,

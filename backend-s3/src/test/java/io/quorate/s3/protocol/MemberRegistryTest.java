@@ -8,6 +8,7 @@ import static io.quorate.s3.protocol.S3TestHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how member registrations are created, replaced and deleted. */
-class MemberRegistryTest {
+public class MemberRegistryTest {
   private static final Duration MEMBER_TIMEOUT = S3TestHarness.CONFIG.members().forgetAfter();
 
   private final S3TestHarness harness = new S3TestHarness(A, B, C);
@@ -64,6 +65,34 @@ class MemberRegistryTest {
     assertThat(harness.start(B)).isNotNull();
     harness.run(MEMBER_TIMEOUT);
     assertThat(isRegistered(B)).as("B is registered again").isTrue();
+  }
+
+  /** B and C deregister and are rolled back. B then leads, so that no replica registers them. */
+  @Test
+  public void followerOfLegacyLeaderKeepsTheConfiguredMembers() {
+    var group = new S3TestHarness(A, B, C);
+    for (NodeId node : List.of(A, B, C)) {
+      group.addresses.put(node, node + ":1");
+      assertThat(group.start(node)).isNotNull();
+      group.run(Duration.ofSeconds(2));
+    }
+    S3TestHarness.TestReplica a = group.running.get(A);
+    for (NodeId node : List.of(B, C)) {
+      group.running.get(node).step(new Event.Admin(1, new AdminCommand.Leave()));
+      group.runUntilIdle();
+      group.running.remove(node);
+      group.addresses.remove(node);
+    }
+    group.run(Duration.ofSeconds(5));
+    assertThat(a.out.members.getLast().voters()).containsExactly(A);
+
+    S3TestHarness.TestReplica b = group.start(B);
+    group.run(Duration.ofSeconds(5));
+    a.transferLeadership(2, B);
+    group.run(MEMBER_TIMEOUT.plusSeconds(5));
+
+    assertThat(b.isLeader()).isTrue();
+    assertThat(a.out.members.getLast().voters()).as("the members").containsExactly(A, B, C);
   }
 
   @Test

@@ -188,10 +188,13 @@ public final class MemberRegistry {
 
   /**
    * Requests a refresh of the member list if its fingerprint differs from the leader's. A
-   * fingerprint of 0 means that the leader did not provide one.
+   * fingerprint of 0 means that the leader runs an older release.
    */
   public void onLeaderFingerprint(long fingerprint, Now now, Effects out) {
-    if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
+    if (fingerprint == 0) {
+      leaderViewStale = false;
+      memberView.onLegacyLeader(now);
+    } else if (fingerprint == memberView.fingerprint()) {
       leaderViewStale = false;
     } else if (started) {
       boolean changed = fingerprint != requestedFingerprint;

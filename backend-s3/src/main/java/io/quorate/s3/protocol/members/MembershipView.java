@@ -102,6 +102,12 @@ public final class MembershipView {
     }
   }
 
+  /** Keeps all configured members, because such a leader registers none that runs its release. */
+  void onLegacyLeader(Now now) {
+    deregistered.clear();
+    timeoutStartNanos = now.monotonicNanos();
+  }
+
   @Nullable Entry entry(NodeId node) {
     return registered.get(node);
   }

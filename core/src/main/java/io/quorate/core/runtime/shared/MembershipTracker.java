@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
+import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipTracker {
   private final Membership members;
   private final Transport transport;
+  private final List<NodeId> configured;
   private Configuration inForce = Configuration.UNKNOWN; // Guarded by this.
 
   private volatile Configuration latest;
@@ -65,6 +67,7 @@ public final class MembershipTracker {
     }
     this.members = members;
     this.transport = transport;
+    this.configured = seat.members();
   }
 
   /**
@@ -168,6 +171,9 @@ public final class MembershipTracker {
       if (upToDate.isEmpty() || !wanted.containsKey(member.node())) {
         wanted.put(member.node(), member);
       }
+    }
+    if (members.mayHaveUnregisteredPeers()) {
+      configured.forEach(node -> wanted.putIfAbsent(node, new Member(node, Part.VOTER, "")));
     }
     return wanted.values().stream()
         .map(member -> isFromBeforeMove(member) ? member.at("") : members.withUsableAddress(member))

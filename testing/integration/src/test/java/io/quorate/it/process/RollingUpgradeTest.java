@@ -130,6 +130,34 @@ class RollingUpgradeTest {
     }
   }
 
+  /** The first release does not register in the bucket, and dials only peers with higher names. */
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n3"})
+  @Tag("slow")
+  void deregisteredS3MemberRejoinsAfterARollback(String node) throws IOException {
+    assumeTrue(ReleasedJars.selected().contains(FIRST_RELEASE));
+    String released = ReleasedJars.of(FIRST_RELEASE);
+    try (MultiProcessCluster group =
+            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), S3);
+        QuorateClient client = group.connect()) {
+      assertOldClientWorks(group, released);
+      group.awaitCaughtUp(client);
+      stop(group, node);
+      awaitMemberCount(group, client, 2);
+
+      String unused = group.startOnly(node, released).awaitLine(QuorateJvm.READY);
+
+      awaitMemberCount(group, client, 3);
+      assertThat(group.output()).doesNotContain("is not among the peers");
+    }
+  }
+
+  private static void awaitMemberCount(MultiProcessCluster group, QuorateClient client, int count) {
+    Await.until(
+        () -> client.admin().voters(NodeId.of("n2")).join().size() == count,
+        () -> "the group does not have " + count + " members" + group.output());
+  }
+
   /** The configuration file keeps naming the backend that the group has left. */
   @ParameterizedTest
   @MethodSource("io.quorate.it.process.ReleasedJars#selected")

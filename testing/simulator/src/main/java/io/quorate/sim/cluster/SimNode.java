@@ -23,6 +23,7 @@ import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
+import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
@@ -383,6 +384,12 @@ public final class SimNode implements SimActorHost.HostMachine {
         world.after(chance.below(500_000), () -> other.loseConnection(machine));
       }
     }
+  }
+
+  /** Returns true if the running replica dials the peer whenever they are disconnected. */
+  public boolean dials(NodeId peer) {
+    SimTransport transport = backend.transport();
+    return transport != null && PeerConnections.of(transport).isMember(peer);
   }
 
   /** Breaks the connection to a peer, which may still be running. */

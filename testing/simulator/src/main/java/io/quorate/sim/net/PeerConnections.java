@@ -137,7 +137,8 @@ public final class PeerConnections {
     }
   }
 
-  private boolean isMember(NodeId peer) {
+  /** Returns true if the replica has asked for a connection to the peer. */
+  public boolean isMember(NodeId peer) {
     return members == null || members.contains(peer);
   }
 
