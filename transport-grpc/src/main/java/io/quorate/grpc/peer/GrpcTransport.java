@@ -5,6 +5,7 @@ package io.quorate.grpc.peer;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -16,6 +17,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,6 +51,7 @@ public final class GrpcTransport implements Transport {
   private final CongestionDetector congestion = EventLoops.get().congestion();
   private final CongestionDetector.Registration load = congestion.register();
   private final ServerServiceDefinition service;
+  private volatile List<NodeId> formerMembers = List.of();
 
   /**
    * Creates a transport with its own connections. It is inactive until {@link #start}.
@@ -108,12 +111,22 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public void members(List<Member> members) {
-    peers.updateMembers(members);
+    members(members, List.of());
+  }
+
+  @Override
+  public void members(List<Member> members, List<NodeId> former) {
+    formerMembers = List.copyOf(former);
+    List<Member> dialed = new ArrayList<>(members);
+    former.forEach(node -> dialed.add(new Member(node, Part.VOTER, "")));
+    peers.updateMembers(dialed);
   }
 
   /** Returns the current addresses of all members, including this replica. */
   public SortedMap<NodeId, Endpoint> addresses() {
-    return peers.addresses();
+    SortedMap<NodeId, Endpoint> current = new TreeMap<>(peers.addresses());
+    formerMembers.forEach(current::remove);
+    return current;
   }
 
   @Override
@@ -173,7 +186,7 @@ public final class GrpcTransport implements Transport {
         .links()
         .forEach((node, link) -> {
           ConnectionFailureReason problem = link.problem();
-          if (problem != null) {
+          if (problem != null && !formerMembers.contains(node)) {
             problems.put(node, problem);
           }
         });

@@ -188,7 +188,7 @@ public final class MemberRegistry {
 
   /**
    * Requests a refresh of the member list if its fingerprint differs from the leader's. A
-   * fingerprint of 0 means that the leader runs an older release.
+   * fingerprint of 0 means that the leader has no member list, usually because of its release.
    */
   public void onLeaderFingerprint(long fingerprint, Now now, Effects out) {
     if (fingerprint == 0) {

@@ -125,7 +125,9 @@ record AdmissionPolicy(
         stored.memberState().isConfirmed()
             && ours.receiver().equals(PeerRecord.NONE)
             && !stored.memberState().committed().isVoter(peer);
-    return new HistoryCheck(self, stored, ours, peer, theirs, dialed && !neverJoined);
+    // The address of an S3 member that has left is still dialed, but it may have been reused.
+    boolean left = ours.usesObjectStore() && !latest.members().isEmpty() && !latest.has(peer);
+    return new HistoryCheck(self, stored, ours, peer, theirs, dialed && !neverJoined && !left);
   }
 
   private Verdict checkDirectories() {

@@ -8,7 +8,6 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
@@ -161,7 +160,11 @@ public final class MembershipTracker {
       return; // A joining replica has no configuration yet, so keep its existing connections.
     }
     dialed = wantedMembers().stream().filter(member -> !skipped.test(member.node())).toList();
-    transport.members(dialed);
+    List<NodeId> former =
+        members.mayHaveUnregisteredPeers()
+            ? configured.stream().filter(node -> !inForce.has(node) && !skipped.test(node)).toList()
+            : List.of();
+    transport.members(dialed, former);
   }
 
   private List<Member> wantedMembers() {
@@ -171,9 +174,6 @@ public final class MembershipTracker {
       if (upToDate.isEmpty() || !wanted.containsKey(member.node())) {
         wanted.put(member.node(), member);
       }
-    }
-    if (members.mayHaveUnregisteredPeers()) {
-      configured.forEach(node -> wanted.putIfAbsent(node, new Member(node, Part.VOTER, "")));
     }
     return wanted.values().stream()
         .map(member -> isFromBeforeMove(member) ? member.at("") : members.withUsableAddress(member))

@@ -198,6 +198,12 @@ final class OperatorMutantsTest implements MutantSuite {
             "followerThatNeverMetAnAddedMemberLeavesItsAdmissionToTheLeader",
             "the follower's objection"),
         MutantCase.story(
+            SourceMutant.named("trust the address of an S3 member that has left")
+                .replace(ADMISSION, "!neverJoined && !left", "!neverJoined"),
+            WrongHolderTest.class,
+            "restoredCopyAtTheAddressOfAFormerS3MemberStopsNoReplica",
+            "the exclusion by a former member"),
+        MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
                     "io.quorate.core.group.peers.PeerState",

@@ -664,6 +664,27 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void restoredCopyAtTheAddressOfAFormerS3MemberStopsNoReplica() {
+    NodeId self = NodeId.of("n1");
+    NodeId former = NodeId.of("n3");
+    GroupHistory original = GroupHistory.of(new GroupIdentity(1));
+    Membership replica = Membership.registered(self, 1);
+    replica.storeHistory(original);
+    Membership copy = Membership.registered(former, 2);
+    copy.storeHistory(original.child(new GroupIdentity(2)));
+    replica.recordStartup(() -> status(self, 0));
+    copy.recordStartup(() -> status(former, 0));
+
+    replica.setLatestConfiguration(Configuration.ofVoters(List.of(self)));
+    assertThat(replica.admit(former, copy.handshake(self), true, true)).isNotNull();
+    assertThat(replica.exclusion()).as("the exclusion by a former member").isNull();
+
+    replica.setLatestConfiguration(Configuration.ofVoters(List.of(self, former)));
+    assertThat(replica.admit(former, copy.handshake(self), true, true)).isNotNull();
+    assertThat(replica.exclusion()).isNotNull();
+  }
+
+  @Test
   void initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm() {
     inventory.backend = fleet.backends().newDefaultSpec("vsr");
     inventory.beginHistory();

@@ -5,6 +5,7 @@ package io.quorate.sim.net;
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
@@ -17,6 +18,7 @@ import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -151,6 +153,14 @@ public final class SimTransport implements Transport {
     if (knownPeers != null) {
       knowsOnly(members.stream().map(Member::node).toList());
     }
+  }
+
+  @Override
+  public void members(List<Member> members, List<NodeId> former) {
+    List<Member> dialed = new ArrayList<>(members);
+    former.forEach(node -> dialed.add(new Member(node, Part.VOTER, "")));
+    dialed.sort(Comparator.comparing(Member::node));
+    members(dialed);
   }
 
   /** Hands an arriving frame to the replica. */
