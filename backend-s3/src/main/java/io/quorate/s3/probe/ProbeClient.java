@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -312,6 +313,24 @@ final class ProbeClient {
       requireDefinite(result);
     }
     return results;
+  }
+
+  /**
+   * Writes the keys like {@link #sendOnce(List)}, but tolerates one unknown outcome. Returns the
+   * other keys. A check with many writes would otherwise rarely end on a store that has errors.
+   */
+  List<String> writeMost(List<String> keys, Function<String, ObjectRequest> write)
+      throws InconclusiveException {
+    List<ObjectResult> results = attemptAll(keys.stream().map(write).toList());
+    List<String> usable = new ArrayList<>(keys);
+    for (int i = 0; i < keys.size(); i++) {
+      if (results.get(i) instanceof ObjectResult.Unclear && usable.size() == keys.size()) {
+        usable.remove(i);
+      } else {
+        requireDefinite(results.get(i));
+      }
+    }
+    return usable;
   }
 
   private static void requireDefinite(ObjectResult result) throws InconclusiveException {

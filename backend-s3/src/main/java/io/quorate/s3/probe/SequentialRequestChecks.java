@@ -44,39 +44,35 @@ final class SequentialRequestChecks {
    * limit the write rate per key.
    */
   String checkReadAfterWrite() throws CheckFailedException, InconclusiveException {
+    List<String> keys =
+        IntStream.range(0, KEY_COUNT).mapToObj(index -> client.key("read-" + index)).toList();
     // Read the keys before they exist, to detect negative caching.
-    for (ObjectResult result : client.getAll(readKeys())) {
+    for (ObjectResult result : client.getAll(keys)) {
       require(
           result instanceof Absent,
           "the store returned an object for a key that was never written");
     }
-    writeAndRead("first", "after its first write");
-    writeAndRead("second, which is longer", "after it was overwritten");
-    client.sendOnce(requestPerKey(index -> new Delete(readKey(index))));
-    for (ObjectResult result : client.getAll(readKeys())) {
+    keys = writeAndRead(keys, "first", "after its first write");
+    keys = writeAndRead(keys, "second, which is longer", "after it was overwritten");
+    keys = client.writeMost(keys, Delete::new);
+    for (ObjectResult result : client.getAll(keys)) {
       require(
           result instanceof Absent,
           "expected 404 when reading a deleted object, but got: " + ProbeClient.describe(result));
     }
-    return "%s keys written, overwritten and deleted".formatted(KEY_COUNT);
+    return "%s keys written, overwritten and deleted".formatted(keys.size());
   }
 
-  private void writeAndRead(String text, String when)
+  /** Returns the keys that can still be used. */
+  private List<String> writeAndRead(List<String> keys, String text, String when)
       throws CheckFailedException, InconclusiveException {
-    client.sendOnce(
-        requestPerKey(index -> new Put(readKey(index), ProbeClient.bytes(text + index))));
-    List<Found> objects = client.readAll(readKeys());
-    for (int index = 0; index < KEY_COUNT; index++) {
-      requireBytes(objects.get(index), ProbeClient.bytes(text + index), when);
+    List<String> written =
+        client.writeMost(keys, key -> new Put(key, ProbeClient.bytes(text + key)));
+    List<Found> objects = client.readAll(written);
+    for (int index = 0; index < written.size(); index++) {
+      requireBytes(objects.get(index), ProbeClient.bytes(text + written.get(index)), when);
     }
-  }
-
-  private List<String> readKeys() {
-    return IntStream.range(0, KEY_COUNT).mapToObj(this::readKey).toList();
-  }
-
-  private String readKey(int index) {
-    return client.key("read-" + index);
+    return written;
   }
 
   private static List<ObjectRequest> requestPerKey(IntFunction<ObjectRequest> request) {

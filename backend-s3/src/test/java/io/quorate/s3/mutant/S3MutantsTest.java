@@ -302,6 +302,13 @@ final class S3MutantsTest implements MutantSuite {
         new MutantCase(
             S3Mutants.listsPartialName(), new Worlds(RandomSimulation.class, 1, 20), "final slash"),
         story(
+            SourceMutant.named("restart a store check after one failed write")
+                .replace(
+                    "io.quorate.s3.probe.ProbeClient", "usable.size() == keys.size()", "false"),
+            StoreProbeTest.class,
+            "oneFailedWriteDoesNotRestartTheLongestCheck",
+            "inconclusive runs"),
+        story(
             SourceMutant.named("stop dialing a configured member that has left")
                 .replace(
                     "io.quorate.core.runtime.shared.MembershipTracker",

@@ -3,6 +3,7 @@
 package io.quorate.s3.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
@@ -141,6 +142,20 @@ public final class StoreProbeTest {
     assertThat(report.rejectionReason("orders")).isEmpty();
     assertThat(report.undeletedKeys()).isEmpty();
     assertThat(store.keys()).isEmpty();
+  }
+
+  /** The errors are periodic, so they hit other requests in each run. */
+  @Test
+  public void oneFailedWriteDoesNotRestartTheLongestCheck() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.SOME_ANSWERS_ARE_UNCLEAR);
+    int inconclusive = 0;
+    for (int run = 0; run < 100; run++) {
+      var client = new ProbeClient(store, run + "/", SHORT, System::nanoTime);
+      Throwable failure = catchThrowable(new SequentialRequestChecks(client)::checkReadAfterWrite);
+      assertThat(failure instanceof ProbeClient.CheckFailedException).as("a violation").isFalse();
+      inconclusive += failure == null ? 0 : 1;
+    }
+    assertThat(inconclusive).as("inconclusive runs").isLessThan(25);
   }
 
   @Test
