@@ -91,7 +91,7 @@ public final class SimCommand extends Subcommand {
       defaultValue = "raft",
       description =
           "The backend to simulate, or 'all' to run every backend with the same workload"
-              + " and faults; default ${DEFAULT-VALUE}.")
+              + " and faults, except that only built-in backends switch; default ${DEFAULT-VALUE}.")
   private String backend;
 
   @Option(

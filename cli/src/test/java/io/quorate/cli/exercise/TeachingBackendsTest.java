@@ -70,7 +70,7 @@ final class TeachingBackendsTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   @Tag("full")
   void theWorksheetHasTheRightAnswer(int number) throws Exception {
-    MatchResult command = find("--seed 1\\.\\.(\\d+) --time (\\d+)s");
+    MatchResult command = find("--seed (\\d+)\\.\\.(\\d+) --time (\\d+)s");
     MatchResult change = find("(?m)^\\| " + number + " \\| `(\\w+)` \\| `(.+)` \\| `(.+)` \\|$");
     String file = change.group(1) + ".java";
     String outcome = "No problem";
@@ -78,8 +78,9 @@ final class TeachingBackendsTest {
         Figure2Test.compileMutant(sources(), file, change.group(2), change.group(3), directory)) {
       Simulation simulation =
           simulationOf(classes, change.group(1))
-              .time(Duration.ofSeconds(Long.parseLong(command.group(2))));
-      for (int seed = 1; seed <= Integer.parseInt(command.group(1)); seed++) {
+              .time(Duration.ofSeconds(Long.parseLong(command.group(3))));
+      int lastSeed = Integer.parseInt(command.group(2));
+      for (int seed = Integer.parseInt(command.group(1)); seed <= lastSeed; seed++) {
         SimResult result = simulation.seed(seed).run();
         if (result.failure() != null) {
           boolean stuck = Property.violatedIn(result.trace()) == Property.LIVENESS;
