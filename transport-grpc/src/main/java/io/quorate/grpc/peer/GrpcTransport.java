@@ -124,7 +124,7 @@ public final class GrpcTransport implements Transport {
 
   /** Returns the current addresses of all members, including this replica. */
   public SortedMap<NodeId, Endpoint> addresses() {
-    SortedMap<NodeId, Endpoint> current = new TreeMap<>(peers.addresses());
+    var current = new TreeMap<>(peers.addresses());
     formerMembers.forEach(current::remove);
     return current;
   }
