@@ -46,6 +46,15 @@ final class RaftMutantsTest implements MutantSuite {
             "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(
+            SourceMutant.named("finish the transfer of an outdated snapshot")
+                .replace(
+                    "io.quorate.raft.protocol.replication.Replicator",
+                    "sending.slot() < log.base().slot()",
+                    "false"),
+            SnapshotTest.class,
+            "replacesTransferOfOutdatedSnapshot",
+            "chunks read after the compaction"),
+        story(
             MembershipMutants.snapshotMembersIgnored(),
             RepairTest.class,
             "snapshotRestoresCorruptConfiguration",

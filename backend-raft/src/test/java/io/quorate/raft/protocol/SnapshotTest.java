@@ -288,14 +288,8 @@ public class SnapshotTest {
     assertThat(leader.status().self()).isEqualTo(N1);
   }
 
-  /**
-   * If the leader compacts its log again while a follower is unresponsive, the follower receives
-   * the newer snapshot after the first one.
-   */
-  @Test
-  void compactionDuringTransferTriggersSecondSnapshot() {
-    SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    RaftFixture leader = leaderSendingSnapshot(ref);
+  /** Takes a snapshot at slot 5 while n3 is unresponsive, and compacts the log up to it. */
+  private static SnapshotRef compactPastTransfer(RaftFixture leader) {
     leader.propose("x").persist().acknowledge(N2, 5).advanceClock(1000).step(new Event.Applied(5));
     SnapshotRef newer =
         new SnapshotRef(
@@ -310,10 +304,31 @@ public class SnapshotTest {
             new byte[32]);
     leader.step(new Event.SnapshotSaved(newer)).clearOutputs();
     assertThat(leader.status().firstSlot()).isEqualTo(6);
+    return newer;
+  }
+
+  /** A follower that has already installed the outdated snapshot receives the newer one. */
+  @Test
+  void compactionDuringTransferTriggersSecondSnapshot() {
+    RaftFixture leader = leaderSendingSnapshot(snapshotOf(4, 1, 1, 1));
+    SnapshotRef newer = compactPastTransfer(leader);
     leader.acknowledge(N3, 3);
     assertThat(leader.out().chunkReads.get(0).snapshot()).isEqualTo(newer);
     leader.acknowledge(N3, 5);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("replicate");
+  }
+
+  /** A follower that was down for two snapshots receives only the second one. */
+  @Test
+  public void replacesTransferOfOutdatedSnapshot() {
+    SnapshotRef ref = snapshotOf(10, 1, 1, 1);
+    RaftFixture leader = leaderSendingSnapshot(ref);
+    leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
+    SnapshotRef newer = compactPastTransfer(leader);
+    leader.acknowledge(N2, 5).tick().tick();
+    assertThat(leader.out().chunkReads)
+        .as("chunks read after the compaction")
+        .containsExactly(new RecordingProtocolOutput.ChunkRead(N3, newer, 0, 4));
   }
 
   /**

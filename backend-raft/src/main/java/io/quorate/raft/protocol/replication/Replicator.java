@@ -166,7 +166,11 @@ public final class Replicator {
     for (int i = 0; i < followers.all().size(); i++) {
       Progress follower = followers.all().get(i);
       boolean compacted = follower.next() - 1 < log.base().slot();
-      if (follower.mode() != Progress.Mode.SNAPSHOT && compacted && !followers.isPaused(follower)) {
+      // The log is compacted past a transfer only while the follower is unresponsive. Finishing
+      // that transfer would be wasted, because the follower needs the newer snapshot anyway.
+      SnapshotRef sending = follower.snapshot();
+      boolean start = sending == null ? compacted : sending.slot() < log.base().slot();
+      if (start && !followers.isPaused(follower)) {
         startSnapshot(follower, now, out);
       }
       // If the follower needs a snapshot, use prevSlot 0 so that the heartbeat passes its log
