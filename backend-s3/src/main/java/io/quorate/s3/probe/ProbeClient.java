@@ -321,10 +321,15 @@ final class ProbeClient {
    */
   List<String> writeMost(List<String> keys, Function<String, ObjectRequest> write)
       throws InconclusiveException {
+    long deadlineNanos = nanoClock.getAsLong() + timeoutNanos;
     List<ObjectResult> results = attemptAll(keys.stream().map(write).toList());
+    // Waiting for a timeout gives a lagging store time to catch up, so it is never tolerated.
+    boolean inTime = nanoClock.getAsLong() - deadlineNanos < 0;
     List<String> usable = new ArrayList<>(keys);
     for (int i = 0; i < keys.size(); i++) {
-      if (results.get(i) instanceof ObjectResult.Unclear && usable.size() == keys.size()) {
+      if (results.get(i) instanceof ObjectResult.Unclear
+          && inTime
+          && usable.size() == keys.size()) {
         usable.remove(i);
       } else {
         requireDefinite(results.get(i));

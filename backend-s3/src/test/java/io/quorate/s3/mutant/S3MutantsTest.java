@@ -309,6 +309,12 @@ final class S3MutantsTest implements MutantSuite {
             "oneFailedWriteDoesNotRestartTheLongestCheck",
             "inconclusive runs"),
         story(
+            SourceMutant.named("continue a store check after a write has timed out")
+                .replace("io.quorate.s3.probe.ProbeClient", "&& inTime", ""),
+            StoreProbeTest.class,
+            "timedOutWriteRestartsTheLongestCheck",
+            "the result after a timeout"),
+        story(
             SourceMutant.named("stop dialing a configured member that has left")
                 .replace(
                     "io.quorate.core.runtime.shared.MembershipTracker",

@@ -158,6 +158,31 @@ public final class StoreProbeTest {
     assertThat(inconclusive).as("inconclusive runs").isLessThan(25);
   }
 
+  /** The other keys would be read so late that a lagging store could pass. */
+  @Test
+  public void timedOutWriteRestartsTheLongestCheck() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+    AtomicLong clock = new AtomicLong();
+    ObjectStore hangsOnce =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            if (request.mutates() && clock.compareAndSet(0, timeoutNanos)) {
+              listener.onDone(new ObjectResult.Unclear("timed out"));
+            } else {
+              store.submit(request, timeoutNanos, listener);
+            }
+          }
+
+          @Override
+          public void close() {}
+        };
+    var client = new ProbeClient(hangsOnce, "probe/", SHORT, clock::get);
+    assertThat(catchThrowable(new SequentialRequestChecks(client)::checkReadAfterWrite))
+        .as("the result after a timeout")
+        .isInstanceOf(ProbeClient.InconclusiveException.class);
+  }
+
   @Test
   void toleratesPerKeyRateLimit() {
     FaultyObjectStore store = new FaultyObjectStore(Defect.PER_KEY_RATE_LIMIT);
