@@ -166,8 +166,8 @@ public final class Replicator {
     for (int i = 0; i < followers.all().size(); i++) {
       Progress follower = followers.all().get(i);
       boolean compacted = follower.next() - 1 < log.base().slot();
-      // The log is compacted past a transfer only while the follower is unresponsive. Finishing
-      // that transfer would be wasted, because the follower needs the newer snapshot anyway.
+      // If the log was compacted past a transfer, for example while the follower was down, the
+      // follower needs the newer snapshot anyway, so the transfer is replaced.
       SnapshotRef sending = follower.snapshot();
       boolean start = sending == null ? compacted : sending.slot() < log.base().slot();
       if (start && !followers.isPaused(follower)) {
