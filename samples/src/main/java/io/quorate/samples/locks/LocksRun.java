@@ -58,7 +58,6 @@ public final class LocksRun {
     long early = Long.parseLong(first.line());
     first.pause();
     run.say("%s acquired the lock with token %s and was paused".formatted(first.name(), early));
-    first.tell("late " + text); // The process reads this line when it resumes.
     if (run.options().chaos()) {
       run.say("killed the leader, " + replicas.killLeader());
       replicas.startMissing();
@@ -70,6 +69,8 @@ public final class LocksRun {
     run.say(
         "%s acquired the lock with token %s; write result: %s"
             .formatted(second.name(), late, answer));
+    // SIGSTOP is asynchronous, so a line sent right after the pause could still be written.
+    first.tell("late " + text);
     first.resume();
     String lateAnswer = first.line();
     run.say("%s resumed; write result: %s".formatted(first.name(), lateAnswer));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.process.ChildClassPath;
 import io.quorate.sim.local.TestProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,21 @@ class SampleRunsTest {
     run(sample, "--backend", backend, "--chaos");
   }
 
+  /** On a busy machine, a process can still run after {@code kill -STOP} has returned. */
+  @Test
+  void locksSamplePassesIfPauseIsLate() throws Exception {
+    Path kill = Files.createDirectory(tempDir.resolve("bin")).resolve("kill");
+    Files.writeString(
+        kill,
+        """
+        #!/bin/sh
+        if [ "$1" = -STOP ]; then (sleep 1; kill "$@") & else kill "$@"; fi
+        """);
+    assertThat(kill.toFile().setExecutable(true)).isTrue();
+
+    run("locks", "--backend", "raft", "--seconds", "1");
+  }
+
   private void run(String sample, String... options) throws IOException {
     Matcher main = MAIN.matcher(Files.readString(SAMPLES.resolve(sample).resolve("run.sh")));
     assertThat(main.find()).isTrue();
@@ -66,6 +83,7 @@ class SampleRunsTest {
             .jvmOptions("-Djava.io.tmpdir=" + temporary)
             .arguments(SAMPLES.resolve(sample).toString())
             .arguments(options)
+            .set("PATH", tempDir.resolve("bin") + File.pathSeparator + System.getenv("PATH"))
             .set("CLASSPATH", ChildClassPath.classPath())
             .set("JDK_JAVA_OPTIONS", "-Xlog:disable " + String.join(" ", ChildClassPath.options()))
             .mergeOutput()
