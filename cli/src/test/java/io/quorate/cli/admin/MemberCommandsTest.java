@@ -245,6 +245,27 @@ class MemberCommandsTest {
     }
   }
 
+  /** The commands use the reported last slot to tell whether their view of the members is stale. */
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void reportIncludesEachCommittedChange(String backend) {
+    NodeId leader = NodeId.of("n1");
+    try (LocalCluster group =
+            new LocalCluster(tempDir, backend, 1, EchoStateMachine::new).startAll();
+        QuorateClient client = group.connect()) {
+      Await.value(client.log().submitIdempotent(new byte[1]));
+      long previous = 0;
+      for (int i = 2; i <= 6; i++) {
+        Endpoint address = Endpoint.parse(FreePorts.address());
+        Await.value(client.admin().addLearner(leader, NodeId.of("n" + i), address));
+
+        long lastSlot = Await.value(client.report(leader, Await.TIMEOUT)).protocol().lastSlot();
+        assertThat(lastSlot).isGreaterThan(previous);
+        previous = lastSlot;
+      }
+    }
+  }
+
   /**
    * Regression test: two conflicting Raft groups with the same name could each elect a leader and
    * acknowledge writes.

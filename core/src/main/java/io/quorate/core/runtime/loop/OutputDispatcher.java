@@ -48,7 +48,7 @@ public final class OutputDispatcher implements Effects {
 
   private boolean written;
   private boolean read;
-  private boolean roleChanged;
+  private boolean statusChanged;
   private @Nullable NodeId expected;
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
   private volatile long lostEpoch = -1;
@@ -99,9 +99,10 @@ public final class OutputDispatcher implements Effects {
     return expected;
   }
 
-  boolean takeRoleChanged() {
-    boolean changed = roleChanged;
-    roleChanged = false;
+  /** Returns true if the role or the members have changed since the last call. */
+  boolean takeStatusChanged() {
+    boolean changed = statusChanged;
+    statusChanged = false;
     return changed;
   }
 
@@ -195,7 +196,7 @@ public final class OutputDispatcher implements Effects {
     commits.resetDuplicateDetection();
     role = change;
     expected = null;
-    roleChanged = true;
+    statusChanged = true;
     observer.onRole(change);
     onRole.run();
     if (deposed) {
@@ -234,6 +235,8 @@ public final class OutputDispatcher implements Effects {
   @Override
   public void members(Configuration inForce) {
     group.setLatestConfiguration(inForce);
+    // Admin commands use the reported last slot to tell whether their view of the members is stale.
+    statusChanged = true;
   }
 
   /**

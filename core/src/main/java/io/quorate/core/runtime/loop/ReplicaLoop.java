@@ -110,7 +110,8 @@ public final class ReplicaLoop implements Actor {
   }
 
   /**
-   * Returns the protocol's status, which is refreshed every 20 ms and on role changes. Thread-safe.
+   * Returns the protocol's status, which is refreshed every 20 ms and when the role or the members
+   * change. Thread-safe.
    */
   public ReplicaStatus status() {
     return status;
@@ -192,7 +193,7 @@ public final class ReplicaLoop implements Actor {
       appliedSeen = applied;
       core.step(new Event.Applied(applied), now, out);
     }
-    calls.stepAdmin(core, now, out);
+    boolean administered = calls.stepAdmin(core, now, out);
     long due = maintenance.supervise(core, now, out);
     boolean held = electionBuffer.shouldBuffer(out.role(), now.monotonicNanos());
     more |= calls.stepReads(held, core, now, out);
@@ -225,7 +226,11 @@ public final class ReplicaLoop implements Actor {
         backlogged || core.isAsleep() || commits.hasUnqueuedCommits() || needsIdentity;
     queue.setWakeOnApply(wantsApplied);
     boolean changedAsleep = core.takeStatusChanged();
-    if (out.takeRoleChanged() || changedAsleep || now.monotonicNanos() >= statusDueNanos) {
+    // VSR announces new members only when it answers the request, which is too late for its sender.
+    if (out.takeStatusChanged()
+        || administered
+        || changedAsleep
+        || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
       aheadSeenNanos = aheadNanos;
       statusDueNanos = now.monotonicNanos() + STATUS_EVERY_NANOS;
