@@ -39,7 +39,8 @@ final class MembershipChangeRunner {
   private final PrintWriter err;
   private boolean indeterminate;
   private @Nullable String rejection;
-  private long lastSlotAtFirstRejection;
+  private int rejections;
+  private long lastSlotAfterFirstRejection;
 
   MembershipChangeRunner(
       QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
@@ -120,7 +121,8 @@ final class MembershipChangeRunner {
             submitted
                 ? describeProgress(view)
                 : view.leader() + " (leader) has not accepted the request yet";
-        if (!now.equals(state)) {
+        // The first rejection is always retried, so it is not worth a message.
+        if (!now.equals(state) && (submitted || rejections != 1)) {
           state = now;
           lastProgressNanos = System.nanoTime();
           if (!json) {
@@ -185,12 +187,13 @@ final class MembershipChangeRunner {
         return true;
       }
       // The view has only the changes that the leader has applied, but the leader compares it with
-      // its log. A rejection is therefore final only if the leader had applied that log.
-      if (rejection == null) {
-        lastSlotAtFirstRejection = view.report().protocol().lastSlot();
-      }
+      // its log. A rejection is therefore final only if the leader had applied that log. Only a
+      // report from after the first rejection is sure to show where that log ended.
       rejection = String.valueOf(cause.getMessage());
-      if (view.report().appliedSlot() < lastSlotAtFirstRejection) {
+      if (++rejections == 2) {
+        lastSlotAfterFirstRejection = view.report().protocol().lastSlot();
+      }
+      if (rejections == 1 || view.report().appliedSlot() < lastSlotAfterFirstRejection) {
         return false;
       }
       throw CommandException.failed(rejection);

@@ -97,7 +97,9 @@ class MemberCommandsTest {
               "membership last changed at log entry",
               "the group cannot currently tolerate the failure of a voter")
           .doesNotContain("n1 ");
-      assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
+      assertThat(admin(group, "add", "n2=127.0.0.1:1").err())
+          .contains("n2 is already a member")
+          .hasLineCount(1);
 
       // The configuration file does not list n4, so it cannot start without its address.
       group.killAll();
@@ -245,7 +247,7 @@ class MemberCommandsTest {
     }
   }
 
-  /** The commands use the reported last slot to tell whether their view of the members is stale. */
+  /** The commands detect a stale view of the members by the reported last slot. */
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void reportIncludesEachCommittedChange(String backend) {
@@ -254,14 +256,16 @@ class MemberCommandsTest {
             new LocalCluster(tempDir, backend, 1, EchoStateMachine::new).startAll();
         QuorateClient client = group.connect()) {
       Await.value(client.log().submitIdempotent(new byte[1]));
-      long previous = 0;
       for (int i = 2; i <= 6; i++) {
-        Endpoint address = Endpoint.parse(FreePorts.address());
-        Await.value(client.admin().addLearner(leader, NodeId.of("n" + i), address));
+        NodeId learner = NodeId.of("n" + i);
+        Await.value(
+            client.admin().addLearner(leader, learner, Endpoint.parse(FreePorts.address())));
 
         long lastSlot = Await.value(client.report(leader, Await.TIMEOUT)).protocol().lastSlot();
-        assertThat(lastSlot).isGreaterThan(previous);
-        previous = lastSlot;
+        Await.until(
+            "the leader has applied the change",
+            () -> client.group(leader).join().configuration().has(learner));
+        assertThat(lastSlot).isGreaterThanOrEqualTo(Await.value(client.group(leader)).slot());
       }
     }
   }

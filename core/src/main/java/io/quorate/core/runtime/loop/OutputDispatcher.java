@@ -48,7 +48,7 @@ public final class OutputDispatcher implements Effects {
 
   private boolean written;
   private boolean read;
-  private boolean statusChanged;
+  private boolean roleChanged;
   private @Nullable NodeId expected;
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
   private volatile long lostEpoch = -1;
@@ -99,10 +99,9 @@ public final class OutputDispatcher implements Effects {
     return expected;
   }
 
-  /** Returns true if the role or the members have changed since the last call. */
-  boolean takeStatusChanged() {
-    boolean changed = statusChanged;
-    statusChanged = false;
+  boolean takeRoleChanged() {
+    boolean changed = roleChanged;
+    roleChanged = false;
     return changed;
   }
 
@@ -196,7 +195,7 @@ public final class OutputDispatcher implements Effects {
     commits.resetDuplicateDetection();
     role = change;
     expected = null;
-    statusChanged = true;
+    roleChanged = true;
     observer.onRole(change);
     onRole.run();
     if (deposed) {
@@ -235,8 +234,6 @@ public final class OutputDispatcher implements Effects {
   @Override
   public void members(Configuration inForce) {
     group.setLatestConfiguration(inForce);
-    // Admin commands use the reported last slot to tell whether their view of the members is stale.
-    statusChanged = true;
   }
 
   /**

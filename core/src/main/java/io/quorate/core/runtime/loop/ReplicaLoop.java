@@ -110,8 +110,8 @@ public final class ReplicaLoop implements Actor {
   }
 
   /**
-   * Returns the protocol's status, which is refreshed every 20 ms and when the role or the members
-   * change. Thread-safe.
+   * Returns the protocol's status, which is refreshed every 20 ms, on role changes and after admin
+   * requests. Thread-safe.
    */
   public ReplicaStatus status() {
     return status;
@@ -226,8 +226,8 @@ public final class ReplicaLoop implements Actor {
         backlogged || core.isAsleep() || commits.hasUnqueuedCommits() || needsIdentity;
     queue.setWakeOnApply(wantsApplied);
     boolean changedAsleep = core.takeStatusChanged();
-    // VSR announces new members only when it answers the request, which is too late for its sender.
-    if (out.takeStatusChanged()
+    // The sender of a rejected admin request needs the last slot of the log that rejected it.
+    if (out.takeRoleChanged()
         || administered
         || changedAsleep
         || now.monotonicNanos() >= statusDueNanos) {
