@@ -20,6 +20,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.group.Part;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -39,8 +40,7 @@ final class MembershipChangeRunner {
   private final PrintWriter err;
   private boolean indeterminate;
   private @Nullable String rejection;
-  private int rejections;
-  private long lastSlotAfterFirstRejection;
+  private long lastSlotAtFirstRejection;
 
   MembershipChangeRunner(
       QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
@@ -121,8 +121,7 @@ final class MembershipChangeRunner {
             submitted
                 ? describeProgress(view)
                 : view.leader() + " (leader) has not accepted the request yet";
-        // The first rejection is always retried, so it is not worth a message.
-        if (!now.equals(state) && (submitted || rejections != 1)) {
+        if (!now.equals(state)) {
           state = now;
           lastProgressNanos = System.nanoTime();
           if (!json) {
@@ -187,13 +186,15 @@ final class MembershipChangeRunner {
         return true;
       }
       // The view has only the changes that the leader has applied, but the leader compares it with
-      // its log. A rejection is therefore final only if the leader had applied that log. Only a
-      // report from after the first rejection is sure to show where that log ended.
-      rejection = String.valueOf(cause.getMessage());
-      if (++rejections == 2) {
-        lastSlotAfterFirstRejection = view.report().protocol().lastSlot();
+      // its log. A rejection is therefore final only if the leader had applied that log.
+      if (rejection == null) {
+        // The report in the view can be older than that log.
+        ReplicaReport report =
+            client.report(view.leader(), timeout).exceptionally(failure -> view.report()).join();
+        lastSlotAtFirstRejection = report.protocol().lastSlot();
       }
-      if (rejections == 1 || view.report().appliedSlot() < lastSlotAfterFirstRejection) {
+      rejection = String.valueOf(cause.getMessage());
+      if (view.report().appliedSlot() < lastSlotAtFirstRejection) {
         return false;
       }
       throw CommandException.failed(rejection);

@@ -97,9 +97,7 @@ class MemberCommandsTest {
               "membership last changed at log entry",
               "the group cannot currently tolerate the failure of a voter")
           .doesNotContain("n1 ");
-      assertThat(admin(group, "add", "n2=127.0.0.1:1").err())
-          .contains("n2 is already a member")
-          .hasLineCount(1);
+      assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
 
       // The configuration file does not list n4, so it cannot start without its address.
       group.killAll();
@@ -250,7 +248,7 @@ class MemberCommandsTest {
   /** The commands detect a stale view of the members by the reported last slot. */
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void reportIncludesEachCommittedChange(String backend) {
+  void reportAfterRejectionIncludesThePreviousChange(String backend) {
     NodeId leader = NodeId.of("n1");
     try (LocalCluster group =
             new LocalCluster(tempDir, backend, 1, EchoStateMachine::new).startAll();
@@ -260,6 +258,8 @@ class MemberCommandsTest {
         NodeId learner = NodeId.of("n" + i);
         Await.value(
             client.admin().addLearner(leader, learner, Endpoint.parse(FreePorts.address())));
+        assertThatThrownBy(() -> client.admin().remove(leader, NodeId.of("unknown")).join())
+            .hasMessageContaining("unknown");
 
         long lastSlot = Await.value(client.report(leader, Await.TIMEOUT)).protocol().lastSlot();
         Await.until(

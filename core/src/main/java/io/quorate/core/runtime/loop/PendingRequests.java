@@ -70,13 +70,15 @@ public final class PendingRequests {
     return new Event.Admin(id, call.command());
   }
 
-  /** Submits the queued admin requests to the protocol. Returns true if there were any. */
-  boolean stepAdmin(ReplicaCore core, Now now, Effects out) {
+  boolean hasAdminCalls() {
+    return adminsGathered > 0;
+  }
+
+  void stepAdmin(ReplicaCore core, Now now, Effects out) {
     for (int left = adminsGathered; left > 0; left--) {
       AdminCall call = requireNonNull(queue.adminCalls.poll());
       core.step(add(call), now, out);
     }
-    return adminsGathered > 0;
   }
 
   /**

@@ -110,7 +110,7 @@ public final class ReplicaLoop implements Actor {
   }
 
   /**
-   * Returns the protocol's status, which is refreshed every 20 ms, on role changes and after admin
+   * Returns the protocol's status, which is refreshed every 20 ms, on role changes and before admin
    * requests. Thread-safe.
    */
   public ReplicaStatus status() {
@@ -193,7 +193,11 @@ public final class ReplicaLoop implements Actor {
       appliedSeen = applied;
       core.step(new Event.Applied(applied), now, out);
     }
-    boolean administered = calls.stepAdmin(core, now, out);
+    if (calls.hasAdminCalls()) {
+      // The sender of a rejected request then asks for the last slot of the log that rejected it.
+      status = core.status();
+      calls.stepAdmin(core, now, out);
+    }
     long due = maintenance.supervise(core, now, out);
     boolean held = electionBuffer.shouldBuffer(out.role(), now.monotonicNanos());
     more |= calls.stepReads(held, core, now, out);
@@ -226,11 +230,7 @@ public final class ReplicaLoop implements Actor {
         backlogged || core.isAsleep() || commits.hasUnqueuedCommits() || needsIdentity;
     queue.setWakeOnApply(wantsApplied);
     boolean changedAsleep = core.takeStatusChanged();
-    // The sender of a rejected admin request needs the last slot of the log that rejected it.
-    if (out.takeRoleChanged()
-        || administered
-        || changedAsleep
-        || now.monotonicNanos() >= statusDueNanos) {
+    if (out.takeRoleChanged() || changedAsleep || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
       aheadSeenNanos = aheadNanos;
       statusDueNanos = now.monotonicNanos() + STATUS_EVERY_NANOS;
