@@ -190,7 +190,10 @@ final class MembershipChangeRunner {
       if (rejection == null) {
         // The report in the view can be older than that log.
         ReplicaReport report =
-            client.report(view.leader(), timeout).exceptionally(failure -> view.report()).join();
+            client
+                .report(view.leader(), GroupConnectionOptions.statusTimeout(timeout))
+                .exceptionally(failure -> view.report())
+                .join();
         lastSlotAtFirstRejection = report.protocol().lastSlot();
       }
       rejection = String.valueOf(cause.getMessage());

@@ -194,7 +194,7 @@ public final class ReplicaLoop implements Actor {
       core.step(new Event.Applied(applied), now, out);
     }
     if (calls.hasAdminCalls()) {
-      // The sender of a rejected request then asks for the last slot of the log that rejected it.
+      // A report that is fetched after a rejection must include the log that caused it.
       status = core.status();
       calls.stepAdmin(core, now, out);
     }
