@@ -40,7 +40,7 @@ final class MemberPoll implements Gateway.ReplySink {
     return unanswered;
   }
 
-  /** Returns the addresses in a new response. The log has none for most initial members. */
+  /** Returns the addresses in a new response. Those of most initial members are empty. */
   Map<NodeId, String> takeAddresses() {
     if (!unread) {
       return Map.of();
@@ -53,11 +53,7 @@ final class MemberPoll implements Gateway.ReplySink {
       return Map.of(); // One replica's malformed response must not stop the client.
     }
     Map<NodeId, String> addresses = new TreeMap<>();
-    for (Member member : members) {
-      if (!member.address().isEmpty()) {
-        addresses.put(member.node(), member.address());
-      }
-    }
+    members.forEach(member -> addresses.put(member.node(), member.address()));
     return addresses;
   }
 

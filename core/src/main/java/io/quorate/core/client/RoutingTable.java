@@ -75,7 +75,10 @@ final class RoutingTable {
     return connector.tryConnect(address, expected);
   }
 
-  /** Adds the unknown members, and keeps the addresses of the known ones as candidates. */
+  /**
+   * Adds the unknown members, and keeps the addresses of the known ones as candidates. A member
+   * with an empty address is added only if it still has a route.
+   */
   void addMembers(Map<NodeId, String> reported) {
     reported.forEach((node, address) -> {
       if (members.contains(node)) {
@@ -86,7 +89,7 @@ final class RoutingTable {
         add(known);
         return;
       }
-      Connection connection = tryConnect(address);
+      Connection connection = address.isEmpty() ? null : tryConnect(address);
       if (connection != null) {
         add(new MemberRoute(node, address, false, connection, wake));
       }
@@ -97,7 +100,7 @@ final class RoutingTable {
   void addCandidates(Map<NodeId, String> reported) {
     reported.forEach((node, address) -> {
       MemberRoute route = routes.get(node);
-      if (route != null) {
+      if (route != null && !address.isEmpty()) {
         route.addCandidate(address);
       }
     });

@@ -457,6 +457,21 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void memberWithoutALoggedAddressReturnsAtItsKnownOne() {
+    logged.remove(N3);
+    listeners.remove("c");
+    fail(N3);
+    assertThat(locator.nodes()).containsExactly(N1, N2);
+
+    logged.put(N3, "");
+    logged.put(NodeId.of("unknown"), "");
+    run(10_000);
+
+    assertThat(locator.addresses()).isEqualTo(CONFIGURED);
+    assertThat(asked).doesNotContain("");
+  }
+
+  @Test
   void closingEndsTheSearch() {
     listeners.remove("c");
     logged.put(N3, "x");

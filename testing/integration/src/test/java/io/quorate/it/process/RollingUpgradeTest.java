@@ -144,10 +144,15 @@ class RollingUpgradeTest {
       group.awaitCaughtUp(client);
       stop(group, node);
       awaitMemberCount(group, client, 2);
+      Await.untilAsserted(() -> {
+        client.findMembers(Await.TIMEOUT);
+        assertThat(client.members()).hasSize(2);
+      });
 
       String unused = group.startOnly(node, released).awaitLine(QuorateJvm.READY);
 
       awaitMemberCount(group, client, 3);
+      Await.until("the client knows the member again", () -> client.members().size() == 3);
       assertThat(group.output()).doesNotContain("is not among the peers");
     }
   }
