@@ -40,7 +40,7 @@ final class MemberPoll implements Gateway.ReplySink {
     return unanswered;
   }
 
-  /** Returns the addresses in a new response. Those of most initial members are empty. */
+  /** Returns the members in a new response, with an empty address if the replica reports none. */
   Map<NodeId, String> takeAddresses() {
     if (!unread) {
       return Map.of();
