@@ -249,6 +249,7 @@ final class ChromiumDriver implements AutoCloseable {
     if (!process.waitFor(20, TimeUnit.SECONDS)) {
       process.destroyForcibly();
     }
-    http.close();
+    // close() waits without a limit for the WebSocket, which can stay open after the browser exits.
+    http.shutdownNow();
   }
 }
