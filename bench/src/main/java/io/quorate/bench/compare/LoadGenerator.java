@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -351,7 +352,13 @@ final class LoadGenerator {
         byte[] request = startRequest();
         CompletableFuture<byte[]> response =
             read ? target.read(id, request) : target.write(id, request);
-        var unused = response.whenComplete((result, failure) -> onComplete(due, result, failure));
+        BiConsumer<byte[], @Nullable Throwable> next =
+            (result, failure) -> onComplete(due, result, failure);
+        // A complete response runs its callback on this stack, and a series of them overflows it.
+        var unused =
+            response.isDone()
+                ? response.whenCompleteAsync(next, Thread::startVirtualThread)
+                : response.whenComplete(next);
       } catch (RuntimeException e) {
         abort(e);
       }

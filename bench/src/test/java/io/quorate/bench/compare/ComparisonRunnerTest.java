@@ -157,6 +157,25 @@ final class ComparisonRunnerTest {
   }
 
   @Test
+  void responsesThatAreAlreadyCompleteDoNotOverflowTheStack() throws InterruptedException {
+    FakeGroup group = new FakeGroup(InjectedBug.NONE);
+    group.respondsAtOnce = true;
+    CompareOptions options =
+        OptionsBuilder.of("fake")
+            .timing(Duration.ZERO, Duration.ofMillis(200))
+            .clients(CLIENTS)
+            .keys(16)
+            .ratePerSecond(0)
+            .fault(CompareOptions.Fault.NONE)
+            .options();
+
+    List<RunResult> results =
+        new ComparisonRunner(options, new SilentProgress(), (name, unused) -> group).run();
+
+    assertThat(results).singleElement().matches(result -> result.verdict().passed());
+  }
+
+  @Test
   void warmUpContinuesWhileLongCompilationsEnd() throws InterruptedException {
     FakeGroup group = new FakeGroup(InjectedBug.NONE);
     AtomicInteger periods = new AtomicInteger();
@@ -353,6 +372,7 @@ final class ComparisonRunnerTest {
     private volatile boolean waiting;
     private volatile boolean leaderless;
     private long compileMillis;
+    private boolean respondsAtOnce;
 
     FakeGroup(InjectedBug bug) {
       this.bug = bug;
@@ -361,7 +381,8 @@ final class ComparisonRunnerTest {
     @Override
     public CompletableFuture<byte[]> write(int client, byte[] command) {
       callers.add(Thread.currentThread());
-      return CompletableFuture.supplyAsync(() -> applyCommand(command), thread);
+      var response = CompletableFuture.supplyAsync(() -> applyCommand(command), thread);
+      return respondsAtOnce ? CompletableFuture.completedFuture(response.join()) : response;
     }
 
     void awaitCommands(int count) {
