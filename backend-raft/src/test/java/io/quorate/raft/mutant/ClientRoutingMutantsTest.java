@@ -58,7 +58,8 @@ final class ClientRoutingMutantsTest implements MutantSuite {
         new MutantCase(
             SourceMutant.named("wait for the announcement of a moved leader")
                 .replace(CLIENT + "DiscoveryRound", "table.addCandidates(found.announced());", "")
-                .replace(CLIENT + "DiscoveryRound", "table.addMembers(found.announced());", ""),
+                .replace(
+                    CLIENT + "DiscoveryRound", "table.addMembers(announcedMembers(found));", ""),
             new Worlds(RandomMoves.class, 13, 150),
             "no recovery"));
   }

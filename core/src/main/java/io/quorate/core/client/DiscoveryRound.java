@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -274,15 +275,26 @@ final class DiscoveryRound {
     } else {
       table.addCandidates(found.members());
     }
-    if (!replacesMembers && found.members().containsKey(found.node())) {
-      // A member that is behind may be connected to a leader that it does not list yet.
-      table.addMembers(found.announced());
+    if (!replacesMembers) {
+      table.addMembers(announcedMembers(found));
     }
     table.addCandidates(found.announced());
     if (replacesMembers && first && !listed.isEmpty()) {
       table.routes().stream().filter(route -> !listed.contains(route.node)).forEach(table::remove);
       result.complete(null);
     }
+  }
+
+  /**
+   * A replica that is behind or was never added may be connected to members that it does not list.
+   * It counts as a member only if it lists itself.
+   */
+  private static Map<NodeId, String> announcedMembers(Identity found) {
+    Map<NodeId, String> members = new TreeMap<>(found.announced());
+    if (!found.members().containsKey(found.node())) {
+      members.remove(found.node());
+    }
+    return members;
   }
 
   private void search(MemberRoute route, List<Probe> asked, long nowNanos) {

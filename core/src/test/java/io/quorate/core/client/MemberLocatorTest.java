@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemberLocatorTest {
   private static final long MILLI = 1_000_000;
@@ -454,6 +455,23 @@ final class MemberLocatorTest {
     fail(N2);
 
     assertThat(locator.nodes()).containsExactly(N1, N2, N3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void findsTheGroupThroughAReplicaThatWasNeverAdded(boolean knowsHistory) {
+    run(3_000);
+    NodeId successor = NodeId.of("n4");
+    listeners.clear();
+    logged.keySet().retainAll(Set.of(N1));
+    announced.putAll(Map.of(N3, "c", successor, "x"));
+    listen("c", N3, knowsHistory ? OURS : GroupHistory.UNKNOWN);
+    listeners.put("x", new Identity(successor, OURS, Map.of(successor, "x"), Map.of()));
+
+    fail(N1);
+    fail(N1);
+
+    assertThat(locator.addresses()).containsEntry(successor, "x").doesNotContainKey(N3);
   }
 
   @Test
