@@ -2,6 +2,7 @@
 
 package io.quorate.raft.mutant;
 
+import io.quorate.raft.scenario.NonMemberScenariosTest;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that random moves detect clients that lose members whose addresses change. */
+/** Checks that the simulator detects clients that lose members or their addresses. */
 final class ClientRoutingMutantsTest implements MutantSuite {
   private static final String CLIENT = "io.quorate.core.client.";
 
@@ -61,6 +62,16 @@ final class ClientRoutingMutantsTest implements MutantSuite {
                 .replace(
                     CLIENT + "DiscoveryRound", "table.addMembers(announcedMembers(found));", ""),
             new Worlds(RandomMoves.class, 13, 150),
-            "no recovery"));
+            "no recovery"),
+        MutantCase.story(
+            SourceMutant.named("ignore the peers of a replica that does not list itself")
+                .replace(
+                    CLIENT + "DiscoveryRound",
+                    "table.addMembers(announcedMembers(found));",
+                    "if (found.members().containsKey(found.node())) {"
+                        + " table.addMembers(found.announced()); }"),
+            NonMemberScenariosTest.class,
+            "clientFollowsThePeersOfANonMember",
+            "the client reaches the leader"));
   }
 }
