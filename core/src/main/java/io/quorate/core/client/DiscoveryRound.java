@@ -182,8 +182,9 @@ final class DiscoveryRound {
   private List<Response> votes() {
     List<Response> votes = new ArrayList<>();
     for (MemberRoute route : probes.keySet()) {
-      Identity found = best(route).identity;
-      if (found != null) {
+      Probe best = best(route);
+      Identity found = best.identity;
+      if (found != null && (!route.isOnlyReported() || isEligible(route, best))) {
         votes.add(new Response(route.node, found.node(), found.history()));
       }
     }
