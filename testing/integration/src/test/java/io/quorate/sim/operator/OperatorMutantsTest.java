@@ -204,6 +204,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "restoredCopyAtTheAddressOfAFormerS3MemberStopsNoReplica",
             "the exclusion by a former member"),
         MutantCase.story(
+            SourceMutant.named("follow a restored copy at the address of a new member")
+                .replace(
+                    "io.quorate.core.client.DiscoveryRound",
+                    "&& (!route.isOnlyReported() || isEligible(route, best))",
+                    ""),
+            RestoredCopyTest.class,
+            "clientIgnoresACopyAtTheAddressOfANewMember",
+            "the client's history"),
+        MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
                     "io.quorate.core.group.peers.PeerState",
