@@ -7,6 +7,7 @@ import io.quorate.core.client.ExpectedHistory.Response;
 import io.quorate.core.client.ReplicaConnector.Connection;
 import io.quorate.core.client.ReplicaConnector.Identity;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupHistory.Relation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,7 +186,7 @@ final class DiscoveryRound {
     for (MemberRoute route : probes.keySet()) {
       Probe best = best(route);
       Identity found = best.identity;
-      if (found != null && (!route.isOnlyReported() || isEligible(route, best))) {
+      if (found != null && !mayBeCopy(route, best)) {
         votes.add(new Response(route.node, found.node(), found.history()));
       }
     }
@@ -204,8 +206,7 @@ final class DiscoveryRound {
 
   /**
    * Returns false for an unrelated group at a reported address. In the client's network, that
-   * address may belong to another deployment, so it does not show that the group was recreated. A
-   * descendant there may be a test system, and counts only if no member responds.
+   * address may belong to another deployment, so it does not show that the group was recreated.
    */
   private boolean isEligible(MemberRoute route, Probe candidate) {
     Identity found = candidate.identity;
@@ -213,14 +214,31 @@ final class DiscoveryRound {
     if (found == null || history == null || route.isConfiguredAt(candidate.address)) {
       return true;
     }
-    GroupHistory.Relation relation = found.history().relationTo(history);
-    return relation == GroupHistory.Relation.DESCENDANT
-        ? allProbes().stream()
-            .allMatch(probe ->
-                probe.done
-                    && (probe.identity == null
-                        || !probe.identity.history().id().equals(history.id())))
-        : relation != GroupHistory.Relation.UNRELATED;
+    return found.history().relationTo(history) != Relation.UNRELATED
+        && !mayBeCopy(route, candidate);
+  }
+
+  /**
+   * A descendant at a reported address may be a test system that was restored from a backup, so it
+   * counts only if the original does not respond.
+   */
+  private boolean mayBeCopy(MemberRoute route, Probe probe) {
+    Identity found = probe.identity;
+    if (found == null || route.isConfiguredAt(probe.address)) {
+      return false;
+    }
+    List<GroupHistory> responses =
+        allProbes().stream()
+            .flatMap(each -> Stream.ofNullable(each.identity))
+            .map(Identity::history)
+            .toList();
+    GroupHistory history = expected.current();
+    if (history == null) {
+      return responses.stream()
+          .anyMatch(each -> found.history().relationTo(each) == Relation.DESCENDANT);
+    }
+    return found.history().relationTo(history) == Relation.DESCENDANT
+        && (!isComplete() || responses.stream().anyMatch(each -> each.id().equals(history.id())));
   }
 
   private Match match(MemberRoute route, Probe probe) {

@@ -40,11 +40,6 @@ final class MemberPoll implements Gateway.ReplySink {
     return unanswered;
   }
 
-  /** Returns true if a replica of the expected history has ever responded. */
-  boolean hasSucceeded() {
-    return view.length > 0;
-  }
-
   /** Returns the members in a new response, with an empty address if the replica reports none. */
   Map<NodeId, String> takeAddresses() {
     if (!unread) {

@@ -34,7 +34,6 @@ final class MemberRoute {
   private @Nullable String proxyTarget;
 
   private long lastResponseNanos;
-  private boolean identified;
   private boolean moved;
   private volatile String address;
   private volatile Connection connection;
@@ -67,18 +66,12 @@ final class MemberRoute {
     return candidate.equals(configured);
   }
 
-  /** Returns true if the member is not configured, and has never responded for the group. */
-  boolean isOnlyReported() {
-    return configured == null && !identified && !poll.hasSucceeded();
-  }
-
   void onResponse(long nowNanos) {
     lastResponseNanos = nowNanos;
   }
 
   /** Records that the right replica has responded at an address. */
   void onIdentified(String at, ReplicaConnector.Identity found, long nowNanos) {
-    identified = true;
     onResponse(nowNanos);
     if (isConfiguredAt(at)) {
       // A later change of the logged address may be a move that has not happened yet.

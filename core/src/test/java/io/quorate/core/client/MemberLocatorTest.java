@@ -43,7 +43,6 @@ final class MemberLocatorTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
-  private static final NodeId N4 = NodeId.of("n4");
   private static final GroupHistory OURS = GroupHistory.of(GroupIdentity.of(4));
   private static final GroupHistory OTHER = GroupHistory.of(GroupIdentity.of(8));
   private static final Map<NodeId, String> CONFIGURED = Map.of(N1, "a", N2, "b", N3, "c");
@@ -56,7 +55,6 @@ final class MemberLocatorTest {
   private final List<String> open = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
   private final List<String> reconnected = new ArrayList<>();
-  private ExpectedHistory expected;
   private MemberLocator locator =
       MemberLocator.remote(GROUP, CONFIGURED, CONFIGURED.keySet(), this::connect);
   private long nowNanos = -5_000 * MILLI;
@@ -343,50 +341,29 @@ final class MemberLocatorTest {
     assertThat(locator.address(N3)).isEqualTo("internal");
   }
 
-  @Test
-  void restoredCopyAtAReportedAddressCountsOnlyIfTheGroupIsGone() {
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a member that has moved,  n3, false",
+    "the copy was empty first, n3, true",
+    "a new member,             n4, false"
+  })
+  void restoredCopyAtAReportedAddressCountsOnlyIfTheGroupIsGone(
+      String scenario, String name, boolean startsEmpty) {
     run(3_000);
+    NodeId node = NodeId.of(name);
     GroupHistory restored = OURS.child(OTHER.id());
-    logged.put(N3, "x");
+    logged.put(node, "x");
     listeners.remove("c");
-    listen("x", N3, restored);
-
+    listen("x", node, startsEmpty ? GroupHistory.UNKNOWN : restored);
     fail(N3);
-    assertThat(locator.history()).isEqualTo(OURS);
+    listen("x", node, restored);
+
+    fail(node);
+    assertThat(locator.history()).as(scenario).isEqualTo(OURS);
 
     listeners.keySet().retainAll(Set.of("x"));
-    fail(N3);
+    fail(node);
     assertThat(locator.history()).isEqualTo(restored);
-  }
-
-  @Test
-  void restoredCopyAtTheAddressOfANewMemberCountsOnlyIfTheGroupIsGone() {
-    run(3_000);
-    GroupHistory restored = OURS.child(OTHER.id());
-    logged.put(N4, "x");
-    listen("x", N4, restored);
-    run(5_000);
-
-    fail(N4);
-    assertThat(locator.history()).isEqualTo(OURS);
-
-    listeners.keySet().retainAll(Set.of("x"));
-    fail(N4);
-    assertThat(locator.history()).isEqualTo(restored);
-  }
-
-  @Test
-  void followsTheRecoveryOfANewMemberThatHasServedTheGroup() {
-    run(3_000);
-    logged.put(N4, "x");
-    listen("x", N4, OURS);
-    run(5_000);
-    GroupHistory recovered = OURS.child(OTHER.id());
-    listen("x", N4, recovered);
-
-    fail(N4);
-
-    assertThat(locator.history()).isEqualTo(recovered);
   }
 
   @Test
@@ -454,6 +431,7 @@ final class MemberLocatorTest {
 
   @Test
   void removingAForgottenRouteKeepsItsReplacement() {
+    var expected = ExpectedHistory.ofRemoteClient(Set.of(N1));
     var table = new RoutingTable(Map.of(N1, "a"), null, this::connect, expected, () -> {});
     table.addMembers(Map.of(N2, "b"));
     MemberRoute forgotten = table.route(N2);
@@ -492,16 +470,17 @@ final class MemberLocatorTest {
   @ValueSource(booleans = {true, false})
   void findsTheGroupThroughAReplicaThatWasNeverAdded(boolean knowsHistory) {
     run(3_000);
+    NodeId successor = NodeId.of("n4");
     listeners.clear();
     logged.keySet().retainAll(Set.of(N1));
-    announced.putAll(Map.of(N3, "c", N4, "x"));
+    announced.putAll(Map.of(N3, "c", successor, "x"));
     listen("c", N3, knowsHistory ? OURS : GroupHistory.UNKNOWN);
-    listeners.put("x", new Identity(N4, OURS, Map.of(N4, "x"), Map.of()));
+    listeners.put("x", new Identity(successor, OURS, Map.of(successor, "x"), Map.of()));
 
     fail(N1);
     fail(N1);
 
-    assertThat(locator.addresses()).containsEntry(N4, "x").doesNotContainKey(N3);
+    assertThat(locator.addresses()).containsEntry(successor, "x").doesNotContainKey(N3);
   }
 
   @Test
@@ -550,8 +529,7 @@ final class MemberLocatorTest {
     }
   }
 
-  private Fake connect(String address, ExpectedHistory history) {
-    expected = history;
+  private Fake connect(String address, ExpectedHistory unused) {
     open.add(address);
     return new Fake(address);
   }
@@ -596,8 +574,7 @@ final class MemberLocatorTest {
 
     @Override
     public void ask(Subject subject, byte[] request, ReplySink sink, long tag) {
-      Identity replica = listeners.get(address);
-      if (replica != null && !expected.excludes(replica.history())) {
+      if (listeners.containsKey(address)) {
         List<Member> members = new ArrayList<>();
         logged.forEach((node, at) -> members.add(new Member(node, Part.VOTER, at)));
         sink.done(tag, 0, 0, new GroupView(1, new Configuration(members, 0)).encode());

@@ -205,12 +205,18 @@ final class OperatorMutantsTest implements MutantSuite {
             "the exclusion by a former member"),
         MutantCase.story(
             SourceMutant.named("follow a restored copy at the address of a new member")
-                .replace(
-                    "io.quorate.core.client.DiscoveryRound",
-                    "&& (!route.isOnlyReported() || isEligible(route, best))",
-                    ""),
+                .replace("io.quorate.core.client.DiscoveryRound", "&& !mayBeCopy(route, best)", ""),
             RestoredCopyTest.class,
             "clientIgnoresACopyAtTheAddressOfANewMember",
+            "the client's history"),
+        MutantCase.story(
+            SourceMutant.named("suspect a copy only once the client has learned a history")
+                .replace(
+                    "io.quorate.core.client.DiscoveryRound",
+                    "found.history().relationTo(each) == Relation.DESCENDANT",
+                    "false"),
+            RestoredCopyTest.class,
+            "clientThatStartsDuringAnOutageIgnoresTheCopy",
             "the client's history"),
         MutantCase.story(
             SourceMutant.named("compare slots of different histories")

@@ -6,18 +6,49 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A client can reach a copy of its group that the replicas cannot reach. */
 final class RestoredCopyTest extends OperatorFixture {
+  private SimNode first;
+  private SimNode second;
+
   @Test
   void clientIgnoresACopyAtTheAddressOfANewMember() throws Exception {
-    SimNode first = create("raft");
-    SimNode second = add("n2", "b");
+    createGroupAndCopy();
+    LogClient client = startClient();
+    admin.sleep(5 * Fleet.SECOND);
+
+    // The failed call makes the client ask all members, including n3, for their history.
+    fleet.stop(first);
+    var receipt = client.submit(WriteList.encode("write,"));
+    admin.sleep(3 * Fleet.SECOND);
+    fleet.start(first);
+
+    assertReachesTheGroup(receipt);
+  }
+
+  @Test
+  void clientThatStartsDuringAnOutageIgnoresTheCopy() throws Exception {
+    createGroupAndCopy();
+    fleet.stop(first);
+    fleet.stop(second);
+    LogClient client = startClient();
+    admin.sleep(20 * Fleet.SECOND);
+    fleet.start(first);
+    fleet.start(second);
+    admin.sleep(70 * Fleet.SECOND);
+
+    assertReachesTheGroup(client.submit(WriteList.encode("write,")));
+  }
+
+  private void createGroupAndCopy() throws Exception {
+    first = create("raft");
+    second = add("n2", "b");
     SimNode copy = add("n3", "c");
     admin.checker().stayQuietUntil(Long.MAX_VALUE); // The checker would also write to the copy.
     // Like a restore, a forced recovery creates a descendant of the group's history.
@@ -26,23 +57,19 @@ final class RestoredCopyTest extends OperatorFixture {
     fleet.setPartitioned(copy, true);
     new RecoveryTools(fleet, random).forceMembers(copy, inventory.backend);
     fleet.start(copy);
+  }
+
+  private LogClient startClient() {
     var configured =
         Map.of(first.id(), Replicas.address(first), second.id(), Replicas.address(second));
-    LogClient client = SimClients.remote(fleet.cluster(), "c1", ClientOptions.DEFAULT, configured);
-    admin.sleep(5 * Fleet.SECOND);
-    GroupHistory original = fleet.cluster().historyOfClient("c1");
-    assertThat(original.id()).isEqualTo(Replicas.status(first).identity());
+    return SimClients.remote(fleet.cluster(), "c1", ClientOptions.DEFAULT, configured);
+  }
 
-    // The failed call makes the client ask all members, including n3, for their history.
-    fleet.stop(first);
-    var receipt = client.submit(WriteList.encode("write,"));
-    admin.sleep(3 * Fleet.SECOND);
-    fleet.start(first);
+  private void assertReachesTheGroup(CompletableFuture<?> receipt) throws Exception {
     admin.sleep(5 * Fleet.SECOND);
-
-    assertThat(fleet.cluster().historyOfClient("c1"))
+    assertThat(fleet.cluster().historyOfClient("c1").id())
         .as("the client's history")
-        .isEqualTo(original);
+        .isEqualTo(Replicas.status(first).identity());
     assertThat(receipt).isCompleted();
     assertThat(Replicas.writes(first)).contains("write,");
   }
