@@ -77,6 +77,10 @@ final class DiscoveryRound {
   /** Whether a replica that knows the group has listed its members. An empty one lists itself. */
   private boolean informed;
 
+  /** Whether the requests to the members' other addresses have ended too. */
+  private boolean searched;
+
+  private boolean skippedAddress;
   private boolean replacesMembers;
   private @Nullable MemberRoute wanted;
   private long graceEndNanos = Long.MAX_VALUE;
@@ -123,6 +127,7 @@ final class DiscoveryRound {
     }
     updateRoutes(nowNanos);
     if (isComplete()) {
+      searched = true;
       expected.update(votes(), /* complete= */ true);
       updateRoutes(nowNanos); // The responses of a recreated group count only now.
     }
@@ -220,25 +225,22 @@ final class DiscoveryRound {
 
   /**
    * A descendant at a reported address may be a test system that was restored from a backup, so it
-   * counts only if the original does not respond.
+   * counts only if the original does not respond at any of its addresses.
    */
   private boolean mayBeCopy(MemberRoute route, Probe probe) {
     Identity found = probe.identity;
     if (found == null || route.isConfiguredAt(probe.address)) {
       return false;
     }
-    List<GroupHistory> responses =
-        allProbes().stream()
-            .flatMap(each -> Stream.ofNullable(each.identity))
-            .map(Identity::history)
-            .toList();
     GroupHistory history = expected.current();
-    if (history == null) {
-      return responses.stream()
-          .anyMatch(each -> found.history().relationTo(each) == Relation.DESCENDANT);
+    Relation relation = history == null ? Relation.UNKNOWN : found.history().relationTo(history);
+    if (relation == Relation.DESCENDANT && (!searched || skippedAddress)) {
+      return true;
     }
-    return found.history().relationTo(history) == Relation.DESCENDANT
-        && (!isComplete() || responses.stream().anyMatch(each -> each.id().equals(history.id())));
+    return relation != Relation.SAME
+        && allProbes().stream()
+            .flatMap(each -> Stream.ofNullable(each.identity))
+            .anyMatch(each -> found.history().relationTo(each.history()) == Relation.DESCENDANT);
   }
 
   private Match match(MemberRoute route, Probe probe) {
@@ -336,6 +338,7 @@ final class DiscoveryRound {
       for (String address : route.candidates()) {
         // A short stall must not take the traffic off the path that the user has chosen.
         if (mayWait && route.isProxyFor(address, nowNanos)) {
+          skippedAddress = true;
           continue;
         }
         boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));

@@ -366,6 +366,42 @@ final class MemberLocatorTest {
     assertThat(locator.history()).isEqualTo(restored);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void searchesAllAddressesBeforeItFollowsACopy(boolean behindProxies) {
+    if (!behindProxies) {
+      run(3_000);
+    }
+    logged.replaceAll((node, address) -> node + ".internal");
+    logged.forEach((node, address) -> listen(address, node, OURS));
+    run(3_000);
+    NodeId added = NodeId.of("n4");
+    logged.put(added, "x");
+    listen("x", added, OURS.child(OTHER.id()));
+    run(3_000);
+
+    listeners.keySet().removeAll(CONFIGURED.values());
+    run(20_000);
+
+    assertThat(locator.history()).isEqualTo(OURS);
+    assertThat(locator.address(N1)).isEqualTo("n1.internal");
+  }
+
+  @Test
+  void prefersTheRecoveredGroupToACopyOfIt() {
+    run(3_000);
+    GroupHistory recovered = OURS.child(OTHER.id());
+    CONFIGURED.forEach((node, address) -> listen(address, node, recovered));
+    NodeId added = NodeId.of("n4");
+    logged.put(added, "x");
+    listen("x", added, recovered.child(GroupIdentity.of(12)));
+    run(3_000);
+
+    fail(N1);
+
+    assertThat(locator.history()).isEqualTo(recovered);
+  }
+
   @Test
   void reconnectsOnlyToTheWrongReplicaAndOnlyOncePerFailure() {
     run(3_000);

@@ -213,7 +213,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("suspect a copy only once the client has learned a history")
                 .replace(
                     "io.quorate.core.client.DiscoveryRound",
-                    "found.history().relationTo(each) == Relation.DESCENDANT",
+                    "found.history().relationTo(each.history()) == Relation.DESCENDANT",
                     "false"),
             RestoredCopyTest.class,
             "clientThatStartsDuringAnOutageIgnoresTheCopy",
