@@ -51,7 +51,6 @@ final class LoadGenerator {
       new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(2), 3);
   private final LongAdder answered = new LongAdder();
   private final LongAdder measured = new LongAdder();
-  private final LongAdder indeterminate = new LongAdder();
   private final LongAdder rejected = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final ThroughputRecorder throughput;
@@ -65,6 +64,9 @@ final class LoadGenerator {
   private volatile boolean stopping = true;
   private boolean stopped; // Guarded by this.
   private volatile long answeredAtFault = -1;
+
+  /** Whether results are ignored, because the check may have read the final state before them. */
+  private volatile boolean abandoned;
 
   LoadGenerator(CompareOptions options, LoadClient target, WorkloadDriver driver) {
     this.driver = driver;
@@ -169,8 +171,8 @@ final class LoadGenerator {
   }
 
   /**
-   * Stops the workload and waits for each client's last call. Calls that receive no response are
-   * recorded as incomplete.
+   * Stops the workload and waits for each client's last call. Calls that receive no response in
+   * time count as indeterminate.
    */
   void stop(Duration timeout) throws InterruptedException {
     synchronized (this) {
@@ -178,7 +180,7 @@ final class LoadGenerator {
       stopping = true;
     }
     if (!clientsStopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-      // Calls that are still in flight are treated as indeterminate by the history check.
+      abandoned = true;
       recordResponse(System.nanoTime());
     }
     ScheduledExecutorService calls = timer;
@@ -204,6 +206,10 @@ final class LoadGenerator {
     }
   }
 
+  List<Client> clients() {
+    return clients;
+  }
+
   private String firstError() {
     return Objects.requireNonNull(firstError.get());
   }
@@ -223,17 +229,19 @@ final class LoadGenerator {
 
   /** Returns the statistics for the measurement period. Must be called after {@link #stop}. */
   CallStatistics statistics(long measuredNanos, ThroughputTimeline timeline) {
+    long total = clients.stream().mapToLong(client -> client.total).sum();
+    long indeterminate = total - answered.sum() - refused.sum();
     return new CallStatistics(
         measuredNanos,
         measured.sum(),
         latencies.copy(),
         latenciesBeforeFault,
-        indeterminate.sum(),
+        indeterminate,
         refused.sum(),
         rejected.sum(),
         longestGapNanos.get(),
         timeline,
-        clients.stream().mapToLong(client -> client.total).sum(),
+        total,
         firstError());
   }
 
@@ -328,7 +336,7 @@ final class LoadGenerator {
         clientsStopped.countDown();
       } catch (InterruptedException e) {
         abort(new RunFailedException("a client was interrupted", e));
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         abort(e);
       }
     }
@@ -359,7 +367,7 @@ final class LoadGenerator {
             response.isDone()
                 ? response.whenCompleteAsync(next, Thread::startVirtualThread)
                 : response.whenComplete(next);
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         abort(e);
       }
     }
@@ -388,17 +396,23 @@ final class LoadGenerator {
                   ERROR_BACKOFF_NANOS, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
               .execute(this::scheduleNextCall);
         }
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         abort(e);
       }
     }
 
-    private void abort(RuntimeException error) {
-      fatalError = error;
+    private void abort(Throwable error) {
+      fatalError =
+          error instanceof RuntimeException exception
+              ? exception
+              : new RunFailedException("a caller failed: " + error, error);
       clientsStopped.countDown();
     }
 
     private void onSuccess(long due, byte[] result) {
+      if (abandoned) {
+        return;
+      }
       long now = System.nanoTime();
       calls.end(now, driver.onResult(key, read, result));
       recordCompletion(due, now);
@@ -430,7 +444,7 @@ final class LoadGenerator {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       boolean notApplied = isNotApplied(failure);
       calls.fail(System.nanoTime(), notApplied);
-      (notApplied ? refused : indeterminate).increment();
+      refused.add(notApplied ? 1 : 0);
       firstError.compareAndSet(
           "", Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
