@@ -140,8 +140,13 @@ public final class ComparisonRunner {
       warmUp(rotation, cohort, discarded);
       runs.forEach(BenchmarkRun::startMeasuring);
       rotation.load("measuring", duration);
-      for (BenchmarkRun run : runs) {
-        run.finishMeasuring(duration);
+      CommonPool.grow();
+      try {
+        for (BenchmarkRun run : runs) {
+          run.finishMeasuring(duration);
+        }
+      } finally {
+        CommonPool.shrink();
       }
       List<RunResult> results = new ArrayList<>();
       for (BenchmarkRun run : runs) {

@@ -23,11 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -311,6 +314,61 @@ final class ComparisonRunnerTest {
     new ComparisonRunner(OPTIONS, new SilentProgress(), groups).run();
 
     assertThat(gone).containsExactly(true);
+  }
+
+  /** A larger pool would change the throughput of Ratis, so it must not outlast the fault. */
+  @Test
+  @ResourceLock(Resources.GLOBAL)
+  void clientsCanBlockTheCommonPoolOnlyDuringTheFault() throws InterruptedException {
+    int parallelism = ForkJoinPool.getCommonPoolParallelism();
+    List<Integer> duringMeasurement = new ArrayList<>();
+    var progress =
+        new SilentProgress() {
+          private boolean faulty;
+
+          @Override
+          public void onPhase(String contender, String what) {
+            if (what.startsWith("killed")) {
+              faulty = true;
+              blockCommonPool(parallelism + 16);
+            }
+          }
+
+          @Override
+          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
+            if (!faulty) {
+              duringMeasurement.add(ForkJoinPool.getCommonPoolParallelism());
+            }
+          }
+        };
+
+    new ComparisonRunner(OPTIONS, progress, (name, unused) -> new FakeGroup(InjectedBug.NONE))
+        .run();
+
+    assertThat(progress.faulty).isTrue();
+    assertThat(duringMeasurement).startsWith(parallelism);
+    assertThat(ForkJoinPool.getCommonPoolParallelism()).isEqualTo(parallelism);
+  }
+
+  /** Fails unless the given number of blocking tasks can run at the same time. */
+  private static void blockCommonPool(int tasks) {
+    CompletableFuture<Void> allStarted = new CompletableFuture<>();
+    AtomicInteger started = new AtomicInteger();
+    Semaphore end = new Semaphore(0);
+    for (int i = 0; i < tasks; i++) {
+      ForkJoinPool.commonPool()
+          .execute(() -> {
+            if (started.incrementAndGet() == tasks) {
+              allStarted.complete(null);
+            }
+            end.acquireUninterruptibly();
+          });
+    }
+    try {
+      assertThat(allStarted).succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      end.release(tasks);
+    }
   }
 
   @Test

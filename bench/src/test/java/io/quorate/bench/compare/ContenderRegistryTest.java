@@ -66,8 +66,7 @@ final class ContenderRegistryTest {
   private static RunResult run(CompareOptions options) throws InterruptedException {
     RunResult measured =
         new ComparisonRunner(options, new ComparisonRunnerTest.SilentProgress()).run().get(0);
-    assertThat(measured.verdict().problems()).isEmpty();
-    assertThat(measured.verdict().passed()).isTrue();
+    assertThat(measured.verdict()).matches(HistoryValidationResult::passed);
     assertThat(measured.calls().answered()).isPositive();
     return measured;
   }

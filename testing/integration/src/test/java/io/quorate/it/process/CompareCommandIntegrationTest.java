@@ -115,6 +115,18 @@ class CompareCommandIntegrationTest {
     assertThat(run.get("figures").get("requestsPerThousand").doubleValue()).isPositive();
   }
 
+  @Test
+  void acceptsACommonPoolOfFixedSize() throws IOException {
+    String output =
+        QuorateJvm.current(tempDir)
+            .jvmOptions("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2")
+            .arguments("compare", "--backends", "raft", "--rate", "100", "--json")
+            .arguments("--warmup", "0s", "--duration", "1s")
+            .run();
+
+    assertThat(new ObjectMapper().readTree(output).get("good").booleanValue()).isTrue();
+  }
+
   private static JsonNode compare(Path report, String... options) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("compare", "--clients", "16"));
     arguments.addAll(List.of(options));
