@@ -9,7 +9,7 @@ import java.util.concurrent.ForkJoinPool;
  *
  * <p>A Ratis client can block a thread of that pool for 3 s when it reconnects. On two cores the
  * pool has one thread, so a failover can outlast the 60 s for which Ratis deduplicates retries. The
- * threads are removed afterwards, because Ratis reads more slowly with them.
+ * limit is restored afterwards, because Ratis reads more slowly with a larger pool.
  */
 final class CommonPool {
   private static final int EXTRA_THREADS = 64;

@@ -65,7 +65,7 @@ final class LoadGenerator {
   private boolean stopped; // Guarded by this.
   private volatile long answeredAtFault = -1;
 
-  /** Whether results are ignored, because the check may have read the final state before them. */
+  /** Whether responses are ignored, because the check may have read the final state before them. */
   private volatile boolean abandoned;
 
   LoadGenerator(CompareOptions options, LoadClient target, WorkloadDriver driver) {
@@ -424,6 +424,9 @@ final class LoadGenerator {
     }
 
     private void onRejection(long due) {
+      if (abandoned) {
+        return;
+      }
       long now = System.nanoTime();
       calls.fail(now, /* notApplied= */ false); // There is no result for the history check.
       rejected.add(measuring ? 1 : 0);
@@ -441,6 +444,9 @@ final class LoadGenerator {
     }
 
     private void onFailure(Throwable failure) {
+      if (abandoned) {
+        return;
+      }
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       boolean notApplied = isNotApplied(failure);
       calls.fail(System.nanoTime(), notApplied);

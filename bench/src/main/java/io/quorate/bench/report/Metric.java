@@ -302,7 +302,7 @@ record Metric(
               "calls of unknown outcome",
               "",
               Direction.NEITHER,
-              "Number of failed calls that may have taken effect.",
+              "Number of failed or unanswered calls that may have taken effect.",
               NoiseThreshold.EXTREME,
               false,
               run -> run.measured().calls().indeterminate()),

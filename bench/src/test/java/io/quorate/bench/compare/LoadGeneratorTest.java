@@ -5,10 +5,10 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.error.Overloaded;
 import io.quorate.bench.compare.BenchmarkRunConfig.CallerMode;
 import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
 import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,7 @@ final class LoadGeneratorTest {
     if (succeeds) {
       response.complete(machine.apply(request.join()));
     } else {
-      response.completeExceptionally(new IOException("the connection was closed"));
+      response.completeExceptionally(new Overloaded("the queue is full", Duration.ZERO));
     }
     load.drain();
 
