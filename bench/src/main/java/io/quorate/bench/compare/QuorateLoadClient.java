@@ -5,6 +5,7 @@ package io.quorate.bench.compare;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Session;
 import io.quorate.node.QuorateClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -40,11 +41,11 @@ final class QuorateLoadClient implements LoadClient {
 
   /**
    * Checks that the group accepts requests by opening a session, which works with any state
-   * machine.
+   * machine. If it were left open, the garbage collector would close it during the measurement.
    */
   @Override
   public CompletableFuture<?> probe() {
-    return log.openSession();
+    return log.openSession().thenAccept(Session::close);
   }
 
   @Override

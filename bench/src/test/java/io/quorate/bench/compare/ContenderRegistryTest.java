@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -169,6 +170,31 @@ final class ContenderRegistryTest {
           .isGreaterThanOrEqualTo(connections);
     } finally {
       replicas.forEach(replica -> replica.abort().join());
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void probeClosesItsSession() {
+    ClusterUnderTestConfig setup = onFreePorts("raft", 1, 1);
+    Contender raft = ContenderRegistry.named("raft", BenchmarkRunConfig.DEFAULT);
+    Replica replica = raft.start(setup, 1);
+    try (LoadClient client = raft.connect(setup)) {
+      client.writeAndWait(0, BenchmarkStateMachine.command(0, 0, 1, 16));
+      client.readLinearizable(BenchmarkStateMachine.valueOf(0)).join();
+      long afterOpenAndClose = replica.status().applied() + 2;
+
+      CompletableFuture<?> probe = client.probe();
+
+      new ConditionPoller("the group", replica::check, System::nanoTime)
+          .await(
+              "the session was not closed",
+              Duration.ofSeconds(30).toNanos(),
+              () -> replica.status().applied() >= afterOpenAndClose);
+      // Holding the future keeps the garbage collector from closing the session instead.
+      assertThat(probe).succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      replica.abort().join();
     }
   }
 
