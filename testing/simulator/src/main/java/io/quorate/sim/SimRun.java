@@ -16,6 +16,7 @@ import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * One run of a plan. The safety phase injects faults and checks invariants. The liveness phase then
@@ -130,8 +131,13 @@ final class SimRun {
         extension.finish();
       }
     } catch (RuntimeException | SimulatedCrash bug) {
-      StackTraceElement[] stack = bug.getStackTrace();
-      world.fail(bug, "the simulator failed: " + bug + (stack.length > 0 ? " at " + stack[0] : ""));
+      String place =
+          Arrays.stream(bug.getStackTrace())
+              .filter(frame -> !frame.getClassName().startsWith("java."))
+              .map(frame -> " at " + frame)
+              .findFirst()
+              .orElse("");
+      world.fail(bug, "the simulator failed: " + bug + place);
     }
     return buildResult();
   }
