@@ -12,6 +12,8 @@ public final class StartRefusedException extends RuntimeException {
   public enum Reason {
     /** The directory was created with another backend, and no switch explains that. */
     OTHER_BACKEND,
+    /** The directory has missed a switch, and its own backend can no longer be used. */
+    MISSING_SETTINGS,
     /** The directory was switched, and the configuration leads to a log that is not its own. */
     OTHER_HISTORY,
     /** The directory is empty, and the group already exists with other members. */

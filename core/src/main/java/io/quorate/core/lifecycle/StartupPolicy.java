@@ -73,6 +73,17 @@ public final class StartupPolicy {
         : probe.settingsOf(createdWith);
   }
 
+  /** Returns the refusal for a directory whose {@link #originalBackend} cannot be used. */
+  public StartRefusedException missingSettings(BackendSpec original, RuntimeException problem) {
+    return new StartRefusedException(
+        Reason.MISSING_SETTINGS,
+        ("%s has missed a backend switch, and needs its old %s backend to catch up, which cannot be"
+                + " used: %s. Keep that backend on the class path, and restore the quorate.%2$s"
+                + " section that this replica last ran with, until it has caught up")
+            .formatted(config.directory(), original.name(), problem.getMessage()),
+        problem);
+  }
+
   /**
    * Returns the backend of a directory that has recorded a switch. This is the recorded backend,
    * unless its object store has moved to the configured endpoint.

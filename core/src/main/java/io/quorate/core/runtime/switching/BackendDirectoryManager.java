@@ -64,7 +64,7 @@ final class BackendDirectoryManager {
     BackendMetadata current = record;
     initial =
         current == null
-            ? policy.originalBackend(environment.storedBackend(), saved)
+            ? usableOriginalBackend(policy, saved)
             : policy.switchedBackend(current.history(), saved);
     initialHardState =
         current == null && environment.usesObjectStore(initial)
@@ -77,6 +77,19 @@ final class BackendDirectoryManager {
       record = moved;
       LOG.info("the object store has moved to the configured endpoint");
     }
+  }
+
+  /** After several missed switches, only the configuration can have the backend's settings. */
+  private BackendSpec usableOriginalBackend(StartupPolicy policy, @Nullable LogSeal saved) {
+    BackendSpec original = policy.originalBackend(environment.storedBackend(), saved);
+    if (!original.equals(initial)) {
+      try {
+        RemoteLogManager unused = environment.remoteLog(original);
+      } catch (IllegalArgumentException e) {
+        throw policy.missingSettings(original, e);
+      }
+    }
+    return original;
   }
 
   /** Verifies the snapshots that could replace the log. The store drops those that are damaged. */

@@ -298,6 +298,34 @@ class BackendSwitchFaultsTest {
   }
 
   @Test
+  void s3ReplicaNeedsItsOldSettingsAfterSeveralSwitches() throws IOException {
+    startGroup("s3", 3);
+    cluster.kill("n3");
+    switchTo(BackendSwitchOptions.to("vsr"));
+    switchTo(BackendSwitchOptions.to("raft"));
+    Path unused = breakBucket();
+    Path file = cluster.configure("backend = raft").configFile();
+    List<String> withS3 = Files.readAllLines(file);
+    List<String> withoutS3 = withS3.stream().filter(line -> !line.startsWith("s3.")).toList();
+
+    Files.write(file, withoutS3);
+    assertThatThrownBy(() -> cluster.start("n3"))
+        .hasMessageContaining("restore the quorate.s3 section");
+    assertThatThrownBy(() -> QuorateStorage.readmit(cluster.config("n3"), question -> true))
+        .as("an offline command, which needs no bucket")
+        .hasMessageContaining("n3 is not excluded");
+
+    Files.write(file, withS3);
+    cluster.start("n3");
+    incrementOnAll();
+
+    cluster.kill("n3");
+    Files.write(file, withoutS3);
+    cluster.start("n3");
+    incrementOnAll();
+  }
+
+  @Test
   void directoryFromBeforeTheSwitchIsExcluded() throws IOException {
     startGroup("raft", 3);
     cluster.kill("n3");

@@ -443,6 +443,15 @@ final class OperatorMutantsTest implements MutantSuite {
             "joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt",
             "the joiner's switches"),
         MutantCase.story(
+            SourceMutant.named("start the first backend without its settings")
+                .replace(
+                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
+                    "throw policy.missingSettings(original, e);",
+                    ""),
+            MissedSwitchesTest.class,
+            "s3ReplicaWithoutItsSettingsIsRefusedUntilTheyAreRestored",
+            "the start without a bucket"),
+        MutantCase.story(
             SourceMutant.named("forget a leader after one failed poll")
                 .replace(
                     "io.quorate.core.runtime.switching.SwitchStatusPoller",

@@ -9,6 +9,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.InitialMembership;
@@ -43,6 +44,14 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
   @Override
   public @Nullable String storedBackend() {
     return node.disk().logBackend();
+  }
+
+  @Override
+  public @Nullable RemoteLogManager remoteLog(BackendSpec spec) {
+    if (usesObjectStore(spec) && spec.settings().isEmpty()) {
+      throw new IllegalArgumentException("no bucket is configured");
+    }
+    return super.remoteLog(spec);
   }
 
   @Override

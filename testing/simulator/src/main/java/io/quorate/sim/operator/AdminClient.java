@@ -20,6 +20,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.Part;
+import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
@@ -71,7 +72,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
           fleet.start(inventory.leavingVoter);
         }
       } else if (waited > 0 && waited % (12 * ESCALATE_NANOS) == 0) {
-        inventory.intact().stream().filter(SimNode::isUp).forEach(this::updateFileIfAdvised);
+        inventory.intact().forEach(this::updateFileIfAdvised);
       } else if (fleet.world().now() >= deadlineNanos) {
         fleet
             .machines(SimNode::isUp)
@@ -96,8 +97,15 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     }
   }
 
-  /** Follows the message of a replica that missed a switch and lists no running member. */
+  /** Follows the message of a replica that missed a switch and cannot catch up with its file. */
   private void updateFileIfAdvised(SimNode member) {
+    if (!member.isUp()) {
+      StartRefusedException refusal = member.startRefusal();
+      if (refusal != null && refusal.reason() == StartRefusedException.Reason.MISSING_SETTINGS) {
+        fleet.restoreFirstBackend(member);
+      }
+      return;
+    }
     boolean listsAPeer =
         inventory.intact().stream()
             .anyMatch(peer ->

@@ -4,6 +4,7 @@ package io.quorate.sim.operator;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ControlState;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.cluster.BackendCatalog;
 import io.quorate.sim.cluster.NodeLocation;
@@ -15,6 +16,7 @@ import io.quorate.sim.net.Link;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ final class Fleet implements AutoCloseable {
   private final SimCluster cluster;
   private final SimProvisioner provisioner;
   private final Map<SimNode, ConfigFile> files = new LinkedHashMap<>();
+  private final Map<SimNode, BackendSpec> firstBackends = new HashMap<>();
   private final Set<SimNode> partitioned = new HashSet<>();
   private final List<Link> cut = new ArrayList<>();
 
@@ -100,6 +103,9 @@ final class Fleet implements AutoCloseable {
   /** Replaces the configuration file, which the replica reads at its next start. */
   void setFile(SimNode machine, ConfigFile file) {
     files.put(machine, file);
+    if (machine.disk().logBackend() == null) {
+      firstBackends.put(machine, file.backend());
+    }
     NodeLocation.of(machine).list(file.members());
     machine.writeConfigFile(
         new StartupConfig(
@@ -109,6 +115,14 @@ final class Fleet implements AutoCloseable {
             file.names(),
             file.joins(),
             file.backend()));
+  }
+
+  /** Puts the backend with which a directory was created back into its machine's file. */
+  void restoreFirstBackend(SimNode machine) {
+    ConfigFile file = file(machine);
+    BackendSpec first = Objects.requireNonNull(firstBackends.get(machine));
+    trace(machine, "gets its first backend back: " + first);
+    setFile(machine, new ConfigFile(file.members(), file.joins(), first, file.history()));
   }
 
   /** Returns true if the machine is on the far side of the operator's network partition. */

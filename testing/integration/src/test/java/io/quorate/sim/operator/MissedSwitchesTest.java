@@ -1,0 +1,92 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorate.core.lifecycle.StartRefusedException;
+import io.quorate.sim.cluster.SimNode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member returns with an updated file after it has missed backend switches. */
+final class MissedSwitchesTest extends OperatorFixture {
+  @Test
+  void s3ReplicaWithoutItsSettingsIsRefusedUntilTheyAreRestored() {
+    SimNode late = missSwitches("s3", "vsr raft");
+
+    assertThatCode(() -> fleet.start(late))
+        .as("the start without a bucket")
+        .doesNotThrowAnyException();
+
+    assertThat(late.startRefusal())
+        .isNotNull()
+        .extracting(StartRefusedException::reason)
+        .isEqualTo(StartRefusedException.Reason.MISSING_SETTINGS);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"s3 s3", "vsr s3"})
+  void s3ReplicaHaltsInTheNewBucketUntilItsSettingsAreRestored(String missed) {
+    SimNode late = missSwitches("s3", missed);
+    inventory.substitutes.put(late.id(), late); // The checker lets no intact member stop.
+    fleet.start(late);
+    admin.sleep(5 * Fleet.SECOND);
+    assertThat(Replicas.report(late).health()).contains("Correct quorate.s3.prefix or the bucket");
+
+    fleet.stop(late);
+    inventory.substitutes.clear();
+    fleet.restoreFirstBackend(late);
+    fleet.start(late);
+
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3, raft",
+    "s3, s3",
+    "s3, s3 vsr",
+    "raft, s3 vsr",
+    "raft, vsr s3",
+    "raft, vsr paxos",
+    "raft s3, vsr raft",
+    "raft s3, vsr s3",
+    "s3 raft, s3 vsr s3"
+  })
+  void otherReplicasCatchUpWithTheUpdatedFile(String seen, String missed) {
+    SimNode late = missSwitches(seen, missed);
+
+    fleet.start(late);
+    admin.awaitCaughtUp(inventory.intact());
+
+    assertThat(fleet.file(late)).isEqualTo(inventory.currentFile());
+  }
+
+  /** Returns a stopped member that has run the first backends, and has missed the others. */
+  private SimNode missSwitches(String seen, String missed) {
+    List<String> first = List.of(seen.split(" "));
+    List<SimNode> others = List.of(create(first.getFirst()), add("n2", "b"));
+    SimNode late = add("n3", "c");
+    switchThrough(first.subList(1, first.size()), inventory.intact());
+    admin.backUp(late); // With a snapshot, an S3 replica starts its backend before it follows.
+    fleet.stop(late);
+    inventory.inTransit = late;
+    switchThrough(List.of(missed.split(" ")), others);
+    inventory.inTransit = null;
+    fleet.setFile(late, inventory.currentFile());
+    return late;
+  }
+
+  private void switchThrough(List<String> backends, List<SimNode> checked) {
+    for (String backend : backends) {
+      admin.switchBackend(fleet.backends().newDefaultSpec(backend), checked);
+      assertThat(inventory.backend.name()).isEqualTo(backend);
+      admin.sleep(40 * Fleet.SECOND); // The next switch needs the old log to be deleted.
+    }
+  }
+}
