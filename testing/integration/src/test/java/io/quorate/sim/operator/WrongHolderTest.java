@@ -685,6 +685,19 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
+  void formerS3MemberIsDialedButNotReported() {
+    create("s3");
+    SimNode former = add("n2", "b");
+    SimNode last = add("n3", "c");
+
+    admin.remove(former);
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(NodeLocation.of(last).known()).containsKey(former.id());
+    assertThat(NodeLocation.of(last).reported().values()).containsExactly("a", "c");
+  }
+
+  @Test
   void initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm() {
     inventory.backend = fleet.backends().newDefaultSpec("vsr");
     inventory.beginHistory();

@@ -100,10 +100,20 @@ public final class NodeLocation {
         && !(cluster.isOperated() && node.configFile().joins());
   }
 
-  /** Returns the member addresses that the replica's transport dials and reports to clients. */
+  /** Returns the member addresses that the replica's transport dials. */
   public SortedMap<NodeId, String> known() {
     PeerConnector connector = node.backend().connector();
     return connector == null ? listed() : connector.addresses();
+  }
+
+  /** Returns the addresses that the transport reports to clients, which omit former members. */
+  public SortedMap<NodeId, String> reported() {
+    SortedMap<NodeId, String> members = known();
+    SimTransport transport = node.backend().transport();
+    if (transport != null) {
+      PeerConnections.of(transport).formerMembers().forEach(members::remove);
+    }
+    return members;
   }
 
   /** Returns the machine that is connected under a name, or this one for its own name, or null. */

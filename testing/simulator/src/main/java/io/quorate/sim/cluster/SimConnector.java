@@ -119,7 +119,7 @@ final class SimConnector implements ReplicaConnector {
                       new Identity(
                           node.id(),
                           replica.history(),
-                          node.location().known(),
+                          node.location().reported(),
                           replica.announcedAddresses())))) {
             reply.accept(null);
           }
