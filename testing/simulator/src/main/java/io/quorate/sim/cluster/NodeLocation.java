@@ -108,7 +108,7 @@ public final class NodeLocation {
 
   /** Returns the addresses that the transport reports to clients, which omit former members. */
   public SortedMap<NodeId, String> reported() {
-    SortedMap<NodeId, String> members = known();
+    var members = new TreeMap<>(known());
     SimTransport transport = node.backend().transport();
     if (transport != null) {
       PeerConnections.of(transport).formerMembers().forEach(members::remove);
