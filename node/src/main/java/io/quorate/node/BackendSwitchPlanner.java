@@ -20,7 +20,6 @@ import io.quorate.node.BackendSwitchRequestSender.Response;
 import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,14 +84,7 @@ final class BackendSwitchPlanner {
       group.failures().keySet().forEach(node -> addProblem(node, group.describeFailure(node)));
       throw failure();
     }
-    current =
-        group
-            .leader()
-            .or(() ->
-                group.replicas().values().stream()
-                    .max(Comparator.comparingLong(replica -> replica.report().appliedSlot())))
-            .orElseThrow()
-            .status();
+    current = group.mostRecent().orElseThrow().status();
     members = isLeavingS3() ? registeredAndConfigured(configuredMembers) : current.members();
     members.members().forEach(member -> checkStatus(member.node()));
     // A replica that rejected the status request may be the leader.

@@ -13,8 +13,10 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.plugin.NotAllowed;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +70,20 @@ final class BackendSwitchRequestSender {
   /** Refreshes the client's member list, and fetches the status of all members. */
   GroupBackendSwitchStatus discover() throws InterruptedException {
     client.findMembers(statusTimeout);
-    return poll();
+    Set<NodeId> asked = new HashSet<>();
+    while (true) {
+      GroupBackendSwitchStatus group = poll();
+      asked.addAll(group.replicas().keySet());
+      asked.addAll(group.failures().keySet());
+      Set<NodeId> joined =
+          group
+              .mostRecent()
+              .map(replica -> client.findJoinedMembers(replica.report().node(), statusTimeout))
+              .orElse(Set.of());
+      if (!asked.addAll(joined)) {
+        return group;
+      }
+    }
   }
 
   /** Fetches the status of all known members in parallel. */

@@ -39,6 +39,14 @@ record GroupBackendSwitchStatus(
         .max(Comparator.comparingLong(replica -> replica.report().epoch()));
   }
 
+  /** Returns the leader, or else the replica that has applied the most. */
+  Optional<Entry> mostRecent() {
+    return leader()
+        .or(() ->
+            replicas.values().stream()
+                .max(Comparator.comparingLong(replica -> replica.report().appliedSlot())));
+  }
+
   Stream<BackendSwitchStatus> statuses() {
     return replicas.values().stream().map(Entry::status);
   }

@@ -13,6 +13,7 @@ import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
@@ -44,6 +45,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A remote client of one group. It provides a {@link ReplicatedLog} and administrative operations.
@@ -311,6 +313,32 @@ public final class QuorateClient implements AutoCloseable {
    */
   public void findMembers(Duration timeout) {
     directory.discoverMembers(timeout.toNanos()).join();
+  }
+
+  /**
+   * Adds the members that have joined according to one replica to {@link #members}, and returns
+   * them. Tools call this for the leader, because the replica that responded to {@link
+   * #findMembers} may be behind. The result is empty if the request fails or times out.
+   */
+  public Set<NodeId> findJoinedMembers(NodeId replica, Duration timeout) {
+    Map<NodeId, String> joined = new TreeMap<>();
+    // Unlike group(), this gateway rejects a replica of another group with the same name.
+    List<Member> listed =
+        new AdminRequestSender(directory.gateway(replica))
+            .members()
+            .handle((view, failure) ->
+                failure == null ? view.configuration().members() : List.<Member>of())
+            .completeOnTimeout(List.of(), timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
+    for (Member member : listed) {
+      // A member that has joined has an address. An S3 replica without one is not registered.
+      if (!member.address().isEmpty()) {
+        joined.put(member.node(), member.address());
+      }
+    }
+    directory.addMembers(joined);
+    joined.keySet().retainAll(members().keySet());
+    return Set.copyOf(joined.keySet());
   }
 
   Duration callTimeout() {

@@ -8,9 +8,12 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.plugin.NotAllowed;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +32,34 @@ public record ReplicaStatusResult(
   public static SortedMap<NodeId, ReplicaStatusResult> queryAll(
       QuorateClient client, Duration timeout) {
     client.findMembers(timeout);
+    SortedMap<NodeId, ReplicaStatusResult> responses = new TreeMap<>();
+    Set<NodeId> missing = new TreeSet<>(client.members().keySet());
+    while (!missing.isEmpty()) {
+      responses.putAll(query(client, missing, timeout));
+      mostRecent(responses)
+          .ifPresent(node -> missing.addAll(client.findJoinedMembers(node, timeout)));
+      missing.removeAll(responses.keySet());
+    }
+    return responses;
+  }
+
+  /** Returns the name under which the leader has responded, or else the most advanced replica. */
+  private static Optional<NodeId> mostRecent(SortedMap<NodeId, ReplicaStatusResult> responses) {
+    ReplicaReport leader = leader(responses);
+    SortedMap<Long, NodeId> bySlot = new TreeMap<>();
+    responses.forEach((node, response) -> {
+      ReplicaReport report = response.report();
+      if (report != null && (leader == null || leader.equals(report))) {
+        bySlot.put(report.appliedSlot(), node);
+      }
+    });
+    return Optional.ofNullable(bySlot.lastEntry()).map(Map.Entry::getValue);
+  }
+
+  private static SortedMap<NodeId, ReplicaStatusResult> query(
+      QuorateClient client, Set<NodeId> nodes, Duration timeout) {
     SortedMap<NodeId, CompletableFuture<ReplicaStatusResult>> requests = new TreeMap<>();
-    for (NodeId node : client.members().keySet()) {
+    for (NodeId node : nodes) {
       requests.put(
           node,
           client

@@ -225,6 +225,13 @@ public final class MemberLocator implements GatewayDirectory {
     return result;
   }
 
+  /** Adds the members that a replica of the group has listed. */
+  public synchronized void addMembers(Map<NodeId, String> listed) {
+    if (!closed) {
+      table.addMembers(listed);
+    }
+  }
+
   /**
    * Searches the other addresses of a member that did not respond. The future completes when the
    * member has a new {@link #connection}, or was not found.

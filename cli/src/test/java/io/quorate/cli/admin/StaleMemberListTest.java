@@ -1,0 +1,61 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.cli.CommandResult;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests commands whose first response comes from a replica that has missed a new member. */
+@Timeout(300)
+@Tag("full")
+final class StaleMemberListTest {
+  @TempDir private Path directory;
+  private LocalCluster cluster;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void commandsFindTheNewMember() {
+    cluster = new LocalCluster(directory, "raft", 3).startAll();
+    Await.until("n3 is ready", () -> cluster.node("n3").isReady());
+    String stale = cluster.config("n3").members().get(NodeId.of("n3")).toString();
+    cluster.kill("n3");
+    assertSucceeds("admin", "remove", "n3");
+    assertSucceeds("admin", "add", "n4=" + cluster.join("n4"));
+    Await.until("n4 is ready", () -> cluster.node("n4").isReady());
+    cluster.start("n3"); // A Raft leader does not send its changes to a removed replica.
+    cluster.configure("members = null, members.n3 = \"" + stale + '"');
+
+    assertThat(run("status").out()).containsPattern("(?m)^n4 ");
+    assertThat(assertSucceeds("admin", "switch-backend", "--to", "vsr", "--dry-run"))
+        .contains("n1, n2, n4");
+    assertSucceeds("admin", "snapshot", "--node", "n4");
+  }
+
+  private String assertSucceeds(String... arguments) {
+    CommandResult result = run(arguments);
+    assertThat(result.code()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  private CommandResult run(String... arguments) {
+    return CommandResult.of(
+        Stream.concat(
+                Stream.of(arguments), Stream.of("--config", cluster.config(), "--timeout", "90s"))
+            .toArray(String[]::new));
+  }
+}
