@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A remote client of one group. It provides a {@link ReplicatedLog} and administrative operations.
@@ -321,16 +322,19 @@ public final class QuorateClient implements AutoCloseable {
    * #findMembers} may be behind. The result is empty if the request fails or times out.
    */
   public Set<NodeId> findJoinedMembers(NodeId replica, Duration timeout) {
+    GroupView view;
+    try {
+      // Unlike group(), this gateway rejects a replica of another group with the same name.
+      var sender = new AdminRequestSender(directory.gateway(replica));
+      view = sender.members().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Set.of();
+    } catch (ExecutionException | TimeoutException e) {
+      return Set.of();
+    }
     Map<NodeId, String> joined = new TreeMap<>();
-    // Unlike group(), this gateway rejects a replica of another group with the same name.
-    List<Member> listed =
-        new AdminRequestSender(directory.gateway(replica))
-            .members()
-            .handle((view, failure) ->
-                failure == null ? view.configuration().members() : List.<Member>of())
-            .completeOnTimeout(List.of(), timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .join();
-    for (Member member : listed) {
+    for (Member member : view.configuration().members()) {
       // A member that has joined has an address. An S3 replica without one is not registered.
       if (!member.address().isEmpty()) {
         joined.put(member.node(), member.address());
