@@ -333,6 +333,15 @@ final class S3MutantsTest implements MutantSuite {
             "followerOfLegacyLeaderKeepsTheConfiguredMembers",
             "the members"),
         story(
+            SourceMutant.named("send no heartbeats to a configured member that has left")
+                .replace(
+                    "io.quorate.s3.protocol.members.MembershipView",
+                    "!node.equals(context.self()) && !isPeer(node)",
+                    "false"),
+            MemberRegistryTest.class,
+            "busyLeaderRegistersLegacyMemberThatHadLeft",
+            "the members"),
+        story(
             S3Mutants.undiscoveredLeaderSuspected(),
             S3MembersTest.class,
             "newMemberDoesNotSuspectUndiscoveredLeader",

@@ -67,6 +67,32 @@ public class MemberRegistryTest {
     assertThat(isRegistered(B)).as("B is registered again").isTrue();
   }
 
+  /** B is rolled back. It then follows the growing log in the bucket, and sends no message. */
+  @Test
+  public void busyLeaderRegistersLegacyMemberThatHadLeft() {
+    var group = new S3TestHarness(A, B, C);
+    group.addresses.put(A, "a:1");
+    S3TestHarness.TestReplica a = group.start(A);
+    group.run(Duration.ofSeconds(2));
+    group.addresses.put(B, "b:1");
+    S3TestHarness.TestReplica b = group.start(B);
+    group.run(Duration.ofSeconds(2));
+    b.step(new Event.Admin(1, new AdminCommand.Leave()));
+    group.runUntilIdle();
+    group.running.remove(B);
+    group.addresses.remove(B);
+    group.run(Duration.ofSeconds(5));
+    assertThat(a.out.members.getLast().voters()).doesNotContain(B);
+
+    assertThat(group.start(B)).isNotNull();
+    for (int i = 0; i < 500; i++) {
+      assertThat(a.submit()).isPositive();
+      group.run(Duration.ofMillis(10));
+    }
+
+    assertThat(a.out.members.getLast().voters()).as("the members").contains(B);
+  }
+
   /** B and C deregister and are rolled back. B then leads, so that no replica registers them. */
   @Test
   public void followerOfLegacyLeaderKeepsTheConfiguredMembers() {

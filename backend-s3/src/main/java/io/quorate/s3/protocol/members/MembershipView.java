@@ -66,6 +66,13 @@ public final class MembershipView {
     return others.contains(node);
   }
 
+  /** Returns the nodes in the configuration file that are not members at present. */
+  public List<NodeId> absent() {
+    return context.members().stream()
+        .filter(node -> !node.equals(context.self()) && !isPeer(node))
+        .toList();
+  }
+
   /**
    * Returns this replica's position in the order in which followers try to replace a failed leader,
    * starting at 0.

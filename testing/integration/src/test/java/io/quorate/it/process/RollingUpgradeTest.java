@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -130,11 +131,14 @@ class RollingUpgradeTest {
     }
   }
 
-  /** The first release does not register in the bucket, and dials only peers with higher names. */
+  /**
+   * The first release does not register in the bucket, dials only peers with higher names, and
+   * contacts the leader only while the log does not grow.
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"n1", "n3"})
+  @CsvSource({"n1, false", "n1, true", "n3, false", "n3, true"})
   @Tag("slow")
-  void deregisteredS3MemberRejoinsAfterARollback(String node) throws IOException {
+  void deregisteredS3MemberRejoinsAfterARollback(String node, boolean busy) throws IOException {
     assumeTrue(ReleasedJars.selected().contains(FIRST_RELEASE));
     String released = ReleasedJars.of(FIRST_RELEASE);
     try (MultiProcessCluster group =
@@ -149,10 +153,15 @@ class RollingUpgradeTest {
         assertThat(client.members()).hasSize(2);
       });
 
+      BackgroundLoad load =
+          BackgroundLoad.start(
+              client.log(), busy ? 1 : 0, 1, (store, n) -> store.increment("n", 1));
+
       String unused = group.startOnly(node, released).awaitLine(QuorateJvm.READY);
 
       awaitMemberCount(group, client, 3);
       Await.until("the client knows the member again", () -> client.members().size() == 3);
+      load.stop();
       assertThat(group.output()).doesNotContain("is not among the peers");
     }
   }
@@ -382,7 +391,7 @@ class RollingUpgradeTest {
           ReplicaReport report = MultiProcessCluster.reports(client).get(node);
           return report != null && report.appliedIndex() >= wanted;
         },
-        () -> ready + " did not catch up" + group.output());
+        () -> ready + " did not catch up. Members: " + client.members() + group.output());
   }
 
   /** Returns the highest applied index of any replica. */
