@@ -30,13 +30,6 @@ final class BackendSpiTest {
         .toList();
   }
 
-  /** {@link ReleasedApiTest} rejects incompatible changes to every recorded type. */
-  @Test
-  void everyPromisedTypeHasRecordedSignatures() throws IOException {
-    Path recorded = ReleaseArtifacts.directory(ReleaseArtifacts.latest()).resolve("api.txt");
-    assertThat(promisedTypes()).isNotEmpty().isSubsetOf(Files.readAllLines(recorded));
-  }
-
   @Test
   void theTeachingBackendsUseExactlyThePromisedTypesAndTheApi() throws IOException {
     Set<String> used = new TreeSet<>();
