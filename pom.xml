@@ -86,6 +86,8 @@
     <awssdk.version>2.56.0</awssdk.version>
     <bolt.version>1.6.12</bolt.version>
     <chartjs.version>4.5.1</chartjs.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-math.version>3.6.1</commons-math.version>
     <config.version>1.4.9</config.version>
     <!-- 2.51 and 2.52 need org.safere:safere, which Maven Central does not have. -->
@@ -355,6 +357,16 @@
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
         <version>${config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${commons-csv.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
