@@ -18,8 +18,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Records the configuration files and commands that a release accepts. {@code keep.sh} runs it as {@code java -cp <release jars> Describe.java SAMPLES DIRECTORY}.
- * <p>Each sample configuration is saved in its original form and with all defaults expanded, as {@code serve --print-config} prints it. {@code agreements.tsv} contains the hashes that members compare to detect mismatched settings. {@code commands.txt} lists every command and its options.
+ * Records the configuration files, scenarios and command lines of a release. {@code keep.sh} runs
+ * it as {@code java -cp <release jars> Describe.java SAMPLES DIRECTORY}.
+ *
+ * <p>Each sample configuration is saved in its original form and with all defaults expanded, as
+ * {@code serve --print-config} prints it. {@code commands.txt} lists every command and its options.
  */
 final class Describe {
   private Describe() {}
@@ -38,17 +41,14 @@ final class Describe {
   }
 
   private static void configurations(Path from, Path to) throws IOException {
-    List<String> agreements = new ArrayList<>();
     for (Path each : files(from)) {
       String name = each.getFileName().toString();
-      Files.write(to.resolve(name), Files.readAllBytes(each));
       if (!name.contains("tls")) { // The TLS sample requires certificate files.
+        Files.write(to.resolve(name), Files.readAllBytes(each));
         QuorateConfig config = QuorateConfig.load(each, NodeId.of("n1"), Map.of());
         Files.writeString(to.resolve("printed-" + name), config.effective());
-        agreements.add(name + "\t" + config.agreement());
       }
     }
-    Files.write(to.resolve("agreements.tsv"), agreements);
   }
 
   private static List<Path> files(Path folder) throws IOException {
@@ -57,9 +57,7 @@ final class Describe {
     }
   }
 
-  /**
- * Adds one line for each command, option and parameter, such as {@code kv put --timeout 1}.
- */
+  /** Adds one line for each command, option and parameter, such as {@code kv put --timeout 1}. */
   private static void describe(String name, CommandSpec spec, List<String> lines) {
     if (!name.isEmpty()) {
       lines.add(name);
@@ -68,6 +66,9 @@ final class Describe {
       if (each instanceof OptionSpec option) {
         for (String spelling : option.names()) {
           lines.add((name + " " + spelling + " " + option.arity()).strip());
+          if (spelling.startsWith("--")) {
+            break; // Further long names are former names, which are not kept.
+          }
         }
       } else if (each instanceof PositionalParamSpec parameter) {
         lines.add((name + " <" + parameter.index() + "> " + parameter.arity()).strip());

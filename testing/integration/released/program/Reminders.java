@@ -26,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program with records as commands, timers and effects. {@code keep.sh} runs {@code Reminders store} on a release, which leaves a snapshot with two pending timers and a pending effect. {@code ReleasedProgramTest} runs {@code Reminders resume} on that data with the current jars.
+ * A program with records as commands, timers and effects. {@code Reminders store} leaves a snapshot
+ * with two pending timers and a pending effect. {@code Reminders resume} checks them.
  */
 public final class Reminders
     implements TypedStateMachine<Reminders.Command, Reminders.Notes, String> {

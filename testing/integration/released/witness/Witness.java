@@ -38,8 +38,8 @@ public class Witness implements StateMachine, AutoCloseable {
 
   public Witness(Path directory) {}
 
-  /** Returns an instance of the last subclass that was compiled. */
-  public static Witness create(Path directory) throws ReflectiveOperationException {
+  /** Returns an instance of the last subclass. */
+  private static Witness create(Path directory) throws ReflectiveOperationException {
     Class<?> type = Witness.class;
     for (int n = 2; Witness.class.getResource("Witness" + n + ".class") != null; n++) {
       type = Class.forName("witness.Witness" + n);

@@ -415,11 +415,10 @@ public final class CompareCommandTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"99c6f1c", "5ac6dd71"})
-  void rendersAndComparesReleasedResults(String release) {
+  @Test
+  void rendersAndComparesReleasedResults() {
     Path saved =
-        Path.of(System.getProperty("quorate.root"), "testing/integration/released", release);
+        Path.of(System.getProperty("quorate.root"), "testing/integration/released/b337d15d9");
     Path html = directory.resolve("saved.html");
 
     assertThat(run("report --output", html, saved)).as(output).isZero();

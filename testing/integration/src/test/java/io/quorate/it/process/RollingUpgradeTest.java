@@ -80,7 +80,7 @@ class RollingUpgradeTest {
   @Tag("full")
   @Tag("essential")
   void upgradesFromLatestRelease(String backend) throws IOException, InterruptedException {
-    upgradeAndRollbackLoseAndDuplicateNothing(ReleaseArtifacts.latest(), backend);
+    upgradeAndRollbackLoseAndDuplicateNothing(ReleaseArtifacts.LATEST, backend);
   }
 
   /**

@@ -2,17 +2,26 @@
 
 package io.quorate.it.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import javax.tools.ToolProvider;
 
 /** The files that {@code testing/integration/released} holds for each release. */
 public final class ReleaseArtifacts {
+  /** The commit of the latest release. */
+  public static final String LATEST = "b337d15d9";
+
   private static final Path ROOT =
       Path.of(System.getProperty("quorate.root"), "testing/integration", "released");
 
@@ -27,16 +36,6 @@ public final class ReleaseArtifacts {
           .sorted()
           .toList();
     }
-  }
-
-  /** Returns the release that the changelog lists first. */
-  public static String latest() throws IOException {
-    List<String> releases = names();
-    return Files.readAllLines(Path.of(System.getProperty("quorate.root"), "CHANGELOG.md")).stream()
-        .map(line -> line.replace("## ", ""))
-        .filter(releases::contains)
-        .findFirst()
-        .orElseThrow();
   }
 
   /** Returns the directory of a release. */
@@ -56,6 +55,20 @@ public final class ReleaseArtifacts {
       }
       return found;
     }
+  }
+
+  /** Compiles the programs in {@code program} or {@code witness} against the current code. */
+  public static void compile(String programs, Path classes) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(List.of("-proc:none", "--release", "21", "-d", classes.toString()));
+    try (Stream<Path> files = Files.list(ROOT.resolve(programs))) {
+      files.map(Path::toString).forEach(arguments::add);
+    }
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    int status =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, errors, errors, arguments.toArray(String[]::new));
+    assertThat(status).as(errors.toString(Charset.defaultCharset())).isZero();
   }
 
   /** Extracts a zip archive into a directory. */

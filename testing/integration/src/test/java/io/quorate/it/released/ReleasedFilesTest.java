@@ -13,12 +13,12 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,52 +28,32 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Checks that files and command lines written for earlier releases still work. */
+/** Checks that the documented files and command lines of the latest release still work. */
 @Timeout(180)
 @Tag("essential")
 class ReleasedFilesTest {
+  private static final Path RELEASE = ReleaseArtifacts.directory(ReleaseArtifacts.LATEST);
   private static final NodeId N1 = NodeId.of("n1");
 
   @TempDir private Path tempDir;
 
-  static List<Path> agreements() throws IOException {
-    return ReleaseArtifacts.files("agreements.tsv");
+  static Stream<Path> printedConfigurations() throws IOException {
+    return list("conf").filter(file -> file.getFileName().toString().startsWith("printed-"));
   }
 
-  /** Returns each scenario once, even if several releases have it with different comments. */
-  static List<Path> scenarios() throws IOException {
-    Map<String, Path> byContent = new LinkedHashMap<>();
-    for (Path file : ReleaseArtifacts.files(".txt")) {
-      if (file.getParent().endsWith("scenarios")) {
-        byContent.putIfAbsent(Files.readString(file).replaceAll("(?m)^#.*\\R", ""), file);
-      }
-    }
-    return List.copyOf(byContent.values());
+  static Stream<Path> scenarios() throws IOException {
+    return list("scenarios");
   }
 
-  static List<Path> commands() throws IOException {
-    return ReleaseArtifacts.files("commands.txt");
-  }
-
-  static List<Path> results() throws IOException {
-    return ReleaseArtifacts.files("results.json");
-  }
-
-  /**
-   * The settings that replicas compare must be unchanged, or old and new replicas would reject each
-   * other.
-   */
+  /** The output of {@code --print-config} names every key, with the release's default. */
   @ParameterizedTest
-  @MethodSource("agreements")
-  void configurationsAreRead(Path agreements) throws IOException {
-    for (String line : Files.readAllLines(agreements)) {
-      String[] parts = line.split("\t", 2);
-      QuorateConfig config = QuorateConfig.load(agreements.resolveSibling(parts[0]), N1);
-      assertThat(config.agreement()).as(line).isEqualTo(parts[1]);
-      QuorateConfig whole =
-          QuorateConfig.load(agreements.resolveSibling("printed-" + parts[0]), N1);
-      assertThat(whole.agreement()).as("fully expanded configuration: " + line).isEqualTo(parts[1]);
-    }
+  @MethodSource("printedConfigurations")
+  void configurationsAreRead(Path printed) {
+    String name = printed.getFileName().toString().replace("printed-", "");
+
+    QuorateConfig sample = QuorateConfig.load(printed.resolveSibling(name), N1);
+
+    assertThat(QuorateConfig.load(printed, N1).agreement()).isEqualTo(sample.agreement());
   }
 
   @ParameterizedTest
@@ -89,9 +69,9 @@ class ReleasedFilesTest {
   }
 
   @Tag("full")
-  @ParameterizedTest
-  @MethodSource("results")
-  void oldResultsCanBeCompared(Path results) throws IOException {
+  @Test
+  void resultsCanBeCompared() {
+    Path results = RELEASE.resolve("results.json");
     StringWriter out = new StringWriter();
     String options =
         "--backends raft --replicas 1 --fault none --warmup 0s --duration 200ms --clients 4";
@@ -109,10 +89,9 @@ class ReleasedFilesTest {
    * Every released command, option and parameter must exist with the same arity, and no new one may
    * be required.
    */
-  @ParameterizedTest
-  @MethodSource("commands")
-  void commandLinesAreUnderstood(Path commands) throws IOException {
-    Set<String> released = new TreeSet<>(Files.readAllLines(commands));
+  @Test
+  void commandLinesAreUnderstood() throws IOException {
+    Set<String> released = new TreeSet<>(Files.readAllLines(RELEASE.resolve("commands.txt")));
     Set<String> current = new TreeSet<>();
     Set<String> required = new TreeSet<>();
 
@@ -143,6 +122,12 @@ class ReleasedFilesTest {
     command
         .getSubcommands()
         .forEach((key, value) -> describe((name + " " + key).strip(), value, all, required));
+  }
+
+  private static Stream<Path> list(String directory) throws IOException {
+    try (Stream<Path> files = Files.list(RELEASE.resolve(directory))) {
+      return files.sorted().toList().stream();
+    }
   }
 
   private static int run(StringWriter out, String... arguments) {

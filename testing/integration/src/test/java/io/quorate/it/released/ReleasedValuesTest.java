@@ -3,6 +3,7 @@
 package io.quorate.it.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,8 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,8 +61,19 @@ class ReleasedValuesTest {
           "93c39806/log",
           "contents");
 
+  /** The class that wrote the data of each release. */
+  private static final Map<String, String> WITNESSES =
+      Map.ofEntries(
+          entry("99c6f1c", "Witness"),
+          entry("5ac6dd71", "Witness2"),
+          entry("d022432b", "Witness3"),
+          entry("93c39806", "Witness4"),
+          entry("b337d15d9", "Witness4"));
+
+  private static URLClassLoader program;
+
   @TempDir private Path tempDir;
-  private URLClassLoader program;
+  private Class<? extends StateMachine> witnessClass;
   private Path directory;
 
   static Stream<Arguments> storedData() throws IOException {
@@ -69,8 +82,15 @@ class ReleasedValuesTest {
             release -> Stream.of("log", "snapshot", "s3").map(data -> Arguments.of(release, data)));
   }
 
-  @AfterEach
-  void closeProgram() throws IOException {
+  @BeforeAll
+  static void compile(@TempDir Path classes) throws IOException {
+    ReleaseArtifacts.compile("witness", classes);
+    URL[] path = {classes.toUri().toURL()};
+    program = new URLClassLoader(path, ReleasedValuesTest.class.getClassLoader());
+  }
+
+  @AfterAll
+  static void closeProgram() throws IOException {
     program.close();
   }
 
@@ -172,9 +192,10 @@ class ReleasedValuesTest {
     return new String(witness.query(new byte[1]), UTF_8);
   }
 
-  private void unpack(String release, String data) throws IOException {
-    ReleaseArtifacts.unpack(ReleaseArtifacts.directory(release).resolve("witness.jar"), tempDir);
-    program = new URLClassLoader(new URL[] {tempDir.toUri().toURL()}, getClass().getClassLoader());
+  private void unpack(String release, String data) throws IOException, ClassNotFoundException {
+    ReleaseArtifacts.unpack(ReleaseArtifacts.directory(release).resolve("witness.zip"), tempDir);
+    witnessClass =
+        program.loadClass("witness." + WITNESSES.get(release)).asSubclass(StateMachine.class);
     directory = tempDir.resolve(data);
   }
 
@@ -199,11 +220,7 @@ class ReleasedValuesTest {
   }
 
   private StateMachine newWitness() throws ReflectiveOperationException {
-    return (StateMachine)
-        program
-            .loadClass("witness.Witness")
-            .getMethod("create", Path.class)
-            .invoke(null, directory.resolve("state"));
+    return witnessClass.getConstructor(Path.class).newInstance(directory.resolve("state"));
   }
 
   /** Starts the replica, submits the commands and returns the journal. */

@@ -11,14 +11,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.core.apply.SeededRandom;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,15 +53,7 @@ class WitnessCoverageTest {
 
   @BeforeAll
   static void compile(@TempDir Path classes) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(List.of("-proc:none", "--release", "21", "-d", classes.toString()));
-    try (Stream<Path> files = Files.list(ReleaseArtifacts.directory("witness"))) {
-      files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
-    }
-    assertThat(
-            ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, arguments.toArray(String[]::new)))
-        .isZero();
+    ReleaseArtifacts.compile("witness", classes);
     program = new ClassFileImporter().importPath(classes);
   }
 
