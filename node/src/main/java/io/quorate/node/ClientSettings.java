@@ -33,7 +33,7 @@ public final class ClientSettings {
 
   private final ClientOptions options;
 
-  ClientSettings(ClientOptions options) {
+  private ClientSettings(ClientOptions options) {
     this.options = options;
   }
 

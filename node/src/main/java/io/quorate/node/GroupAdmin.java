@@ -148,7 +148,7 @@ public final class GroupAdmin {
     return log.settle(new Settlement.Dropped(Origin.parse(id)));
   }
 
-  CompletableFuture<EffectPage> fetchPage(Origin after, boolean deadOnly) {
+  private CompletableFuture<EffectPage> fetchPage(Origin after, boolean deadOnly) {
     return log.ask(Gateway.Subject.EFFECTS, new EffectPage.Query(after, deadOnly).encode())
         .thenApply(EffectPage::decode);
   }

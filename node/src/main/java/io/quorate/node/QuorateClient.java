@@ -14,9 +14,6 @@ import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
-import io.quorate.core.outbox.EffectPage;
-import io.quorate.core.outbox.Origin;
-import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
@@ -128,16 +125,6 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Connects with internal options.
-   *
-   * @deprecated Use {@link #connect(GroupConfig, ClientSettings)}.
-   */
-  @Deprecated
-  public static QuorateClient connect(GroupConfig group, ClientOptions options) {
-    return connect(group, new ClientSettings(options));
-  }
-
-  /**
    * Creates a client that discovers the group from the replicas at the given addresses. Blocks
    * until each has responded or timed out. Connections are plaintext; for TLS, use a configuration.
    *
@@ -156,16 +143,6 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Connects with internal options.
-   *
-   * @deprecated Use {@link #connect(List, ClientSettings)}.
-   */
-  @Deprecated
-  public static QuorateClient connect(List<Endpoint> endpoints, ClientOptions options) {
-    return connect(endpoints, new ClientSettings(options));
-  }
-
-  /**
    * Like {@link #connect(List, ClientSettings)}, with connection settings.
    *
    * @param connections values by configuration key, such as {@code tls.authority} and {@code
@@ -178,17 +155,6 @@ public final class QuorateClient implements AutoCloseable {
     Module transport = ConfigReader.readTransport(connections);
     Network network = network(transport);
     return discover(endpoints, network, transport, options);
-  }
-
-  /**
-   * Connects with internal options.
-   *
-   * @deprecated Use {@link #connect(List, Map, ClientSettings)}.
-   */
-  @Deprecated
-  public static QuorateClient connect(
-      List<Endpoint> endpoints, Map<String, String> settings, ClientOptions options) {
-    return connect(endpoints, settings, new ClientSettings(options));
   }
 
   private static QuorateClient discover(
@@ -477,36 +443,6 @@ public final class QuorateClient implements AutoCloseable {
   /** Triggers a snapshot on one replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
     return new AdminRequestSender(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
-  }
-
-  /**
-   * Returns the next page of pending effects.
-   *
-   * @deprecated Use {@link GroupAdmin#effects} or {@link GroupAdmin#deadLetters}.
-   */
-  @Deprecated
-  public CompletableFuture<EffectPage> effects(Origin after, boolean deadOnly) {
-    return admin().fetchPage(after, deadOnly);
-  }
-
-  /**
-   * Retries an effect. Returns false if it is not pending.
-   *
-   * @deprecated Use {@link GroupAdmin#retryEffect}.
-   */
-  @Deprecated
-  public CompletableFuture<Boolean> retryEffect(Origin effect) {
-    return log.settle(new Settlement.Again(effect));
-  }
-
-  /**
-   * Discards an effect. Returns false if it is not pending.
-   *
-   * @deprecated Use {@link GroupAdmin#dropEffect}.
-   */
-  @Deprecated
-  public CompletableFuture<Boolean> dropEffect(Origin effect) {
-    return log.settle(new Settlement.Dropped(effect));
   }
 
   Gateway gateway(NodeId node) {

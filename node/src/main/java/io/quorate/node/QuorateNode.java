@@ -385,20 +385,10 @@ public final class QuorateNode implements AutoCloseable {
    * Creates a client like {@link #log()}, but with its own timeouts and callbacks. The caller may
    * close it; otherwise it is closed with this node.
    */
-  public ReplicatedLog newClient(ClientSettings settings) {
-    return newClient(settings.options());
-  }
-
-  /**
-   * Creates a client with internal options.
-   *
-   * @deprecated Use {@link #newClient(ClientSettings)}.
-   */
-  @Deprecated
-  public synchronized ReplicatedLog newClient(ClientOptions options) {
+  public synchronized ReplicatedLog newClient(ClientSettings settings) {
     RunningReplica present = requireRunning();
     present.clients().removeIf(LogClient::isClosed);
-    LogClient client = client(present.replica(), present.host(), options);
+    LogClient client = client(present.replica(), present.host(), settings.options());
     present.clients().add(client);
     return client;
   }

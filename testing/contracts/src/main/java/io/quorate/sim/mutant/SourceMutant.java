@@ -78,28 +78,6 @@ public final class SourceMutant {
     return new SourceMutant(name, List.copyOf(more));
   }
 
-  /**
-   * Adds a replacement.
-   *
-   * @deprecated Use the overload without the module parameter.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
-  public SourceMutant replace(String module, Class<?> type, String before, String after) {
-    return replace(type, before, after);
-  }
-
-  /**
-   * Adds a replacement.
-   *
-   * @deprecated Use the overload without the module parameter.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
-  public SourceMutant replace(String module, String className, String before, String after) {
-    return replace(className, before, after);
-  }
-
   /** Returns a short description of the injected bug. */
   public String name() {
     return name;

@@ -200,7 +200,7 @@ final class ArchitectureRules {
         .allowEmptyShould(true);
   }
 
-  /** A7: the signatures of API types contain no internal type, except in deprecated members. */
+  /** A7: the signatures of API types contain no internal type. */
   ArchRule apiExposesNoInternalTypes(ApiBoundary boundary) {
     return classes()
         .that(described("are API", boundary::isApi))
@@ -215,8 +215,7 @@ final class ArchitectureRules {
                     .<JavaType>flatMap(types -> types)
                     .forEach(each -> check(type.getName(), each.getAllInvolvedRawTypes(), events));
                 for (JavaMember member : type.getMembers()) {
-                  if (ApiBoundary.isAccessible(member)
-                      && !member.isAnnotatedWith(Deprecated.class)) {
+                  if (ApiBoundary.isAccessible(member)) {
                     check(member.getFullName(), member.getAllInvolvedRawTypes(), events);
                     if (member instanceof JavaCodeUnit code) {
                       check(code.getFullName(), code.getExceptionTypes(), events);

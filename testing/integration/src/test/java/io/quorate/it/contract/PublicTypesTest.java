@@ -10,7 +10,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicaSummary;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
-import io.quorate.core.client.ClientOptions;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.ReplicaReport;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the public API types and their deprecated equivalents from the first release. */
+/** Tests the public API types. */
 @Timeout(60)
 class PublicTypesTest {
   private static final NodeId N1 = NodeId.of("n1");
@@ -76,8 +75,7 @@ class PublicTypesTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // The released overloads must keep working.
-  void settingsAndOptionsReachTheClient() {
+  void settingsReachTheClient() {
     ClientSettings settings =
         ClientSettings.DEFAULT
             .withTimeout(Await.TIMEOUT)
@@ -85,15 +83,10 @@ class PublicTypesTest {
             .withRetries(Duration.ofMillis(1), Duration.ofMillis(50))
             .withWindow(16)
             .withCallbacks(marked);
-    ClientOptions options =
-        new ClientOptions(
-            Await.TIMEOUT, SECOND, Duration.ofMillis(1), Duration.ofMillis(50), 16, marked);
     List<Endpoint> address = List.of(node.address());
-    try (QuorateClient current = QuorateClient.connect(address, settings);
-        QuorateClient legacy = QuorateClient.connect(address, options);
-        ReplicatedLog embedded = node.newClient(settings);
-        ReplicatedLog legacyEmbedded = node.newClient(options)) {
-      for (ReplicatedLog log : List.of(current.log(), legacy.log(), embedded, legacyEmbedded)) {
+    try (QuorateClient remote = QuorateClient.connect(address, settings);
+        ReplicatedLog embedded = node.newClient(settings)) {
+      for (ReplicatedLog log : List.of(remote.log(), embedded)) {
         assertThat(callbackThreadName(log)).isEqualTo("marked");
       }
     }
