@@ -6,7 +6,6 @@ import com.google.inject.Binder;
 import com.google.inject.Key;
 import com.google.inject.Module;
 import com.google.inject.Provider;
-import com.google.inject.util.Modules;
 import com.typesafe.config.Config;
 import io.quorate.api.Lead;
 import io.quorate.api.NodeId;
@@ -67,15 +66,12 @@ public final class QuorateModule implements Module {
   private final Module bindings;
 
   /**
-   * Creates a module for a replica that uses the given state machine instance. {@link
-   * ReplicatedLog} can be injected, and the application may also bind it itself. Unlike the
+   * Creates a module for a replica that uses the given state machine instance. Unlike the
    * {@linkplain #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog} and no
    * {@link Clock}; the replica uses the system clock.
    */
   public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
-    this(
-        Modules.combine(
-            builder(config).stateMachine(stateMachine).bindings(false), new FallbackLogModule()));
+    this(builder(config).stateMachine(stateMachine).bindings(false));
   }
 
   private QuorateModule(Module bindings) {
@@ -294,12 +290,13 @@ public final class QuorateModule implements Module {
       return new QuorateModule(bindings(true));
     }
 
-    private Module bindings(boolean bindsLogsAndClock) {
+    private Module bindings(boolean bindsTypedLogAndClock) {
       if (stateMachine == null) {
         throw new IllegalStateException(
             "the module has no state machine. Call stateMachine() before build().");
       }
-      return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogsAndClock);
+      return new ReplicaBindings(
+          configReader, keys, stateMachine, extensions, bindsTypedLogAndClock);
     }
 
     private void setStateMachine(InjectableComponent<StateMachine> machine) {

@@ -34,7 +34,7 @@ final class ReplicaBindings extends PrivateModule {
   private final GroupBindingKeys keys;
   private final InjectableComponent<StateMachine> stateMachine;
   private final List<Extension<?>> extensions;
-  private final boolean bindsLogsAndClock;
+  private final boolean bindsTypedLogAndClock;
 
   /**
    * An effect handler, listener, task or tracer, with the function that registers it with the node.
@@ -55,12 +55,12 @@ final class ReplicaBindings extends PrivateModule {
       GroupBindingKeys keys,
       InjectableComponent<StateMachine> stateMachine,
       List<Extension<?>> extensions,
-      boolean bindsLogsAndClock) {
+      boolean bindsTypedLogAndClock) {
     this.configReader = configReader;
     this.keys = keys;
     this.stateMachine = stateMachine;
     this.extensions = List.copyOf(extensions);
-    this.bindsLogsAndClock = bindsLogsAndClock;
+    this.bindsTypedLogAndClock = bindsTypedLogAndClock;
   }
 
   @Override
@@ -73,7 +73,7 @@ final class ReplicaBindings extends PrivateModule {
     Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
     Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
     Provider<ApplicationComponents> application = bindApplication(config, machine, node);
-    Provider<Clock> clock = bindsLogsAndClock ? bindClock() : SystemClock::new;
+    Provider<Clock> clock = bindsTypedLogAndClock ? bindClock() : SystemClock::new;
 
     // The node resolves the application's components only when it starts, so handlers, listeners
     // and tasks can inject the node and its logs without a dependency cycle.
@@ -87,10 +87,10 @@ final class ReplicaBindings extends PrivateModule {
                 application::get))
         .asEagerSingleton();
 
-    if (bindsLogsAndClock) {
-      keys.expose(binder(), ReplicatedLog.class)
-          .toProvider(() -> new NonClosingLog(node.get()::runningLog))
-          .in(Scopes.SINGLETON);
+    keys.expose(binder(), ReplicatedLog.class)
+        .toProvider(() -> new NonClosingLog(node.get()::runningLog))
+        .in(Scopes.SINGLETON);
+    if (bindsTypedLogAndClock) {
       TypedLogBindings.key(keys, stateMachine.key().getTypeLiteral())
           .ifPresent(key ->
               TypedLogBindings.expose(binder(), keys, key, TypedLogBindings.codecsOf(machine)));

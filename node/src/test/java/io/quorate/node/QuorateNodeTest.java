@@ -31,7 +31,6 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.SystemClock;
-import io.quorate.node.client.NonClosingLog;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.fake.FakeBackendPlugin;
@@ -208,19 +207,6 @@ class QuorateNodeTest {
     assertThat(node).isSameAs(injector.getInstance(QuorateNode.class));
     assertThatThrownBy(node::log).isInstanceOf(Closed.class);
     assertThat(injector.getInstance(ReplicatedLog.class).openSession()).isCompletedExceptionally();
-  }
-
-  @Test
-  void constructorAllowsCustomLogBinding() {
-    Module replica = new QuorateModule(config, new EchoStateMachine());
-    ReplicatedLog log =
-        new NonClosingLog(() -> {
-          throw new Closed("the application's own log");
-        });
-    Module own = binder -> binder.bind(ReplicatedLog.class).toInstance(log);
-
-    assertThat(Guice.createInjector(replica, own).getInstance(ReplicatedLog.class)).isSameAs(log);
-    assertThat(Guice.createInjector(own, replica).getInstance(ReplicatedLog.class)).isSameAs(log);
   }
 
   @Test
