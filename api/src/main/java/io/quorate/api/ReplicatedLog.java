@@ -41,14 +41,10 @@ public interface ReplicatedLog extends AutoCloseable {
    *     before the future completes, or at any time after {@link CompletableFuture#cancel}
    * @return a future that completes once the command is committed and applied
    */
-  default CompletableFuture<Receipt> submit(byte[] command) {
-    throw new UnsupportedOperationException("this log does not support submit()");
-  }
+  CompletableFuture<Receipt> submit(byte[] command);
 
   /** Like {@link #submit(byte[])}, with a custom timeout, which must be positive. */
-  default CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
-    return submit(command);
-  }
+  CompletableFuture<Receipt> submit(byte[] command, Duration timeout);
 
   /** Opens a session with {@link SessionOptions#DEFAULT}. */
   default CompletableFuture<Session> openSession() {
@@ -59,14 +55,11 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletableFuture<Session> openSession(SessionOptions options);
 
   /**
-   * Opens a session with a custom timeout. Implementations that do not track time may ignore the
-   * timeout, here and in the other methods.
+   * Opens a session with a custom timeout.
    *
    * @param timeout overrides the client's configured timeout; must be positive
    */
-  default CompletableFuture<Session> openSession(SessionOptions options, Duration timeout) {
-    return openSession(options);
-  }
+  CompletableFuture<Session> openSession(SessionOptions options, Duration timeout);
 
   /**
    * Submits a command without a session, with at-least-once semantics. If a response is lost, the
@@ -75,9 +68,7 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletableFuture<Receipt> submitIdempotent(byte[] command);
 
   /** Like {@link #submitIdempotent(byte[])}, with a custom timeout, which must be positive. */
-  default CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout) {
-    return submitIdempotent(command);
-  }
+  CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout);
 
   /**
    * Submits a command that is applied at most once, and only if it is logged in the given epoch.
@@ -89,9 +80,7 @@ public interface ReplicatedLog extends AutoCloseable {
    *     different epoch, or has lost its leadership in that epoch. In that case the command is
    *     never applied
    */
-  default CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
-    throw new UnsupportedOperationException("this log does not support submitAs()");
-  }
+  CompletableFuture<Receipt> submitAs(long epoch, byte[] command);
 
   /**
    * Retries a command submitted with {@link Session#submitRepeatable}, typically by a process that
@@ -108,18 +97,13 @@ public interface ReplicatedLog extends AutoCloseable {
    *     while the group has {@code sessions.max} open sessions, and can then be retried
    * @throws IllegalArgumentException if the ticket is invalid or corrupt
    */
-  default CompletableFuture<Receipt> repeat(byte[] ticket) {
-    throw new UnsupportedOperationException("this log does not support repeat()");
-  }
+  CompletableFuture<Receipt> repeat(byte[] ticket);
 
   /** Runs a read-only query on the state machine. */
   CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency);
 
   /** Like {@link #read(byte[], ReadConsistency)}, with a custom timeout, which must be positive. */
-  default CompletableFuture<byte[]> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return read(query, consistency);
-  }
+  CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency, Duration timeout);
 
   /**
    * Watches the events that the state machine {@linkplain
@@ -141,9 +125,7 @@ public interface ReplicatedLog extends AutoCloseable {
    * Like {@link #watch(long)}, for commands that publish several events. To resume after an event,
    * pass {@code event.index(), event.ordinal() + 1}.
    */
-  default Watch watch(long fromIndex, int fromOrdinal) {
-    throw new UnsupportedOperationException("this log does not support watch()");
-  }
+  Watch watch(long fromIndex, int fromOrdinal);
 
   /**
    * Closes this client and releases its resources. Pending calls are completed with whatever is

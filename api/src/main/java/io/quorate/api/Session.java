@@ -45,14 +45,11 @@ public interface Session extends AutoCloseable {
   CompletableFuture<Receipt> submit(byte[] command);
 
   /**
-   * Like {@link #submit(byte[])}, with a custom timeout. Implementations that do not track time may
-   * ignore the timeout.
+   * Like {@link #submit(byte[])}, with a custom timeout.
    *
    * @param timeout overrides the client's configured timeout; must be positive
    */
-  default CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
-    return submit(command);
-  }
+  CompletableFuture<Receipt> submit(byte[] command, Duration timeout);
 
   /**
    * Submits any number of commands in one call, as if each were submitted in turn. Commands beyond
@@ -65,9 +62,7 @@ public interface Session extends AutoCloseable {
    *
    * @return one future per command, in list order
    */
-  default List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands) {
-    return commands.stream().map(this::submit).toList();
-  }
+  List<CompletableFuture<Receipt>> submitAll(List<byte[]> commands);
 
   /**
    * Submits a command whose outcome can be recovered with {@link ReplicatedLog#repeat} if this
@@ -80,9 +75,7 @@ public interface Session extends AutoCloseable {
    *     store it durably. Later commands of the session wait for it. If it throws, the command is
    *     not sent and the exception propagates to the caller
    */
-  default CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep) {
-    throw new UnsupportedOperationException("this session does not support submitRepeatable()");
-  }
+  CompletableFuture<Receipt> submitRepeatable(byte[] command, Consumer<byte[]> keep);
 
   /**
    * Removes the session from the group without waiting for it to expire. Pending commands that may

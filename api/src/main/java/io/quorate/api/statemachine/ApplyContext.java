@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  * and in snapshots once the command is applied. They are not rolled back if {@code apply} later
  * throws.
  *
- * <p>The default methods exist for compatibility with older implementations. The context that a
- * replica provides supports all methods.
+ * <p>The default methods let a test implement only what it uses. The context that a replica
+ * provides supports all methods.
  */
 public interface ApplyContext {
 

@@ -44,9 +44,7 @@ public interface EffectHost {
      * Called when the attempt fails and the external system asks for a delay before the next
      * attempt.
      */
-    default void retryAfter(String error, Duration delay) {
-      failed(error, false);
-    }
+    void retryAfter(String error, Duration delay);
   }
 
   /** A handle to a side effect attempt that is in progress. */

@@ -52,18 +52,13 @@ public interface RemoteLogManager {
    *
    * @throws IOException if the store cannot be read
    */
-  default @Nullable LogState state() throws IOException {
-    UUID id = id();
-    return id == null ? null : LogState.live(id, 0);
-  }
+  @Nullable LogState state() throws IOException;
 
   /**
    * Returns the log that a replica with this hard state has last read from the store, or null if it
    * is unknown. Does not block.
    */
-  default @Nullable LogState lastSeen(byte[] hardState) {
-    return null;
-  }
+  @Nullable LogState lastSeen(byte[] hardState);
 
   /**
    * Checks that a log can be created at this location.
@@ -73,19 +68,14 @@ public interface RemoteLogManager {
    */
   void checkVacant() throws IOException;
 
-  /**
-   * Writes a temporary object, with which other replicas verify that they use the same store. The
-   * default implementations of the three marker methods skip this verification.
-   */
-  default void writeMarker(UUID marker) throws IOException {}
+  /** Writes a temporary object, with which other replicas verify that they use the same store. */
+  void writeMarker(UUID marker) throws IOException;
 
   /** Returns true if the store has the object that {@link #writeMarker} wrote. */
-  default boolean hasMarker(UUID marker) throws IOException {
-    return true;
-  }
+  boolean hasMarker(UUID marker) throws IOException;
 
   /** Deletes the object that {@link #writeMarker} wrote, if it exists. */
-  default void deleteMarker(UUID marker) throws IOException {}
+  void deleteMarker(UUID marker) throws IOException;
 
   /**
    * Creates a log that continues from a snapshot. Does nothing if that log was created before, even
@@ -117,26 +107,20 @@ public interface RemoteLogManager {
   void retire(UUID id, String successor) throws IOException;
 
   /** Retires a log, and records the group's id for {@link LogState#retiredBy}. */
-  default void retire(UUID id, String successor, GroupIdentity group) throws IOException {
-    retire(id, successor);
-  }
+  void retire(UUID id, String successor, GroupIdentity group) throws IOException;
 
   /**
    * Retires a log like {@link #retire(UUID, String, GroupIdentity)}, and lets a new group use its
    * location. The log may have been retired by a switch.
    */
-  default void destroy(UUID id, GroupIdentity group) throws IOException {
-    throw new IOException("this backend does not support destroying a group");
-  }
+  void destroy(UUID id, GroupIdentity group) throws IOException;
 
   /**
    * Makes {@link #create} do nothing for a log that a switch has not created yet. Call {@link
    * #destroy} afterwards to free the location.
    */
-  default void preventCreation(UUID id, GroupIdentity group) throws IOException {}
+  void preventCreation(UUID id, GroupIdentity group) throws IOException;
 
   /** Reads a live log, and returns the switches that its entries propose, valid or not. */
-  default List<LogSeal> findSeals(UUID id) throws IOException {
-    return List.of();
-  }
+  List<LogSeal> findSeals(UUID id) throws IOException;
 }

@@ -19,7 +19,6 @@ import java.util.function.Supplier;
  * Direct access to a log that all replicas share, without running a replica. Only backends with
  * such a log bind this interface.
  */
-@FunctionalInterface
 public interface SharedLog {
 
   /**
@@ -37,9 +36,7 @@ public interface SharedLog {
    * @return descriptions of the damage that was found; empty if there is none
    * @throws StartException if the log cannot be reached
    */
-  default List<String> read(GroupId group, Consumer<Entry> entries) {
-    throw new StartException("this backend does not support listing log entries");
-  }
+  List<String> read(GroupId group, Consumer<Entry> entries);
 
   /**
    * Returns the reason why a group with this name cannot be created, or an empty string if it can.
@@ -47,9 +44,7 @@ public interface SharedLog {
    *
    * @throws StartException if the log is unreachable
    */
-  default String occupant(GroupId group) {
-    return "";
-  }
+  String occupant(GroupId group);
 
   /**
    * Returns true if the log was restored from the same backup as the given snapshot, and no replica
@@ -57,9 +52,7 @@ public interface SharedLog {
    *
    * @throws StartException if the log is unreachable
    */
-  default boolean isUnusedRestore(GroupId group, SnapshotRef snapshot) {
-    return false;
-  }
+  boolean isUnusedRestore(GroupId group, SnapshotRef snapshot);
 
   /**
    * Creates a group with an empty log. This call blocks.
@@ -67,9 +60,7 @@ public interface SharedLog {
    * @param members the members in ascending order, or an empty list if they are unknown
    * @throws StartException if the group already exists or the log is unreachable
    */
-  default void initialize(GroupId group, List<NodeId> members) {
-    throw new StartException("this backend does not support creating a group explicitly");
-  }
+  void initialize(GroupId group, List<NodeId> members);
 
   /**
    * Creates a group from a backup. If this method fails, no group is created. This call blocks.
@@ -78,17 +69,13 @@ public interface SharedLog {
    * @throws IOException if the state cannot be written
    * @throws StartException if the group already exists or the log is unreachable
    */
-  default void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException {
-    throw new StartException("this backend does not support restoring a backup");
-  }
+  void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException;
 
   /**
    * Returns the operations that a backend switch performs on the log of a group, or empty if this
    * backend does not support them. This call does not contact the store.
    */
-  default Optional<RemoteLogManager> remoteLog(GroupId group) {
-    return Optional.empty();
-  }
+  Optional<RemoteLogManager> remoteLog(GroupId group);
 
   /**
    * Like {@link #remoteLog(GroupId)}, for an application that has replaced the {@link
@@ -96,14 +83,10 @@ public interface SharedLog {
    *
    * @param store opens the application's store, or throws {@link StartException}
    */
-  default Optional<RemoteLogManager> remoteLog(GroupId group, Supplier<ObjectStore> store) {
-    return remoteLog(group);
-  }
+  Optional<RemoteLogManager> remoteLog(GroupId group, Supplier<ObjectStore> store);
 
   /** Returns a name that identifies the store, such as its endpoint and bucket. */
-  default String storeName() {
-    return "";
-  }
+  String storeName();
 
   /**
    * The result of inspecting a log.

@@ -31,19 +31,15 @@ public interface RemoteLogPlugin extends SimPlugin {
   Backend backendAt(String prefix, SimRandom random);
 
   /** Returns a backend with fixed settings whose keys have the given prefix. */
-  default Backend defaultBackendAt(String prefix) {
-    return backendAt(prefix, new SimRandom(0));
-  }
+  Backend defaultBackendAt(String prefix);
 
   /** Returns the production implementation of the log at the given prefix. */
   RemoteLogManager remoteLog(
       String prefix, GroupId group, BlockingContext context, SimRandom random);
 
   /** Returns the log with the settings of {@link #defaultBackendAt}. */
-  default RemoteLogManager defaultRemoteLog(
-      String prefix, GroupId group, BlockingContext context, SimRandom random) {
-    return remoteLog(prefix, group, context, random);
-  }
+  RemoteLogManager defaultRemoteLog(
+      String prefix, GroupId group, BlockingContext context, SimRandom random);
 
   /**
    * Returns an invariant that checks all logs at the given prefixes.

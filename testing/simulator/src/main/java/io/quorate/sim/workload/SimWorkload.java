@@ -76,9 +76,7 @@ public interface SimWorkload extends ScriptedClient {
   boolean hasRecovered();
 
   /** Returns the number of pending calls. */
-  default int inFlight() {
-    return 0;
-  }
+  int inFlight();
 
   /**
    * Describes work still pending after all faults are healed, excluding client calls. Returns null
@@ -105,7 +103,7 @@ public interface SimWorkload extends ScriptedClient {
   long stateDigest(SimNode node);
 
   /** Checks the whole history, and fails the run on a violation. */
-  default void checkAll() {}
+  void checkAll();
 
   /** Returns true if a check reached its limits without a verdict. */
   default boolean undecided() {
