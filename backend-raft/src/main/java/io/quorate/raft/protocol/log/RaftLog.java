@@ -166,11 +166,6 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return entries.everCommitted();
   }
 
-  /** Returns the chain hash of the last entry. */
-  public ChainHash lastHash() {
-    return entries.lastHash();
-  }
-
   @Override
   public boolean contradicts(long slot, long otherTerm) {
     return slot > base().slot()

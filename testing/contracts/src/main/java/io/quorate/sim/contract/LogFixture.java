@@ -186,11 +186,6 @@ public final class LogFixture {
     return base.slot() + entries.size();
   }
 
-  /** Returns the epoch of the last slot. */
-  public long lastEpoch() {
-    return entries.isEmpty() ? base.epoch() : entries.getLast().epoch();
-  }
-
   /** Returns the chain hash of the last slot. */
   public ChainHash lastHash() {
     return entries.isEmpty() ? base.hash() : entries.getLast().hash();

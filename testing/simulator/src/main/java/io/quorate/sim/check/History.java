@@ -3,13 +3,6 @@
 package io.quorate.sim.check;
 
 import io.quorate.api.ReadConsistency;
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
-import java.io.IOException;
-import java.io.Reader;
-import java.io.Writer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -145,15 +138,6 @@ public final class History {
     return all;
   }
 
-  /** Returns a history of only the first {@code events} invocations and completions. */
-  public synchronized History prefix(int events) {
-    History prefix = new History();
-    for (int at = 0; at < Math.min(events, eventCount); at++) {
-      copyEvent(at, prefix);
-    }
-    return prefix;
-  }
-
   /** Returns the number of invocations and completions. */
   public synchronized int eventCount() {
     return eventCount;
@@ -165,75 +149,6 @@ public final class History {
    */
   synchronized int event(int position) {
     return events[position];
-  }
-
-  /** Writes one JSON object per event, in order. */
-  public void dump(Path file) throws IOException {
-    try (BufferedWriter out = Files.newBufferedWriter(file)) {
-      dump(out);
-    }
-  }
-
-  /** Writes one JSON object per event, in order. */
-  public synchronized void dump(Writer out) throws IOException {
-    for (int at = 0; at < eventCount; at++) {
-      int id = events[at] >> 1;
-      Object end = results.get(id);
-      StringBuilder line = new StringBuilder(100);
-      if ((events[at] & 1) == 0) {
-        HistoryJsonCodec.writeInvoke(
-            line, id, clients[id], calls.get(id), consistencies[id], calledNanos[id]);
-      } else if (end instanceof Answer answer) {
-        HistoryJsonCodec.writeOk(line, id, answer, indexes[id], endedNanos[id]);
-      } else {
-        String type = outcomes[id] == FAIL ? "fail" : "info";
-        HistoryJsonCodec.writeCompletion(line, type, id, String.valueOf(end), endedNanos[id]);
-      }
-      out.append(line).append('\n');
-    }
-    for (int id = 0; id < calls.size(); id++) {
-      if (outcomeOf(id) == Outcome.INFO && indexes[id] > 0) {
-        out.append(HistoryJsonCodec.formatHint(id, indexes[id])).append('\n');
-      }
-    }
-    out.flush();
-  }
-
-  /** Loads a history that was written by {@link #dump(Path)}. */
-  public static History load(Path file) throws IOException {
-    try (BufferedReader in = Files.newBufferedReader(file)) {
-      return load(in);
-    }
-  }
-
-  /** Loads a history that was written by {@link #dump(Writer)}. */
-  public static History load(Reader in) throws IOException {
-    History history = new History();
-    BufferedReader lines = new BufferedReader(in);
-    String line = lines.readLine();
-    while (line != null) {
-      if (!line.isBlank()) {
-        HistoryJsonCodec.replay(line, history);
-      }
-      line = lines.readLine();
-    }
-    return history;
-  }
-
-  private void copyEvent(int at, History target) {
-    int id = events[at] >> 1;
-    if ((events[at] & 1) == 0) {
-      target.call(clients[id], calls.get(id), consistencies[id], calledNanos[id]);
-      return;
-    }
-    Object end = results.get(id);
-    if (end instanceof Answer answer) {
-      target.ok(id, answer.value(), indexes[id], endedNanos[id]);
-    } else if (outcomes[id] == FAIL) {
-      target.fail(id, String.valueOf(end), endedNanos[id]);
-    } else {
-      target.info(id, String.valueOf(end), endedNanos[id]);
-    }
   }
 
   private void recordCompletion(int id, byte outcome, Object end, long nowNanos) {

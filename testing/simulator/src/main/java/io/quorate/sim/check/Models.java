@@ -89,14 +89,6 @@ public final class Models {
    */
   public record LockState(Optional<String> holder, long token) {}
 
-  /**
-   * Returns a model of a FIFO queue. The operation {@code push v} may return anything, and {@code
-   * pop} returns the first element or none.
-   */
-  public static Model<List<String>> queue() {
-    return QueueModel.INSTANCE;
-  }
-
   private static boolean responseMatches(@Nullable Answer answer, @Nullable String value) {
     return answer == null || Objects.equals(answer.value(), value);
   }
@@ -406,43 +398,6 @@ public final class Models {
       }
       long token = Long.parseLong(value);
       return token > state.token() ? new LockState(Optional.of(owner), token) : null;
-    }
-  }
-
-  private enum QueueModel implements Model<List<String>> {
-    INSTANCE;
-
-    @Override
-    public String title() {
-      return "queue";
-    }
-
-    @Override
-    public List<String> initial() {
-      return List.of();
-    }
-
-    @Override
-    public boolean isRead(Call call, @Nullable Answer answer) {
-      return false;
-    }
-
-    @Override
-    public @Nullable List<String> step(List<String> state, Call call, @Nullable Answer answer) {
-      return switch (call.function()) {
-        case "push" -> {
-          List<String> longer = new ArrayList<>(state);
-          longer.add(call.argument(0));
-          yield List.copyOf(longer);
-        }
-        case "pop" -> {
-          if (!responseMatches(answer, state.isEmpty() ? null : state.getFirst())) {
-            yield null;
-          }
-          yield state.isEmpty() ? state : List.copyOf(state.subList(1, state.size()));
-        }
-        default -> throw unknown(title(), call);
-      };
     }
   }
 }

@@ -5,8 +5,7 @@
  *
  * <p>Starting points: {@link io.quorate.sim.check.History} records operations, and {@link
  * io.quorate.sim.check.Linearizability} checks them against a {@link io.quorate.sim.check.Model}.
- * The other checkers are {@link io.quorate.sim.check.ExactlyOnce}, {@link
- * io.quorate.sim.check.NoLostWrites}, {@link io.quorate.sim.check.SessionMonotonic} and {@link
+ * The other checkers are {@link io.quorate.sim.check.SessionMonotonic} and {@link
  * io.quorate.sim.check.StaleReads}.
  */
 @NullMarked

@@ -43,11 +43,6 @@ public final class SimRequest {
     return node;
   }
 
-  /** Returns the number of the sender's run, which starts at 1 and increases with each restart. */
-  public int incarnation() {
-    return runNumber;
-  }
-
   /** Returns the underlying request. */
   public ObjectRequest request() {
     return request;

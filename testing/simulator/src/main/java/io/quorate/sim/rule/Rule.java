@@ -145,11 +145,6 @@ public enum Rule {
     disabled = rule;
   }
 
-  /** Returns the disabled rule, or null if there is none. */
-  public static @Nullable Rule leftOut() {
-    return disabled;
-  }
-
   /**
    * Returns the command-line option for the disabled rule with a leading space, or an empty string.
    */

@@ -6,17 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.ReadConsistency;
-import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class HistoryTest {
 
@@ -58,42 +53,6 @@ final class HistoryTest {
     assertThat(sample().count(Outcome.INFO)).isEqualTo(2);
     assertThat(sample().count(Outcome.FAIL)).isEqualTo(1);
     assertThat(sample().count(Outcome.OK)).isEqualTo(2);
-  }
-
-  @Test
-  void dumpAndLoadRoundTrip(@TempDir Path directory) throws IOException {
-    Path file = directory.resolve("history.ndjson");
-    sample().dump(file);
-
-    assertThat(History.load(file).operations()).isEqualTo(sample().operations());
-    assertThat(file).content().hasLineCount(10);
-  }
-
-  @Test
-  void rejectsMalformedLines() {
-    for (String line :
-        List.of(
-            "{",
-            "{}",
-            "{\"type\":\"invoke\",\"op\":5,\"client\":1,\"f\":\"a\",\"key\":\"b\",\"time\":1}",
-            "{\"type\":\"other\",\"op\":0,\"time\":1}",
-            "{\"type\":\"ok\",\"op\":x,\"time\":1}",
-            "{\"type\":\"ok\",\"op\":\"1")) {
-      assertThatThrownBy(() -> History.load(new StringReader(line)))
-          .isInstanceOf(IOException.class);
-    }
-  }
-
-  @Test
-  void prefixOmitsLaterCompletions() throws IOException {
-    History prefix = sample().prefix(4);
-
-    assertThat(prefix.size()).isEqualTo(3);
-    assertThat(prefix.operation(1).outcome()).isEqualTo(Outcome.OK);
-    assertThat(prefix.operation(2).outcome()).isEqualTo(Outcome.INFO);
-    StringWriter text = new StringWriter();
-    prefix.dump(text);
-    assertThat(text.toString()).hasLineCount(4);
   }
 
   @Test

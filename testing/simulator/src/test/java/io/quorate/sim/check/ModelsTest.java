@@ -122,18 +122,6 @@ final class ModelsTest {
   }
 
   @Test
-  void queuesAreFirstInFirstOut() {
-    var h =
-        new HistoryBuilder()
-            .completed(1, "pop", "q", null)
-            .completed(1, "push", "q", null, "a")
-            .completed(1, "push", "q", null, "b")
-            .completed(2, "pop", "q", "a");
-    assertPassed(h, Models.queue());
-    assertViolated(h.completed(2, "pop", "q", "a"), Models.queue());
-  }
-
-  @Test
   void unknownFunctionsAreRefused() {
     var h = new HistoryBuilder().completed(1, "explode", "k", null);
     assertThatThrownBy(() -> Linearizability.check(h.build(), Models.keyValue()))
