@@ -48,22 +48,6 @@ public record RaftConfig(
       CHECK.requireAtMost(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
-    /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
-    public Timing(
-        Duration electionTimeoutMin,
-        Duration electionTimeoutMax,
-        Duration patienceMax,
-        Duration heartbeatInterval,
-        Duration diskStallTimeout) {
-      this(
-          electionTimeoutMin,
-          electionTimeoutMax,
-          patienceMax,
-          heartbeatInterval,
-          diskStallTimeout,
-          QuiescenceTracker.NONE);
-    }
-
     /** Returns a copy with the given extra delay between the heartbeats of an idle group. */
     public Timing withRest(Duration pause) {
       return new Timing(
@@ -89,7 +73,8 @@ public record RaftConfig(
           electionTimeoutMax,
           patienceMax(electionTimeoutMax),
           heartbeatInterval,
-          diskStallTimeout);
+          diskStallTimeout,
+          QuiescenceTracker.NONE);
     }
 
     /**

@@ -47,20 +47,6 @@ public record VsrConfig(
       CHECK.requireAtMost(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
-    /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
-    public Timing(
-        Duration viewChangeTimeout,
-        Duration patienceMax,
-        Duration heartbeatInterval,
-        Duration diskStallTimeout) {
-      this(
-          viewChangeTimeout,
-          patienceMax,
-          heartbeatInterval,
-          diskStallTimeout,
-          QuiescenceTracker.NONE);
-    }
-
     /** Returns a copy with the given extra delay between the heartbeats of an idle group. */
     public Timing withRest(Duration pause) {
       return new Timing(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, pause);
@@ -72,7 +58,12 @@ public record VsrConfig(
      */
     public Timing(
         Duration viewChangeTimeout, Duration heartbeatInterval, Duration diskStallTimeout) {
-      this(viewChangeTimeout, patienceMax(viewChangeTimeout), heartbeatInterval, diskStallTimeout);
+      this(
+          viewChangeTimeout,
+          patienceMax(viewChangeTimeout),
+          heartbeatInterval,
+          diskStallTimeout,
+          QuiescenceTracker.NONE);
     }
 
     /**

@@ -41,7 +41,8 @@ class BackupSnapshotRequesterTest {
       var status =
           new ReplicaStatus(N1, Role.LEADER, "", 1, N1, "", 1, 9, 9, 9, List.of(), new TreeMap<>());
       return respond(
-          new ReplicaReport(GROUP, "raft", status, 9, 9, 0, null, 0, true, "ok", new TreeMap<>()),
+          new ReplicaReport(
+              GROUP, "raft", status, 9, 9, 0, null, 0, true, "ok", new TreeMap<>(), List.of()),
           timeoutNanos);
     }
 

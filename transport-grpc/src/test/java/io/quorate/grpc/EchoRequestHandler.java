@@ -204,6 +204,7 @@ public final class EchoRequestHandler implements ReplicaDoor {
         12,
         true,
         "ok",
-        counters);
+        counters,
+        List.of());
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.net.LinkProfile;
+import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.sim.workload.WorkloadOptions;
@@ -215,7 +216,8 @@ final class MutantSimulations {
         calm.clockPpmMax(),
         calm.clockOffsetMaxNanos(),
         calm.limits(),
-        calm.sessionLimits());
+        calm.sessionLimits(),
+        StoreOptions.CALM);
   }
 
   private static WorkloadOptions workload(double readRate, long adminMeanNanos) {

@@ -44,7 +44,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
 
   VsrFixture stored(long view, long lastNormalView, List<Entry> entries) {
     byte[] block = new Superblock(view, lastNormalView, false, null).encode();
-    return write(new DurableWrite(0, block, List.of(), 0, null, entries));
+    return write(new DurableWrite(0, block, List.of(), 0, null, entries, 0));
   }
 
   /** Writes the state that {@code quorate recover} creates after a disk loss. */

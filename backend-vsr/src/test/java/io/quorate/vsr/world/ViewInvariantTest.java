@@ -66,7 +66,7 @@ final class ViewInvariantTest {
 
   @Test // Sending a message before its view is durable is a violation, even if no crash follows.
   void detectsViewThatIsNotDurable() {
-    byte[] behind = new Superblock(3, 2, false, null, false, List.of()).encode();
+    byte[] behind = new Superblock(3, 2, false, null, false, List.of(), null).encode();
 
     for (VsrMessage message : List.of(doViewChange(4, 2), doViewChange(3, 3), commit(3))) {
       assertThatThrownBy(() -> invariant.onPromise(N1, N2, message, behind))

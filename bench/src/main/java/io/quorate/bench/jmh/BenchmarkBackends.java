@@ -82,6 +82,6 @@ final class BenchmarkBackends {
 
   /** Returns the identity of one member. */
   static Seat seat(NodeId self) {
-    return new Seat(GROUP, self, MEMBERS, new SplittableRandom(MEMBERS.indexOf(self)));
+    return new Seat(GROUP, self, MEMBERS, "", new SplittableRandom(MEMBERS.indexOf(self)));
   }
 }

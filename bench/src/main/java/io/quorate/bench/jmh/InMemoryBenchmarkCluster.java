@@ -114,7 +114,9 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
         16L << 20,
         1,
         defaults.tailBytesMax(),
-        defaults.sessionsMax());
+        defaults.sessionsMax(),
+        defaults.sessionExpireAfter(),
+        defaults.scrubEvery());
   }
 
   @Override

@@ -58,18 +58,7 @@ public record ClientOptions(
       Duration retryMin,
       Duration retryMax,
       int windowMax) {
-    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.INSTANCE);
-  }
-
-  /** Creates options without a tracer. */
-  public ClientOptions(
-      Duration timeout,
-      Duration attemptTimeout,
-      Duration retryMin,
-      Duration retryMax,
-      int windowMax,
-      Executor callbacks) {
-    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, null);
+    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.INSTANCE, null);
   }
 
   /**

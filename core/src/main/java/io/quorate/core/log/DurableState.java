@@ -37,34 +37,6 @@ public record DurableState(
     long committed) {
 
   /**
-   * Creates the state of a log that has no recorded commit position.
-   *
-   * @param headCertain false if synced entries at the end of the log may be missing
-   */
-  public DurableState(
-      byte @Nullable [] hardState,
-      LogBase base,
-      LogHead head,
-      EpochRuns epochs,
-      List<Entry> tail,
-      List<FaultySlot> faulty,
-      List<Entry> configurations,
-      @Nullable SnapshotRef snapshot,
-      boolean headCertain) {
-    this(
-        hardState,
-        base,
-        head,
-        epochs,
-        tail,
-        faulty,
-        configurations,
-        snapshot,
-        headCertain ? Memory.WHOLE : Memory.END_LOST,
-        0);
-  }
-
-  /**
    * Creates the state of an undamaged log without a recorded commit position. The last position of
    * the log is computed from the given entries.
    */
@@ -85,7 +57,8 @@ public record DurableState(
         List.of(),
         configurations,
         snapshot,
-        headCertain);
+        headCertain ? Memory.WHOLE : Memory.END_LOST,
+        0);
   }
 
   /**

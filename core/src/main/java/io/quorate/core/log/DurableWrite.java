@@ -28,17 +28,6 @@ public record DurableWrite(
     List<Entry> append,
     long committed) {
 
-  /** Creates a write that does not update the persisted commit position. */
-  public DurableWrite(
-      long token,
-      byte @Nullable [] hardState,
-      List<Entry> repair,
-      long truncateFrom,
-      @Nullable LogBase base,
-      List<Entry> append) {
-    this(token, hardState, repair, truncateFrom, base, append, 0);
-  }
-
   /** Creates a write that neither repairs entries nor updates the persisted commit position. */
   public DurableWrite(
       long token,
@@ -46,12 +35,12 @@ public record DurableWrite(
       long truncateFrom,
       @Nullable LogBase base,
       List<Entry> append) {
-    this(token, hardState, List.of(), truncateFrom, base, append);
+    this(token, hardState, List.of(), truncateFrom, base, append, 0);
   }
 
   /** Returns a write that only repairs entries. */
   public static DurableWrite repairing(long token, List<Entry> repair) {
-    return new DurableWrite(token, null, repair, 0, null, List.of());
+    return new DurableWrite(token, null, repair, 0, null, List.of(), 0);
   }
 
   /**

@@ -74,34 +74,6 @@ public record ReplicaReport(
   /** The name of the metric that reports how many network faults make this replica unhealthy. */
   public static final String LOCAL_NETWORK_FAULTS = "local_network_faults";
 
-  /** Creates a report without role history. */
-  public ReplicaReport(
-      GroupId group,
-      String backend,
-      ReplicaStatus protocol,
-      long appliedSlot,
-      long appliedIndex,
-      long logBytes,
-      @Nullable SnapshotRef snapshot,
-      int sessions,
-      boolean healthy,
-      String health,
-      SortedMap<String, Long> counters) {
-    this(
-        group,
-        backend,
-        protocol,
-        appliedSlot,
-        appliedIndex,
-        logBytes,
-        snapshot,
-        sessions,
-        healthy,
-        health,
-        counters,
-        List.of());
-  }
-
   @Override
   public NodeId node() {
     return protocol.self();

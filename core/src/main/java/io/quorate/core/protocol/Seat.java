@@ -19,10 +19,6 @@ import java.util.random.RandomGenerator;
  */
 public record Seat(
     GroupId group, NodeId self, List<NodeId> members, String address, RandomGenerator random) {
-  /** Creates an instance without an advertised address. */
-  public Seat(GroupId group, NodeId self, List<NodeId> members, RandomGenerator random) {
-    this(group, self, members, "", random);
-  }
 
   /** Checks that the members are sorted, so that all replicas see the same order. */
   public Seat {

@@ -66,37 +66,6 @@ public record RuntimeLimits(
           ONE_HOUR,
           Duration.ZERO);
 
-  /** Creates limits with a one-hour session timeout and no scrubbing. */
-  public RuntimeLimits(
-      int commandBytesMax,
-      long inFlightBytesMax,
-      int batchBytesMax,
-      int batchCommandsMax,
-      int readsWaitingMax,
-      Duration readTimeout,
-      int inboxMessagesMax,
-      long applyBacklogBytesMax,
-      long snapshotEveryLogBytes,
-      int snapshotsKept,
-      long tailBytesMax,
-      int sessionsMax) {
-    this(
-        commandBytesMax,
-        inFlightBytesMax,
-        batchBytesMax,
-        batchCommandsMax,
-        readsWaitingMax,
-        readTimeout,
-        inboxMessagesMax,
-        applyBacklogBytesMax,
-        snapshotEveryLogBytes,
-        snapshotsKept,
-        tailBytesMax,
-        sessionsMax,
-        ONE_HOUR,
-        Duration.ZERO);
-  }
-
   /** Returns a copy with the given scrub interval. Zero disables scrubbing. */
   public RuntimeLimits withScrubEvery(Duration every) {
     return new RuntimeLimits(

@@ -69,11 +69,6 @@ public final class SnapshotOutput {
   private final int format;
   private int sections;
 
-  /** Writes the header of a snapshot without timers and effects. */
-  public SnapshotOutput(OutputStream out, SnapshotHeader header) throws IOException {
-    this(out, header, false);
-  }
-
   /**
    * Writes the header.
    *

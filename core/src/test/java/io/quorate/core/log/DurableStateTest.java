@@ -19,7 +19,8 @@ final class DurableStateTest {
   private static DurableState state(boolean headCertain) {
     LogBase base = LogBase.EMPTY;
     LogHead head = LogHead.behind(base, null);
+    Memory memory = headCertain ? Memory.WHOLE : Memory.END_LOST;
     return new DurableState(
-        null, base, head, new EpochRuns(base), List.of(), List.of(), List.of(), null, headCertain);
+        null, base, head, new EpochRuns(base), List.of(), List.of(), List.of(), null, memory, 0);
   }
 }

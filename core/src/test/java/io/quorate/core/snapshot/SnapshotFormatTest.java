@@ -46,7 +46,7 @@ class SnapshotFormatTest {
 
   private static byte[] write(byte[] sessions, byte[] state) throws IOException {
     var out = new ByteArrayOutputStream();
-    var snapshot = new SnapshotOutput(out, HEADER);
+    var snapshot = new SnapshotOutput(out, HEADER, false);
     try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       section.write(sessions);
     }
@@ -97,7 +97,7 @@ class SnapshotFormatTest {
       byte[] state = new byte[size];
       random.nextBytes(state);
       var out = new ByteArrayOutputStream();
-      var output = new SnapshotOutput(out, HEADER);
+      var output = new SnapshotOutput(out, HEADER, false);
       output.openSection(SnapshotSection.SESSIONS).close();
       OutputStream section = output.openSection(SnapshotSection.STATE);
       int at = 0;
@@ -204,7 +204,7 @@ class SnapshotFormatTest {
 
   @Test
   void enforcesSectionOrder() throws IOException {
-    var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER);
+    var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER, false);
     assertThatThrownBy(() -> output.openSection(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
     OutputStream sessions = output.openSection(SnapshotSection.SESSIONS);
@@ -224,7 +224,7 @@ class SnapshotFormatTest {
   @Test
   void unfinishedSnapshotIsReportedAsTruncated() throws IOException {
     var out = new ByteArrayOutputStream();
-    var output = new SnapshotOutput(out, HEADER);
+    var output = new SnapshotOutput(out, HEADER, false);
     output.openSection(SnapshotSection.SESSIONS).close();
     output.openSection(SnapshotSection.STATE).close();
     assertThatThrownBy(() -> readAll(out.toByteArray()))

@@ -53,36 +53,6 @@ public record BackupManifest(
   private static final String FORMAT_KEY = "quorate-backup";
   private static final String CHECKSUM = "checksum=";
 
-  /** Creates a manifest for a group that has no group id. */
-  public BackupManifest(
-      String release,
-      GroupId group,
-      String backend,
-      Instant taken,
-      long slot,
-      long epoch,
-      long index,
-      long timeNanos,
-      String stateMachine,
-      int version,
-      long sizeBytes,
-      byte[] sha256) {
-    this(
-        release,
-        group,
-        backend,
-        taken,
-        slot,
-        epoch,
-        index,
-        timeNanos,
-        stateMachine,
-        version,
-        sizeBytes,
-        sha256,
-        GroupIdentity.UNKNOWN);
-  }
-
   /** Encodes this manifest in its stored form. */
   public byte[] encode() {
     StringBuilder text = new StringBuilder();

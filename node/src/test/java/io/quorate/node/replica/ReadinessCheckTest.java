@@ -33,7 +33,18 @@ final class ReadinessCheckTest {
         new ReplicaStatus(NodeId.of("n1"), role, "", 1, leader, "", 1, 9, 9, 9, List.of());
     return check.isReady(
         new ReplicaReport(
-            GroupId.of("orders"), "raft", status, 9, 9, 0, null, 0, true, "ok", new TreeMap<>()));
+            GroupId.of("orders"),
+            "raft",
+            status,
+            9,
+            9,
+            0,
+            null,
+            0,
+            true,
+            "ok",
+            new TreeMap<>(),
+            List.of()));
   }
 
   private void catchUp() {

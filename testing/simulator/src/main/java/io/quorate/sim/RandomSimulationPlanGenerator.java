@@ -175,7 +175,8 @@ final class RandomSimulationPlanGenerator {
         RECOVERY_TIMEOUT_NANOS,
         cluster,
         workload,
-        schedule);
+        schedule,
+        0);
   }
 
   /**
@@ -287,7 +288,9 @@ final class RandomSimulationPlanGenerator {
             random.chance(0.2) ? 1L << 30 : random.logBetween(600, 60_000),
             2 + random.below(2),
             random.logBetween(500, 100_000),
-            10_000);
+            10_000,
+            RuntimeLimits.DEFAULT.sessionExpireAfter(),
+            RuntimeLimits.DEFAULT.scrubEvery());
     SessionLimits sessions =
         new SessionLimits(
             10_000, random.chance(0.3) ? 16 : 1_024, random.chance(0.2) ? 64 : 1 << 20, 1 << 16);
@@ -301,7 +304,8 @@ final class RandomSimulationPlanGenerator {
         random.chance(0.5) ? 50 : 500,
         random.logBetween(MILLI, 600_000 * MILLI),
         limits,
-        sessions);
+        sessions,
+        StoreOptions.CALM);
   }
 
   /**
@@ -346,7 +350,9 @@ final class RandomSimulationPlanGenerator {
         original.snapshotEveryLogBytes(),
         original.snapshotsKept(),
         original.tailBytesMax(),
-        original.sessionsMax());
+        original.sessionsMax(),
+        original.sessionExpireAfter(),
+        original.scrubEvery());
   }
 
   private static StoreOptions randomStoreOptions(SimRandom random) {

@@ -37,18 +37,6 @@ public record SimPlan(
   /** The first seed that activates feature level 1 in a plan that names no level. */
   private static final long FIRST_ACTIVATING_SEED = 1_000_000;
 
-  /** Creates a plan with majority quorums. */
-  public SimPlan(
-      long seed,
-      String base,
-      long timeNanos,
-      long proofNanos,
-      ClusterOptions cluster,
-      WorkloadOptions workload,
-      List<Fault> faults) {
-    this(seed, base, timeNanos, proofNanos, cluster, workload, faults, 0);
-  }
-
   /**
    * Creates a plan with custom cluster and workload options. These options cannot be saved in a
    * scenario file.
@@ -60,7 +48,7 @@ public record SimPlan(
       ClusterOptions cluster,
       WorkloadOptions workload,
       List<Fault> faults) {
-    this(seed, "own", timeNanos, proofNanos, cluster, workload, faults);
+    this(seed, "own", timeNanos, proofNanos, cluster, workload, faults, 0);
   }
 
   /** Returns the highest feature level that the replicas may activate. */
@@ -105,7 +93,6 @@ public record SimPlan(
     return seed >= FIRST_ACTIVATING_SEED ? 1 : 0;
   }
 
-  // The record's components are released API, so newer options are stored in the base.
   private String basePart(int index) {
     String[] parts = base.split(";");
     return index < parts.length ? parts[index] : "";

@@ -230,7 +230,8 @@ public final class SimScript {
                 RandomSimulationPlanGenerator.RECOVERY_TIMEOUT_NANOS,
                 ClusterOptions.calm(3),
                 WorkloadOptions.CALM,
-                List.of())
+                List.of(),
+                0)
             : RandomSimulationPlanGenerator.regenerate(planSeed, nanos, base);
     if (nodes != 0) {
       plan = plan.withCluster(plan.cluster().withNodes(nodes));

@@ -72,17 +72,6 @@ public record Superblock(
   /** The state of a replica that has lost its disk and must recover (VRR §4.3). */
   public static final Superblock LOST = new Superblock(0, 0, true, null, true, List.of(), null);
 
-  /** Creates a superblock for a group whose membership has never changed. */
-  public Superblock(
-      long view,
-      long lastNormalView,
-      boolean recovering,
-      @Nullable LogSummary target,
-      boolean diskLost,
-      List<RecoveryCount> recoveryCounts) {
-    this(view, lastNormalView, recovering, target, diskLost, recoveryCounts, null);
-  }
-
   /** Creates a superblock for a group with no membership change and no disk loss. */
   public Superblock(
       long view, long lastNormalView, boolean recovering, @Nullable LogSummary target) {

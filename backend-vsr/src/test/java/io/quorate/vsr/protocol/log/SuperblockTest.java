@@ -41,8 +41,8 @@ final class SuperblockTest {
             new Superblock(7, 4, false, null),
             new Superblock(7, 4, true, TARGET),
             Superblock.LOST,
-            new Superblock(7, 4, true, TARGET, true, RECOVERY_COUNTS),
-            new Superblock(7, 4, false, null, false, RECOVERY_COUNTS),
+            new Superblock(7, 4, true, TARGET, true, RECOVERY_COUNTS, null),
+            new Superblock(7, 4, false, null, false, RECOVERY_COUNTS, null),
             new Superblock(7, 4, false, TARGET, false, RECOVERY_COUNTS, MEMBERS),
             new Superblock(7, 4, false, null, false, List.of(), MEMBERS),
             new Superblock(7, 4, false, TARGET.truncateAfter(8)))) {
@@ -69,7 +69,7 @@ final class SuperblockTest {
 
   @Test
   void detectsEveryBitFlip() {
-    byte[] whole = new Superblock(7, 4, false, TARGET, false, RECOVERY_COUNTS).encode();
+    byte[] whole = new Superblock(7, 4, false, TARGET, false, RECOVERY_COUNTS, null).encode();
     for (int bit = 0; bit < whole.length * 8; bit++) {
       byte[] damaged = whole.clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);

@@ -360,7 +360,8 @@ record BackendSwitchGateway(
         0,
         false,
         describe(status),
-        new TreeMap<>());
+        new TreeMap<>(),
+        List.of());
   }
 
   private static String describe(BackendSwitchStatus status) {

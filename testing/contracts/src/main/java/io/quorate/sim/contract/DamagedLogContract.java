@@ -175,7 +175,7 @@ public abstract class DamagedLogContract {
       List<Entry> repair = List.of(log.entry(3), log.entry(7));
       log.truncateFrom(7);
       store.write(
-          List.of(new DurableWrite(1, null, repair, 7, log.baseAt(2), log.random(2, 2, 50))));
+          List.of(new DurableWrite(1, null, repair, 7, log.baseAt(2), log.random(2, 2, 50), 0)));
       log.dropThrough(2);
       LogStoreContract.assertSame(store.read(3, 8, 1 << 20), log.entries());
     }

@@ -172,7 +172,9 @@ public final class DamagedLogStories {
         snapshotEveryLogBytes,
         kept,
         tailBytesMax,
-        d.sessionsMax());
+        d.sessionsMax(),
+        d.sessionExpireAfter(),
+        d.scrubEvery());
   }
 
   /**

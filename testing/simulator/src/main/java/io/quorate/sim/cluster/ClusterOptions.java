@@ -35,32 +35,6 @@ public record ClusterOptions(
     SessionLimits sessionLimits,
     StoreOptions store) {
 
-  /** Creates options with a healthy object store. */
-  public ClusterOptions(
-      int nodes,
-      LinkProfile peerLink,
-      LinkProfile clientLink,
-      long syncLeastNanos,
-      long syncMeanNanos,
-      long turnMeanNanos,
-      long clockPpmMax,
-      long clockOffsetMaxNanos,
-      RuntimeLimits limits,
-      SessionLimits sessionLimits) {
-    this(
-        nodes,
-        peerLink,
-        clientLink,
-        syncLeastNanos,
-        syncMeanNanos,
-        turnMeanNanos,
-        clockPpmMax,
-        clockOffsetMaxNanos,
-        limits,
-        sessionLimits,
-        StoreOptions.CALM);
-  }
-
   /** Returns options for a healthy cluster in one data centre. */
   public static ClusterOptions calm(int nodes) {
     return new ClusterOptions(
@@ -73,7 +47,8 @@ public record ClusterOptions(
         50,
         5_000_000,
         RuntimeLimits.DEFAULT,
-        SessionLimits.DEFAULT);
+        SessionLimits.DEFAULT,
+        StoreOptions.CALM);
   }
 
   /** Returns a copy with the given runtime limits. */

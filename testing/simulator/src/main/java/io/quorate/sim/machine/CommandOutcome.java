@@ -19,10 +19,6 @@ record CommandOutcome(
     byte @Nullable [] result, @Nullable String thrown, List<String> requests, boolean comparesText)
     implements Serializable {
 
-  CommandOutcome(byte @Nullable [] result, @Nullable String thrown, List<String> requests) {
-    this(result, thrown, requests, true);
-  }
-
   /**
    * Returns a copy that ignores exception text in comparisons, because a new version may change its
    * error messages.

@@ -45,42 +45,6 @@ public record WorkloadOptions(
     boolean errands,
     boolean advanced) {
 
-  /** Creates options without tickets, watches and the other {@link #advanced} features. */
-  public WorkloadOptions(
-      int clients,
-      long thinkMeanNanos,
-      int inFlightMax,
-      int keys,
-      double readRate,
-      boolean leaseReads,
-      double orderedRate,
-      double plainRate,
-      int paddingMax,
-      Duration sessionExpiry,
-      double sessionEndRate,
-      long adminMeanNanos,
-      ClientOptions client,
-      boolean neighbours,
-      boolean errands) {
-    this(
-        clients,
-        thinkMeanNanos,
-        inFlightMax,
-        keys,
-        readRate,
-        leaseReads,
-        orderedRate,
-        plainRate,
-        paddingMax,
-        sessionExpiry,
-        sessionEndRate,
-        adminMeanNanos,
-        client,
-        neighbours,
-        errands,
-        false);
-  }
-
   /** Creates options without co-located clients, timers or effects. */
   public WorkloadOptions(
       int clients,
@@ -110,6 +74,7 @@ public record WorkloadOptions(
         sessionEndRate,
         adminMeanNanos,
         client,
+        false,
         false,
         false);
   }

@@ -147,7 +147,7 @@ final class DivergenceAnalyzerTest {
   private static ExecutionLog oneCommand(Supplier<StateMachine> factory) {
     byte[] command = {1};
     CommandOutcome outcome =
-        new CommandOutcome(new TestContext().apply(factory.get(), command), null, List.of());
+        new CommandOutcome(new TestContext().apply(factory.get(), command), null, List.of(), true);
     ExecutionLog log =
         new ExecutionLog(new World(1, 1, new TraceLog(false)), ValueFormatters.BYTES);
     log.onApplied(
