@@ -90,6 +90,13 @@ coordination() {
   archive coordination
 }
 
+# Parked waiters, revoked holders, ephemeral entries and guarded writes.
+workers() {
+  compile program
+  run workers released.Workers store
+  archive workers
+}
+
 # The logs and snapshots of a program that uses every value that `apply` can obtain.
 witness() {
   local s3='backend = s3, s3 { store = folder, folder = objects }'
@@ -114,5 +121,5 @@ results() {
   cp report/results.json "$out"
 }
 
-[ $# -gt 0 ] || set -- data switched backup reminders coordination witness files results
+[ $# -gt 0 ] || set -- data switched backup reminders coordination workers witness files results
 for part in "$@"; do "$part"; done

@@ -97,7 +97,7 @@ public final class Jobs {
     return jobs.map("workers", Codec.of(Worker.class));
   }
 
-  private static QuorateNode start() throws IOException {
+  static QuorateNode start() throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
@@ -109,7 +109,7 @@ public final class Jobs {
         QuorateConfig.parse(config, NodeId.of("n1")), new CoordinationStateMachine());
   }
 
-  private static void expect(Object expected, Object actual) {
+  static void expect(Object expected, Object actual) {
     if (!expected.equals(actual)) {
       throw new AssertionError("expected " + expected + ", but was " + actual);
     }

@@ -32,7 +32,8 @@ public final class FreePorts {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     IOException failure = new IOException("no port was tried");
     for (int attempt = 0; attempt < 100; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+      // The groups that releases have stored need ports below 10,000 and above 25,000.
+      int port = ThreadLocalRandom.current().nextInt(13_000, 25_000);
       try {
         // Reserve the port first, because the TCP probe could make its owner fail to bind.
         RESERVATIONS.add(new DatagramSocket(port, loopback));

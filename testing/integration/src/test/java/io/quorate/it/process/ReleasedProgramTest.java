@@ -39,7 +39,8 @@ class ReleasedProgramTest {
   static Stream<Arguments> storedData() throws IOException {
     return Stream.of(
             dataOf("released.Reminders", "reminders.zip", "timers and effects were resumed"),
-            dataOf("released.Jobs", "coordination.zip", "locks, counters and maps were kept"))
+            dataOf("released.Jobs", "coordination.zip", "locks, counters and maps were kept"),
+            dataOf("released.Workers", "workers.zip", "guarded writes were kept"))
         .flatMap(List::stream);
   }
 

@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("essential")
 class StoredDataCompatibilityTest {
   /** The archive that every build opens. The others are tagged {@code full}. */
-  private static final Path QUICK = ReleaseArtifacts.directory("93c39806").resolve("raft.zip");
+  private static final Path QUICK =
+      ReleaseArtifacts.directory(ReleaseArtifacts.LATEST).resolve("raft.zip");
 
   /**
    * A backend switch stores the members' addresses, so a switched group needs the ports that {@code
@@ -65,7 +66,7 @@ class StoredDataCompatibilityTest {
    * to an S3 bucket.
    */
   static Stream<Arguments> backups() throws IOException {
-    return ReleaseArtifacts.files("backup.zip").stream()
+    return ReleaseArtifacts.files("/backup.zip").stream()
         .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
   }
 
