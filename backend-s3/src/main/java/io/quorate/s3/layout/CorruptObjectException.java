@@ -5,7 +5,7 @@ package io.quorate.s3.layout;
 /**
  * Thrown when an object is corrupt or its content does not match the key under which it is stored.
  */
-public final class CorruptObjectException extends Exception {
+public sealed class CorruptObjectException extends Exception permits NewerFormatException {
   private static final long serialVersionUID = 1L;
 
   /** Creates an exception for the object at {@code key}. */

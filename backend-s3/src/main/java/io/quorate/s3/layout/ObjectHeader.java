@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * offset  bytes
  *      0      4  "Qs3o"
- *      4      1  format version (1)
+ *      4      1  format version: 2 for the root, otherwise 1
  *      5      1  kind
  *      6      1  of an entry: its commit distance, or zero if unknown; otherwise zero
  *      7      1  zero
@@ -42,7 +42,6 @@ public record ObjectHeader(
   public static final int BYTES = 72;
 
   private static final int MAGIC = 'Q' | 's' << 8 | '3' << 16 | 'o' << 24;
-  private static final int FORMAT = 1;
   private static final int FORMAT_OFFSET = 4;
   private static final int KIND_OFFSET = 5;
   private static final int COMMIT_DISTANCE_OFFSET = 6;
@@ -63,13 +62,22 @@ public record ObjectHeader(
     MANIFEST(4),
     /** A part of a snapshot. */
     PART(5),
-    /** A replica's registration. Older releases never read objects of this type. */
+    /** A replica's registration. */
     NODE(6);
 
     private final int number;
 
     ObjectType(int number) {
       this.number = number;
+    }
+
+    /**
+     * Returns the format that this release writes. Every replica reads the root before it acts on
+     * any other object, so the format of the root alone keeps replicas of other releases from
+     * sharing a log. Its formats 1 and 2 have the same fields.
+     */
+    private int format() {
+      return this == ROOT ? 2 : 1;
     }
 
     private static @Nullable ObjectType ofNumber(int number) {
@@ -90,7 +98,8 @@ public record ObjectHeader(
   byte[] wrap(byte[] body, int commitDistance) {
     Check.that(slot >= 0 && epoch >= 0, "negative slot or epoch: slot %s, epoch %s", slot, epoch);
     ByteWriter out = new ByteWriter(BYTES + body.length);
-    out.putInt(MAGIC).putByte(FORMAT).putByte(kind.number).putByte(commitDistance).putByte(0);
+    out.putInt(MAGIC).putByte(kind.format()).putByte(kind.number);
+    out.putByte(commitDistance).putByte(0);
     out.putUuid(group).putLong(epoch).putLong(slot).putUuid(writer).putInt(part);
     out.putInt(body.length).putInt(Checksums.crc32c(body)).putCrc32c();
     return out.putRaw(body).toBytes();
@@ -112,17 +121,13 @@ public record ObjectHeader(
     if (Bytes.getInt(object, HEADER_CRC_OFFSET) != Checksums.crc32c(object, 0, HEADER_CRC_OFFSET)) {
       throw new CorruptObjectException(key, "header checksum mismatch");
     }
-    if (object[FORMAT_OFFSET] != FORMAT) {
-      throw new CorruptObjectException(
-          key,
-          "unsupported format version "
-              + object[FORMAT_OFFSET]
-              + "; this release reads version "
-              + FORMAT);
-    }
     ObjectType kind = ObjectType.ofNumber(object[KIND_OFFSET]);
     if (kind == null) {
       throw new CorruptObjectException(key, "unknown object type " + object[KIND_OFFSET]);
+    }
+    int format = Byte.toUnsignedInt(object[FORMAT_OFFSET]);
+    if (format > kind.format()) {
+      throw new NewerFormatException(key, format, kind.format());
     }
     int body = object.length - BYTES;
     if (Bytes.getInt(object, BODY_LENGTH_OFFSET) != body) {

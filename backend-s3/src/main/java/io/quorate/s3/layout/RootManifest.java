@@ -365,8 +365,7 @@ public record RootManifest(
 
   /**
    * Returns the tombstone that replaces this root when the group has switched to another log. The
-   * name of the next backend and the group id are stored in the leader field, so that the format is
-   * unchanged and older releases can still decode it.
+   * name of the next backend and the group id are stored in the leader field.
    */
   public RootManifest toTombstone(UUID newNonce, String successor, GroupIdentity retiredBy) {
     String label = successor.matches("[\\w-]{1,64}") ? successor : "unknown";

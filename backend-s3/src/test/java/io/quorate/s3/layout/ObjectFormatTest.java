@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -205,7 +203,7 @@ final class ObjectFormatTest {
     assertThat(RootManifest.decode("root", ORDERS, firstRoot().encode())).isEqualTo(firstRoot());
   }
 
-  /** Both encoding and decoding must match the golden file for format version 1. */
+  /** The golden file has format 1. Since then, only the format number of the root has changed. */
   @Test
   void decodesReleasedFormat() throws IOException, CorruptObjectException {
     Map<String, byte[]> golden = readGoldenFile();
@@ -215,7 +213,8 @@ final class ObjectFormatTest {
       assertThat(old).as("%s is missing in %s:\n%s", key, GOLDEN, render()).isNotNull();
       if (old != null) {
         assertThat(decode(key, old)).usingRecursiveComparison().isEqualTo(expected(key));
-        assertThat(object.getValue()).as(key).isEqualTo(old);
+        int format = key.endsWith("/root") ? 2 : 1;
+        assertThat(object.getValue()).as(key).isEqualTo(TestObjects.withFormat(old, format));
       }
     }
     assertThat(golden).isEmpty();
@@ -320,13 +319,9 @@ final class ObjectFormatTest {
 
   @Test
   void rejectsNewerFormat() {
-    byte[] bytes = fenceMarker().encode(GROUP);
-    bytes[4] = 2;
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, 68);
-    Bytes.putInt(bytes, 68, (int) crc.getValue());
+    byte[] bytes = TestObjects.withFormat(fenceMarker().encode(GROUP), 2);
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 4, 190, bytes))
-        .hasMessageContaining("unsupported format version 2; this release reads version 1");
+        .hasMessageContaining("it has format 2, but this release reads only formats up to 1");
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.layout.TestObjects;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
 import java.util.UUID;
@@ -152,6 +153,36 @@ class RootValidationTest {
     assertThat(b.out.halts).isNotEmpty();
     assertThat(b.out.halts.getFirst()).contains(harness.keys.root());
     assertThat(harness.bucket.executed.getLast()).isInstanceOf(ObjectRequest.Get.class);
+  }
+
+  @Test
+  void takeoverRaisesTheFormatOfTheRoot() {
+    leader();
+    harness.running.clear();
+    String key = harness.keys.root();
+    harness.bucket.put(key, TestObjects.withFormat(harness.bucket.get(key), 1));
+
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(20));
+
+    assertThat(b.isLeader()).isTrue();
+    byte[] root = harness.bucket.get(key);
+    assertThat(root).isEqualTo(TestObjects.withFormat(root, 2));
+  }
+
+  @Test
+  void haltsOnRootOfLaterReleaseWithoutReportingDamage() {
+    leader();
+    harness.running.clear();
+    String key = harness.keys.root();
+    byte[] later = TestObjects.withFormat(harness.bucket.get(key), 3);
+    harness.bucket.put(key, later);
+
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(20));
+
+    assertThat(b.out.halts.getFirst()).contains("format 3").endsWith("Upgrade Quorate");
+    assertThat(harness.bucket.get(key)).isEqualTo(later);
   }
 
   @Test

@@ -13,7 +13,7 @@ public enum StopReason {
   STORAGE_FAILED(Action.HALT),
   /** An object of the log is missing or damaged. */
   BUCKET_DAMAGED(Action.HALT),
-  /** The bucket holds another log, or an older state than this replica has seen. */
+  /** The bucket holds another log, a later format, or an older state than this replica has seen. */
   BUCKET_MISMATCH(Action.HALT),
   /** The application's code cannot apply the next command. */
   STATE_MACHINE_FAILED(Action.HALT),

@@ -7,10 +7,11 @@ import io.grpc.MethodDescriptor;
 /** Descriptors of the streaming gRPC methods. Unary methods are defined in the protobuf service. */
 public final class GrpcMethodDescriptors {
   /**
-   * The version of the frames and handshakes. It is incremented when older releases could not
-   * understand the new format. Connections between different versions are rejected.
+   * The version of the frames, the handshakes and the backends' messages. Connections between
+   * different versions are rejected, so raise it with any change that the latest release would
+   * misread.
    */
-  public static final int PROTOCOL_VERSION = 1;
+  public static final int PROTOCOL_VERSION = 2;
 
   /** The name of the replica-to-replica service. */
   public static final String PEER_SERVICE = "quorate.v1.Peer";
@@ -24,7 +25,7 @@ public final class GrpcMethodDescriptors {
 
   /**
    * A second stream on the same connection as {@link #EXCHANGE}, for priority messages such as
-   * heartbeats, which must not wait behind queued entries. Earlier releases do not support it.
+   * heartbeats, which must not wait behind queued entries.
    */
   public static final MethodDescriptor<PeerFrame, PeerFrame> PRIORITY =
       stream(PEER_SERVICE, "Overtake", new PeerFrameMarshaller());

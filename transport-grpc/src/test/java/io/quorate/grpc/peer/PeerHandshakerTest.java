@@ -149,7 +149,7 @@ final class PeerHandshakerTest {
       group.members.put(B, newer.endpoint());
       TestReplica a = group.startReplica(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_VERSION);
-      assertThat(problem(a, B).text()).contains("99", "uses 1", "same release");
+      assertThat(problem(a, B).text()).contains("99", "uses 2", "same release");
     }
     PeerConfig config;
     try (TransportTestCluster group = new TransportTestCluster(A, B)) {
@@ -162,7 +162,7 @@ final class PeerHandshakerTest {
         .isEqualTo(Kind.OTHER_VERSION);
     assertThat(
             PeerHandshaker.check(
-                config, null, config.members(), hello.setProtocolVersion(1).build()))
+                config, null, config.members(), hello.setProtocolVersion(2).build()))
         .isNull();
   }
 

@@ -11,6 +11,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.NewerFormatException;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
@@ -211,6 +212,10 @@ public final class RootReader {
     RootManifest root;
     try {
       root = RootManifest.decode(context.keys().root(), context.group(), found.bytes());
+    } catch (NewerFormatException e) {
+      // The advice for a damaged root would make the operator roll back a healthy log.
+      out.stop(StopReason.BUCKET_MISMATCH, String.valueOf(e.getMessage()));
+      return false;
     } catch (CorruptObjectException e) {
       haltIfConfirmed(
           e.getMessage()
