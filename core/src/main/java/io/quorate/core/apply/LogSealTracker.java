@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class LogSealTracker {
   /**
    * The retriable error returned for commands and reads after a backend switch has closed the log.
-   * Do not change the text, by which clients of release d022432b recognize a switch.
    */
   public static final Refusal SWITCHING =
       Refusal.of(RefusalCode.SWITCHING, "the group is switching to another backend");

@@ -2,8 +2,7 @@
 
 /**
  * SPI: The values that two replicas exchange in their handshake, as {@code Transport} passes them.
- * The logic is in {@code io.quorate.core.group.peers}; these types remain in a separate package
- * only for backward compatibility.
+ * The logic is in {@code io.quorate.core.group.peers}.
  */
 @NullMarked
 package io.quorate.core.greeting;

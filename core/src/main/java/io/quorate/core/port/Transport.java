@@ -33,51 +33,23 @@ public interface Transport extends AutoCloseable {
     default void flush() {}
 
     /** Returns the handshake to send on a new connection to a peer. */
-    default Greeting greeting(NodeId to) {
-      return Greeting.NOTHING;
+    default Handshake handshake(NodeId to) {
+      return new Handshake(Greeting.NOTHING);
     }
 
     /**
      * Checks a peer's handshake. The transport must not deliver the peer's messages before this
      * returns. May block on disk I/O.
      *
-     * @return the reason for rejecting the peer in one sentence, or null to accept it
-     */
-    default @Nullable String meet(NodeId from, Greeting theirs) {
-      return null;
-    }
-
-    /**
-     * Checks a handshake like {@link #meet(NodeId, Greeting)}, but for an inbound connection. The
-     * peer's name is unverified, because the connection need not come from that member's address.
-     */
-    default @Nullable String meetCaller(NodeId from, Greeting theirs) {
-      return meet(from, theirs);
-    }
-
-    /**
-     * Returns the {@link #greeting} with its extension. A transport that sends it must call {@link
-     * #admit}.
-     */
-    default Handshake handshake(NodeId to) {
-      return new Handshake(greeting(to));
-    }
-
-    /**
-     * Checks a handshake with its extension, in place of {@link #meet} and {@link #meetCaller}. May
-     * block on disk I/O.
-     *
-     * @param dialed whether this replica opened the connection
+     * @param dialed whether this replica opened the connection. Otherwise the peer's name is
+     *     unverified, because the connection need not come from that member's address
      * @param compatible false if the transport rejects the peer in any case, because it runs
      *     another backend or has other settings. The replica then only compares their histories
      * @return the replica's reason for rejecting the peer, or null if it has none
      */
     default @Nullable String admit(
         NodeId from, Handshake theirs, boolean dialed, boolean compatible) {
-      if (!compatible) {
-        return null;
-      }
-      return dialed ? meet(from, theirs.greeting()) : meetCaller(from, theirs.greeting());
+      return null;
     }
 
     /**

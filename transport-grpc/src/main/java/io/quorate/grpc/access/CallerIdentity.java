@@ -86,24 +86,23 @@ public final class CallerIdentity {
    * Returns the owner of the caller's sessions, under the rules of the last {@link #hasAccess}.
    *
    * @param claimsReplica whether the caller has introduced itself as a replica
-   * @param mayBeOldReplica whether its handshake fits a replica of a release that makes no claim
    */
-  public SessionOwner sessionOwner(boolean claimsReplica, boolean mayBeOldReplica) {
+  public SessionOwner sessionOwner(boolean claimsReplica) {
     // Check a rejected claim again, because the caller may have become a member.
     if (owner == null || (claimsReplica && !owner.equals(SessionOwner.REPLICA))) {
-      owner = findOwner(claimsReplica, mayBeOldReplica);
+      owner = findOwner(claimsReplica);
     }
     return owner;
   }
 
-  private SessionOwner findOwner(boolean claimsReplica, boolean mayBeOldReplica) {
+  private SessionOwner findOwner(boolean claimsReplica) {
     // Trust the handshake only if the caller could also connect as a peer, or add one.
     boolean peer = hasPeerCredentials(members.get());
     if (certificate().matchesAnyMember(members.get())
         || (claimsReplica && (peer || level == AccessLevel.OPERATE))) {
       return SessionOwner.REPLICA;
     }
-    return mayBeOldReplica && peer ? SessionOwner.UNCHECKED : SessionOwner.named(principal());
+    return SessionOwner.named(principal());
   }
 
   private AccessLevel evaluate(AccessRules rules) {

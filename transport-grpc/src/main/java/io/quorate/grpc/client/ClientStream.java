@@ -170,8 +170,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
         ClientHello.newBuilder()
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup(wanted == null ? "" : wanted.value())
-            .setReplica(config.replica())
-            .setExternal(!config.replica());
+            .setReplica(config.replica());
     GroupHistory history = expected == null ? null : expected.current();
     if (history != null) {
       hello.setExpectedGroupId(history.id().value());

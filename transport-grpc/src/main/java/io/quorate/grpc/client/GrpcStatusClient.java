@@ -256,15 +256,9 @@ public final class GrpcStatusClient {
       return new ConnectionFailedException(
           Kind.UNREACHABLE, "no response from " + endpoint + ": " + cause);
     }
-    if (refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-        && String.valueOf(refused.getMessage()).contains(HostGrpc.SERVICE_NAME)) {
-      return new ConnectionFailedException(
-          Kind.OTHER_VERSION,
-          endpoint + " cannot list its groups. Check the address, or upgrade Quorate there");
-    }
     Refusal written = RefusalCodec.fromTrailers(refused.getStatus(), refused.getTrailers());
     if (written != null) {
-      boolean starting = written.code() != RefusalCode.UNSUPPORTED;
+      boolean starting = written.code().general() != RefusalCode.UNSUPPORTED;
       return new ConnectionFailedException(
           starting
               ? new ConnectionFailureReason(Kind.NOT_READY, endpoint + ": " + written.text())

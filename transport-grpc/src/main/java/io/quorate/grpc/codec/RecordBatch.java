@@ -52,33 +52,31 @@ public final class RecordBatch {
     public static final int DONE = 4;
 
     /**
-     * An error response. The detail byte is the error number defined by {@link RefusalCodec}. The
-     * session field holds the number of a more specific error, or 0.
+     * An error response. The detail byte is the error number defined by {@link RefusalCodec}.
      */
     public static final int REFUSED = 5;
 
     /**
      * A query that does not go to the state machine. The detail byte is the number of its {@link
-     * io.quorate.core.port.Gateway.Subject}. Older releases reject this record type.
+     * io.quorate.core.port.Gateway.Subject}.
      */
     public static final int ASK = 6;
 
     /**
      * Sets the group ID for the session commands that follow. The ID is in the session field, and
-     * there is no response. Earlier releases refuse this record, and the client ignores that
-     * refusal.
+     * there is no response.
      */
     public static final int GROUP = 7;
 
     /**
      * Replaces the expected group ID of the handshake for all calls that follow. It is encoded like
-     * {@link #GROUP}, and earlier releases refuse it in the same way.
+     * {@link #GROUP}.
      */
     public static final int EXPECTED_GROUP = 8;
 
     /**
      * Updates the stream's table of nonces. The two fields after the session hold the nonce, and
-     * the detail byte is 1, or 0 for no nonce. Earlier releases refuse it like {@link #GROUP}.
+     * the detail byte is 1, or 0 for no nonce.
      */
     public static final int NONCE = 9;
 

@@ -28,9 +28,6 @@ public final class RefusalCodec {
       Metadata.Key.of("quorate-leader", Metadata.ASCII_STRING_MARSHALLER);
   private static final int TEXT_BYTES_MAX = 4_096;
 
-  /** The text by which replicas of release d022432b report a backend switch. */
-  private static final String LEGACY_SWITCHING = "the group is switching to another backend";
-
   private RefusalCodec() {}
 
   private static Status.Code statusOf(RefusalCode code) {
@@ -58,19 +55,8 @@ public final class RefusalCodec {
     byte[] name = leader == null ? new byte[0] : leader.value().getBytes(StandardCharsets.UTF_8);
     byte[] payload = Arrays.copyOf(name, name.length + textBytes);
     System.arraycopy(text, 0, payload, name.length, textBytes);
-    // Earlier releases read only the general code, and treat an unknown one as INDETERMINATE.
-    int exact = refusal.code().number();
-    int general = refusal.code().general().number();
-    records.append(
-        RecordBatch.RecordType.REFUSED,
-        general,
-        tag,
-        exact == general ? 0 : exact,
-        0,
-        0,
-        payload,
-        0,
-        payload.length);
+    int code = refusal.code().number();
+    records.append(RecordBatch.RecordType.REFUSED, code, tag, 0, 0, 0, payload, 0, payload.length);
     records.nameBytes(name.length);
   }
 
@@ -81,14 +67,7 @@ public final class RefusalCodec {
     NodeId leader =
         nameBytes == 0 ? null : parseNodeId(decodeText(records.bytes(), from, nameBytes));
     String text = decodeText(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
-    RefusalCode code = RefusalCode.ofNumber(records.detail());
-    RefusalCode exact = RefusalCode.ofNumber((int) records.first());
-    if (exact.general() == code) {
-      code = exact;
-    } else if (code == RefusalCode.NOT_READY && text.equals(LEGACY_SWITCHING)) {
-      code = RefusalCode.SWITCHING;
-    }
-    return new Refusal(code, leader, text);
+    return new Refusal(RefusalCode.ofNumber(records.detail()), leader, text);
   }
 
   /** Converts a refusal to the status for a whole stream or a unary call. */
@@ -105,12 +84,10 @@ public final class RefusalCodec {
     return new ServerCall.Listener<>() {};
   }
 
-  /**
-   * Returns the trailers with a refusal's leader and its general code, which every release knows.
-   */
+  /** Returns the trailers with a refusal's code and leader. */
   public static Metadata toTrailers(Refusal refusal) {
     Metadata trailers = new Metadata();
-    trailers.put(NUMBER, Integer.toString(refusal.code().general().number()));
+    trailers.put(NUMBER, Integer.toString(refusal.code().number()));
     NodeId leader = refusal.leader();
     if (leader != null) {
       trailers.put(LEADER, leader.value());

@@ -17,9 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A connection that several groups use. It asks the server for shared streams, and falls back to a
- * gRPC stream per group if the server runs an earlier release. The answer is not remembered beyond
- * the connection, because the server may be upgraded or rolled back.
+ * A connection that several groups use. They share its streams, unless it has a single client.
  *
  * <p>All methods except {@link #newCall} must be called on the connection's event loop.
  */
@@ -29,9 +27,7 @@ final class PooledConnection extends Channel {
     /** The server has not been asked for shared streams. */
     UNDECIDED,
     NEGOTIATING,
-    SHARED,
-    /** The server does not support shared streams. */
-    SEPARATE
+    SHARED
   }
 
   /** The retries of about three seconds. */
@@ -58,29 +54,23 @@ final class PooledConnection extends Channel {
   /**
    * Opens the shared streams.
    *
-   * @param onDecided called when the mode is known
+   * @param onShared called when the server has accepted the streams
    * @param onBroken called at least once if the streams cannot be opened, or the connection ends
    */
-  void negotiate(ConnectionTarget target, Runnable onDecided, Consumer<Status> onBroken) {
+  void negotiate(ConnectionTarget target, Runnable onShared, Consumer<Status> onBroken) {
     mode = Mode.NEGOTIATING;
     forClients = !target.peer();
     Runnable onAccepted =
         () -> {
           if (streams.stream().allMatch(SharedStreamDialer::isAccepted)) {
             mode = Mode.SHARED;
-            onDecided.run();
+            onShared.run();
           }
         };
     Consumer<Status> onEnded =
         status -> {
-          if (mode != Mode.SHARED && status.getCode() == Status.Code.UNIMPLEMENTED) {
-            mode = Mode.SEPARATE;
-            endWithSocket(onBroken);
-            onDecided.run();
-          } else {
-            onBroken.accept(status);
-            streams.forEach(stream -> stream.end(status));
-          }
+          onBroken.accept(status);
+          streams.forEach(stream -> stream.end(status));
         };
     if (target.peer()) {
       streams.add(
@@ -92,20 +82,6 @@ final class PooledConnection extends Channel {
           new SharedStreamDialer<>(channel, GrpcMethodDescriptors.CALLS, onAccepted, onEnded));
     }
     streams.forEach(stream -> stream.start(target.messageBytesMax()));
-  }
-
-  /** gRPC would silently reconnect, possibly to an upgraded server that must be asked again. */
-  private void endWithSocket(Consumer<Status> onBroken) {
-    Executor loop = EventLoops.get().serial();
-    Runnable end =
-        () -> {
-          onBroken.accept(Status.UNAVAILABLE.withDescription("the connection was closed"));
-          if (!forClients) {
-            // A call may already be reconnecting. Without heartbeats, its group would never sleep.
-            channel.shutdownNow();
-          }
-        };
-    channel.notifyWhenStateChanged(ConnectivityState.READY, () -> loop.execute(end));
   }
 
   @Override

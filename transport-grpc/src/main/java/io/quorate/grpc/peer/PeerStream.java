@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * oldest messages instead would leave a gap, so the peer could not use the remaining ones.
  *
  * <p>Priority messages, such as heartbeats, are sent ahead of queued regular messages. If the main
- * stream is congested and the peer supports it, they use a separate stream and wait only for data
+ * stream is congested, they use a separate stream and wait only for data
  * that is already in the socket buffer.
  */
 final class PeerStream {

@@ -19,8 +19,8 @@ import io.quorate.grpc.mux.ProcessMonitor;
 /**
  * A second stream on a peer connection, for priority messages that are sent ahead of queued data.
  * HTTP/2 interleaves streams, so a heartbeat need not wait behind a multi-megabyte entry. The
- * dialer opens the stream after the handshake, and it ends with the connection. Earlier releases
- * reject it, in which case all messages use the main stream.
+ * dialer opens the stream after the handshake, and it ends with the connection. Until it is open,
+ * all messages use the main stream.
  */
 final class PriorityStream {
   private static final Status UNEXPECTED_FRAME =
@@ -66,7 +66,7 @@ final class PriorityStream {
     return call;
   }
 
-  /** Subscribes to the process heartbeats, which earlier releases do not send. */
+  /** Subscribes to the process heartbeats, which only a shared stream carries. */
   private static void monitor(Object call, PeerStream stream, ProcessMonitor.Observer observer) {
     if (call instanceof ProcessMonitor monitor) {
       monitor.observe(observer);

@@ -97,7 +97,6 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private volatile SessionOwner sessionOwner = SessionOwner.named(List.of());
   private boolean handshakeDone;
   private boolean fromReplica;
-  private boolean external;
 
   /** The nonces that the client has announced on this stream. */
   private final SessionSlots<Nonce> nonces = new SessionSlots<>();
@@ -276,7 +275,6 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
     handshakeDone = true;
     fromReplica = hello.getReplica();
-    external = hello.getExternal();
     if (hello.hasExpectedGroupId()) {
       expectedHistory = GroupHistory.of(new GroupIdentity(hello.getExpectedGroupId()));
     }
@@ -369,8 +367,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       return;
     }
 
-    boolean mayBeOldReplica = !external && expectedHistory != null;
-    SessionOwner owner = caller.sessionOwner(fromReplica, mayBeOldReplica);
+    SessionOwner owner = caller.sessionOwner(fromReplica);
     if (!owner.equals(sessionOwner)) {
       sessionOwner = owner;
     }

@@ -21,17 +21,6 @@ final class RefusalCodecTest {
 
   @ParameterizedTest
   @EnumSource
-  void earlierReleasesReceiveACodeThatTheyKnow(RefusalCode code) {
-    RecordBatch records = new RecordBatch(16);
-    RefusalCodec.append(records, 1, Refusal.of(code, ""));
-    records.advance();
-
-    assertThat(records.detail()).isBetween(1, 17);
-    assertThat(RefusalCode.ofNumber(records.detail()).outcome()).isEqualTo(code.outcome());
-  }
-
-  @ParameterizedTest
-  @EnumSource
   void roundTripsThroughRecord(RefusalCode code) {
     Refusal leader = new Refusal(code, NodeId.of("n2"), "because of Öl");
     Refusal plain = Refusal.of(code, "");
@@ -54,7 +43,7 @@ final class RefusalCodecTest {
     StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
     assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers()))
-        .isEqualTo(new Refusal(code.general(), refusal.leader(), "why"));
+        .isEqualTo(refusal);
   }
 
   @Test
@@ -86,19 +75,5 @@ final class RefusalCodecTest {
     RefusalCodec.append(records, 1, Refusal.of(RefusalCode.HALTED, "x".repeat(100_000)));
     records.advance();
     assertThat(RefusalCodec.read(records).text()).hasSize(4_096);
-  }
-
-  @Test
-  void switchingIsCompatibleWithEarlierReleases() {
-    byte[] text = "the group is switching to another backend".getBytes(StandardCharsets.UTF_8);
-    RecordBatch records = new RecordBatch(16);
-    records.append(RecordBatch.RecordType.REFUSED, 11, 1, 0, 0, 0, text, 0, text.length);
-    RefusalCodec.append(records, 2, LogSealTracker.SWITCHING);
-
-    records.advance();
-    assertThat(RefusalCodec.read(records).code()).isEqualTo(RefusalCode.SWITCHING);
-    records.advance();
-    assertThat(records.detail()).isEqualTo(11);
-    assertThat(records.payload()).isEqualTo(text);
   }
 }

@@ -69,8 +69,7 @@ final class PriorityMessageTest {
     }
   }
 
-  // Peers that run earlier releases have no priority stream, so priority messages are sent first on
-  // the main stream.
+  // The priority stream opens only after the handshake.
   @Test
   void priorityMessageGoesFirstOnMainStream() {
     RecordingStream mainStream = new RecordingStream();

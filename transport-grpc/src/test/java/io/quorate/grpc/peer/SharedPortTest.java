@@ -245,7 +245,7 @@ final class SharedPortTest {
   }
 
   @Test
-  void allGroupsReconnectAfterARollbackAndAnUpgrade() throws Exception {
+  void allGroupsReconnectAfterARestart() throws Exception {
     int groups = 80; // More than may handshake at once, and more than one batch.
     List<TestReplica> a = bindProcess(A, groups, ANY_PORT);
     List<TestReplica> b = bindProcess(B, groups, ANY_PORT);
@@ -262,64 +262,8 @@ final class SharedPortTest {
           replica ->
               replica.transport.peerProblems().toString().contains("no server is listening"));
 
-      // Like an earlier release, this server has only the methods of a single group.
-      List<TestReplica> old = bindProcess(B, 1, ANY_PORT);
-      start(old, toA.endpoint(), port);
-      Server oldServer =
-          NettyServerBuilder.forAddress(port.resolveLocal())
-              .addService(old.getFirst().transport.service())
-              .build()
-              .start();
-      try {
-        GrpcTransport first = a.getFirst().transport;
-        Await.until("the old peer is connected", () -> first.isConnected(B));
-        first.send(B, List.of(TextMessage.of("to the old peer")));
-        assertThat(nextMessage(old.getFirst()).text()).isEqualTo("to the old peer");
-        assertThat(first.isMonitored(B)).isFalse();
-      } finally {
-        oldServer.shutdownNow().awaitTermination();
-      }
-
       start(bindProcess(B, groups, port), toA.endpoint(), port);
       awaitAll(a, "is monitored again", replica -> replica.transport.isMonitored(B));
-    }
-  }
-
-  @Test
-  void anUpgradeBetweenTwoCallsEnablesSharedStreams() throws Exception {
-    Server oldServer = NettyServerBuilder.forAddress(ANY_PORT.resolveLocal()).build().start();
-    Endpoint port = new Endpoint(ANY_PORT.host(), oldServer.getPort());
-    SharedConnector.Member member =
-        new ChannelPool()
-            .join(
-                ConnectionTarget.ofPeer(port, null, 1 << 20),
-                this,
-                () -> new Backoff(TIMEOUT, TIMEOUT, new Random(1)));
-    List<SharedConnector.Lease> leases = new CopyOnWriteArrayList<>();
-    BooleanSupplier isShared =
-        () -> {
-          CompletableFuture<Object> call = new CompletableFuture<>();
-          member.open(
-              TIMEOUT,
-              lease -> {
-                leases.add(lease);
-                lease.onEstablished();
-                call.complete(
-                    lease.channel().newCall(GrpcMethodDescriptors.PRIORITY, CallOptions.DEFAULT));
-              },
-              call::complete);
-          return Await.value(call) instanceof ProcessMonitor;
-        };
-    try {
-      assertThat(isShared.getAsBoolean()).isFalse();
-      // No call fails, and no lease ends, while the port is closed.
-      oldServer.shutdownNow().awaitTermination();
-      bindProcess(B, 1, port);
-      Await.until("the server is asked again", isShared);
-    } finally {
-      oldServer.shutdownNow();
-      leases.forEach(SharedConnector.Lease::release);
-      member.leave();
     }
   }
 

@@ -5,6 +5,7 @@ package io.quorate.grpc.peer;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Handshake;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.Endpoint;
@@ -63,13 +64,16 @@ final class TransportTestCluster implements AutoCloseable {
     }
 
     @Override
-    public Greeting greeting(NodeId to) {
-      return handshakeState;
+    public Handshake handshake(NodeId to) {
+      return new Handshake(handshakeState);
     }
 
     @Override
-    public @Nullable String meet(NodeId from, Greeting theirs) {
-      handshakes.add(from);
+    public @Nullable String admit(
+        NodeId from, Handshake theirs, boolean dialed, boolean compatible) {
+      if (compatible) {
+        handshakes.add(from);
+      }
       return null;
     }
 

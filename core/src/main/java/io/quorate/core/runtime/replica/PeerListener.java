@@ -84,25 +84,10 @@ final class PeerListener implements Transport.Listener {
   }
 
   @Override
-  public Greeting greeting(NodeId to) {
-    return handshake(to).greeting();
-  }
-
-  @Override
   public Handshake handshake(NodeId to) {
     Handshake own = members.handshake(to);
     var stateMachine = new StateMachineInfo(versions.version(), verifier.isEnabled());
     return new Handshake(own.greeting().with(stateMachine), own.extension());
-  }
-
-  @Override
-  public @Nullable String meet(NodeId from, Greeting theirs) {
-    return admit(from, new Handshake(theirs), true, true);
-  }
-
-  @Override
-  public @Nullable String meetCaller(NodeId from, Greeting theirs) {
-    return admit(from, new Handshake(theirs), false, true);
   }
 
   @Override

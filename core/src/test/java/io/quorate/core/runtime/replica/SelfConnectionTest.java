@@ -70,7 +70,7 @@ final class SelfConnectionTest {
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {
-    assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
+    assertThat(listener.admit(SELF, listener.handshake(SELF), true, true)).isNull();
     applier.apply(new ResultHistoryFixture().apply(0), null);
     assertThat(verifier.allows(1)).isFalse();
 
@@ -82,7 +82,7 @@ final class SelfConnectionTest {
 
   @Test
   void keepsOwnVersionAfterDisconnect() {
-    assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
+    assertThat(listener.admit(SELF, listener.handshake(SELF), true, true)).isNull();
     listener.lost(SELF);
     assertThat(versions.peers().supportedByAll(List.of(SELF))).isEqualTo(1);
   }

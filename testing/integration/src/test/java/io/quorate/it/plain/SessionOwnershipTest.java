@@ -113,8 +113,6 @@ final class SessionOwnershipTest {
         assertProtected(cluster, embedded.id());
         long plainSession = token.getToken().asReadOnlyByteBuffer().getLong(9);
         assertProtected(cluster, plainSession);
-        long group = token.getToken().asReadOnlyByteBuffer().getLong(1);
-        assertThat(closeAsOldReplica(cluster, first, group, plainSession)).isEqualTo("done");
         remote.submit(PUT).join();
         embedded.submit(PUT).join();
       }
@@ -220,41 +218,6 @@ final class SessionOwnershipTest {
       gateway.submit(kind, renews ? 0 : session, 1, 1, payload, 0, payload.length, reply, 0);
       gateway.flush();
       return Await.value(reply.text());
-    }
-  }
-
-  /** Closes a session with the handshake of a replica of release 93c39806. */
-  private static String closeAsOldReplica(
-      LocalCluster cluster, String token, long group, long session) {
-    var hello = ClientHello.newBuilder().setProtocolVersion(1).setExpectedGroupId(group).build();
-    var close = new RecordBatch(0);
-    close.append(
-        RecordType.COMMAND, CommandKind.CLOSE_SESSION.number(), 0, session, 0, 0, PUT, 0, 0);
-    var headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
-    var reply = new CompletableFuture<String>();
-    String address = cluster.node(cluster.awaitLeader()).address().toString();
-    var channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create()).build();
-    try {
-      var call = channel.newCall(GrpcMethodDescriptors.CALLS, CallOptions.DEFAULT);
-      call.start(
-          new ClientCall.Listener<>() {
-            @Override
-            public void onMessage(CallFrame frame) {
-              if (frame instanceof CallFrame.Batch(RecordBatch records) && records.advance()) {
-                reply.complete(
-                    records.type() == RecordType.DONE ? "done" : RefusalCodec.read(records).text());
-              }
-            }
-          },
-          headers);
-      call.request(2);
-      call.sendMessage(new CallFrame.Hello(hello.toByteArray()));
-      call.sendMessage(new CallFrame.Batch(close));
-      return Await.value(reply);
-    } finally {
-      channel.shutdownNow();
     }
   }
 
