@@ -60,8 +60,7 @@ public final class S3Codec implements MessageCodec {
           head.setPushCredit(
               PushCreditHead.newBuilder()
                   .setSlot(credit.slot())
-                  .setBytes(credit.bytes())
-                  .setRegisters(credit.registers()));
+                  .setBytes(credit.bytes()));
       case ReadIndex request ->
           head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
@@ -108,8 +107,7 @@ public final class S3Codec implements MessageCodec {
               new PushCredit(
                   epoch,
                   notNegative(head.getPushCredit().getSlot(), "slot"),
-                  notNegative(head.getPushCredit().getBytes(), "credit"),
-                  head.getPushCredit().getRegisters());
+                  notNegative(head.getPushCredit().getBytes(), "credit"));
           case READ_INDEX -> new ReadIndex(epoch, head.getReadIndex().getRequestId());
           case READ_INDEX_REPLY ->
               new ReadIndexReply(

@@ -12,21 +12,19 @@ import java.util.UUID;
  *
  * @param address the host and port, or empty to use each replica's configured address for the node
  * @param runId the run ID of the process that wrote the object
- * @param selfRegistered true if the replica wrote it; false if the leader wrote it on behalf of a
- *     replica that runs an older release without self-registration
  */
-public record MemberRegistration(NodeId node, String address, UUID runId, boolean selfRegistered) {
+public record MemberRegistration(NodeId node, String address, UUID runId) {
 
   /** Encodes this registration as an object. */
   public byte[] encode(UUID group) {
     ByteWriter fields = new ByteWriter();
-    fields.putText(node.value()).putText(address).putInt(selfRegistered ? 1 : 0);
+    fields.putText(node.value()).putText(address).putInt(1); // An unused flag of format 1.
     return new ObjectHeader(ObjectHeader.ObjectType.NODE, group, 0, 0, 0, runId)
         .wrap(fields.toBytes());
   }
 
   /**
-   * Decodes a registration, ignoring any trailing fields added by later releases.
+   * Decodes a registration, ignoring the fields after the address.
    *
    * @throws CorruptObjectException if it is corrupt or belongs to another group or replica
    */
@@ -44,6 +42,6 @@ public record MemberRegistration(NodeId node, String address, UUID runId, boolea
       throw new CorruptObjectException(
           key, "the member registration belongs to node " + name + ", expected " + node);
     }
-    return new MemberRegistration(node, fields.getText(), header.writer(), fields.getFlag());
+    return new MemberRegistration(node, fields.getText(), header.writer());
   }
 }

@@ -34,8 +34,8 @@ public sealed interface S3Message extends ProtocolMessage {
    *
    * @param rootVersion the version of the latest root known to the leader
    * @param committed the leader's last committed slot, which can be read from the bucket
-   * @param members a fingerprint of the registrations known to the leader, or 0 if not provided
-   * @param log the low 64 bits of the log id, or 0 if not provided
+   * @param members a fingerprint of the registrations known to the leader, or 0 if it has none
+   * @param log the low 64 bits of the log id
    */
   record Heartbeat(long epoch, long rootVersion, long committed, long members, long log)
       implements S3Message {
@@ -58,9 +58,8 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param slot the sender's last slot
    * @param bytes the maximum total size of the unacknowledged entries that the leader may send to
    *     this follower
-   * @param registers whether the sender maintains its own registration; older releases do not
    */
-  record PushCredit(long epoch, long slot, long bytes, boolean registers) implements S3Message {
+  record PushCredit(long epoch, long slot, long bytes) implements S3Message {
     @Override
     public boolean isHeartbeat() {
       return true;
@@ -92,8 +91,8 @@ public sealed interface S3Message extends ProtocolMessage {
    *
    * @param heard whether the sender heard directly from this epoch's leader within the failure
    *     timeout
-   * @param committed the last slot that the sender knows to be committed, or 0 if not provided
-   * @param log the low 64 bits of the log id, or 0 if not provided
+   * @param committed the last slot that the sender knows to be committed
+   * @param log the low 64 bits of the log id
    */
   record Pong(long epoch, boolean heard, long committed, long log) implements S3Message {
 

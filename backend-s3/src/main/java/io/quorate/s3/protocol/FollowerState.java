@@ -478,7 +478,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     out.send(
         new Outgoing(
             to,
-            flowControl.renew(rootCache.requireRoot().epoch(), log, registry.isSelfRegistering())));
+            flowControl.renew(rootCache.requireRoot().epoch(), log)));
   }
 
   private void onHeartbeat(NodeId from, S3Message.Heartbeat heartbeat, Now now, Effects out) {

@@ -353,9 +353,6 @@ final class LeaderState implements AppendPipeline.Listener {
 
   private void sendHeartbeats(Now now, Effects out) {
     pusher.sendHeartbeat(out);
-    // A member that returns on release 99c6f1c does not register, and sends no ping while the log
-    // grows. Only its response to a heartbeat shows that it is back.
-    memberView.absent().forEach(node -> pusher.sendHeartbeat(node, out));
     bucketHeartbeats.tick(peers(now.monotonicNanos()), now, out);
   }
 

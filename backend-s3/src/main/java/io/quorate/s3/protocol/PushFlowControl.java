@@ -27,9 +27,9 @@ final class PushFlowControl {
    * Resets the count of received bytes, and returns a message that allows the leader to push more
    * entries.
    */
-  S3Message.PushCredit renew(long epoch, S3Log log, boolean registers) {
+  S3Message.PushCredit renew(long epoch, S3Log log) {
     receivedBytes = 0;
     long bytes = Math.max(0, maxBytes - log.unappliedBytes());
-    return new S3Message.PushCredit(epoch, log.committed().slot(), bytes, registers);
+    return new S3Message.PushCredit(epoch, log.committed().slot(), bytes);
   }
 }

@@ -51,14 +51,13 @@ final class S3CodecTest implements CodecContract<S3Message> {
     return List.of(
         new Push(3, 17, entry()),
         new Heartbeat(3, 17, 900, 0, 0),
-        new PushCredit(3, 899, 16 << 20, false),
+        new PushCredit(3, 899, 16 << 20),
         new ReadIndex(3, 4_611_686_018_427_387_903L),
         new ReadIndexReply(3, 1, 900),
         new HandOver(3, 901, NodeId.of("n2")),
         new Ping(3),
         new Pong(3, true, 0, 0),
-        new Heartbeat(3, 17, 900, 7, 0),
-        new PushCredit(3, 899, 16 << 20, true));
+        new Heartbeat(3, 17, 900, 7, 0));
   }
 
   @Override

@@ -315,33 +315,6 @@ final class S3MutantsTest implements MutantSuite {
             "timedOutWriteRestartsTheLongestCheck",
             "the result after a timeout"),
         story(
-            SourceMutant.named("stop dialing a configured member that has left")
-                .replace(
-                    "io.quorate.core.runtime.shared.MembershipTracker",
-                    "members.mayHaveUnregisteredPeers()",
-                    "false"),
-            S3MembersTest.class,
-            "onlyConfiguredMembersAreDialedAfterTheyHaveLeft",
-            "dials the configured member"),
-        story(
-            SourceMutant.named("rely on the registrations under a leader of the first release")
-                .replace(
-                    "io.quorate.s3.protocol.members.MemberRegistry",
-                    "memberView.onLegacyLeader(now);",
-                    ""),
-            MemberRegistryTest.class,
-            "followerOfLegacyLeaderKeepsTheConfiguredMembers",
-            "the members"),
-        story(
-            SourceMutant.named("send no heartbeats to a configured member that has left")
-                .replace(
-                    "io.quorate.s3.protocol.members.MembershipView",
-                    "!node.equals(context.self()) && !isPeer(node)",
-                    "false"),
-            MemberRegistryTest.class,
-            "busyLeaderRegistersLegacyMemberThatHadLeft",
-            "the members"),
-        story(
             S3Mutants.undiscoveredLeaderSuspected(),
             S3MembersTest.class,
             "newMemberDoesNotSuspectUndiscoveredLeader",

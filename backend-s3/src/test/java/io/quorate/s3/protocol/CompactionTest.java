@@ -470,7 +470,7 @@ public class CompactionTest {
   void laggingFollowerPostponesSnapshotForOneSweepInterval() {
     TestReplica a = leaderWithTwoSnapshots();
     for (int second = 0; second < 610; second++) {
-      a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0, true)));
+      a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0)));
       harness.run(Duration.ofSeconds(1));
       TestSnapshots.notifySaved(harness, a, snapshotOf(15));
       if (second < 590) {
@@ -483,7 +483,7 @@ public class CompactionTest {
   @Test
   void stoppedFollowerPostponesNoSnapshot() {
     TestReplica a = leaderWithTwoSnapshots();
-    a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0, true)));
+    a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0)));
     harness.run(Duration.ofSeconds(2));
     TestSnapshots.notifySaved(harness, a, snapshotOf(15));
     assertThat(harness.root().snapshot().slot()).isEqualTo(15);

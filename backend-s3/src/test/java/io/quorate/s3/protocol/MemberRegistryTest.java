@@ -49,78 +49,6 @@ public class MemberRegistryTest {
     }
   }
 
-  /** B has no address, so it behaves like an earlier release and does not register itself. */
-  @Test
-  void leaderRegistersLegacyMember() {
-    assertThat(harness.start(B)).isNotNull();
-    harness.run(Duration.ofSeconds(5));
-    assertThat(registration(B).selfRegistered()).isFalse();
-    assertThat(registration(B).address()).as("address is left to the configuration").isEmpty();
-    assertThat(isRegistered(C)).as("C never contacted the leader").isFalse();
-
-    harness.running.remove(B);
-    harness.run(MEMBER_TIMEOUT.plusSeconds(5));
-    assertThat(isRegistered(B)).isFalse();
-
-    assertThat(harness.start(B)).isNotNull();
-    harness.run(MEMBER_TIMEOUT);
-    assertThat(isRegistered(B)).as("B is registered again").isTrue();
-  }
-
-  /** B is rolled back. It then follows the growing log in the bucket, and sends no message. */
-  @Test
-  public void busyLeaderRegistersLegacyMemberThatHadLeft() {
-    var group = new S3TestHarness(A, B, C);
-    group.addresses.put(A, "a:1");
-    S3TestHarness.TestReplica a = group.start(A);
-    group.run(Duration.ofSeconds(2));
-    group.addresses.put(B, "b:1");
-    S3TestHarness.TestReplica b = group.start(B);
-    group.run(Duration.ofSeconds(2));
-    b.step(new Event.Admin(1, new AdminCommand.Leave()));
-    group.runUntilIdle();
-    group.running.remove(B);
-    group.addresses.remove(B);
-    group.run(Duration.ofSeconds(5));
-    assertThat(a.out.members.getLast().voters()).doesNotContain(B);
-
-    assertThat(group.start(B)).isNotNull();
-    for (int i = 0; i < 500; i++) {
-      assertThat(a.submit()).isPositive();
-      group.run(Duration.ofMillis(10));
-    }
-
-    assertThat(a.out.members.getLast().voters()).as("the members").contains(B);
-  }
-
-  /** B and C deregister and are rolled back. B then leads, so that no replica registers them. */
-  @Test
-  public void followerOfLegacyLeaderKeepsTheConfiguredMembers() {
-    var group = new S3TestHarness(A, B, C);
-    for (NodeId node : List.of(A, B, C)) {
-      group.addresses.put(node, node + ":1");
-      assertThat(group.start(node)).isNotNull();
-      group.run(Duration.ofSeconds(2));
-    }
-    S3TestHarness.TestReplica a = group.running.get(A);
-    for (NodeId node : List.of(B, C)) {
-      group.running.get(node).step(new Event.Admin(1, new AdminCommand.Leave()));
-      group.runUntilIdle();
-      group.running.remove(node);
-      group.addresses.remove(node);
-    }
-    group.run(Duration.ofSeconds(5));
-    assertThat(a.out.members.getLast().voters()).containsExactly(A);
-
-    S3TestHarness.TestReplica b = group.start(B);
-    group.run(Duration.ofSeconds(5));
-    a.transferLeadership(2, B);
-    group.run(MEMBER_TIMEOUT.plusSeconds(5));
-
-    assertThat(b.isLeader()).isTrue();
-    assertThat(a.out.members.getLast().voters()).as("the members").containsExactly(A, B, C);
-  }
-
   @Test
   void restartReplacesRegistration() {
     harness.addresses.put(B, "b:1");
@@ -153,7 +81,7 @@ public class MemberRegistryTest {
   void discoversAllMembersDespiteLostResponses() {
     for (int i = 1; i <= 30; i++) {
       NodeId node = NodeId.of("m" + i);
-      MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i), true);
+      MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i));
       harness.bucket.execute(
           new ObjectRequest.Put(harness.keys.node(node), one.encode(harness.root().group())));
     }
@@ -176,10 +104,7 @@ public class MemberRegistryTest {
     assertThat(a.hasPending(ObjectRequest.Delete.class, "nodes/")).isFalse();
   }
 
-  /**
-   * The garbage collector of earlier releases deletes only keys that it can parse, so registration
-   * keys must not parse as log or snapshot keys.
-   */
+  /** The garbage collector must not take a registration for a log object or a snapshot. */
   @Test
   void registrationKeysAreDistinctFromDataKeys() {
     assertThat(harness.keys.parse(harness.keys.node(B))).isNull();

@@ -81,9 +81,7 @@ final class S3TestHarness {
   final List<NodeId> members;
   final ObjectKeys keys;
 
-  /**
-   * Addresses of the replicas that register themselves. The others behave like an earlier release.
-   */
+  /** The addresses of the replicas. One without an address does not register. */
   final Map<NodeId, String> addresses = new LinkedHashMap<>();
 
   final Map<NodeId, TestReplica> running = new LinkedHashMap<>();

@@ -138,23 +138,6 @@ public final class S3MembersTest {
     s.check();
   }
 
-  /** After a rollback to release 99c6f1c, a member neither registers nor dials all its peers. */
-  @Test
-  public void onlyConfiguredMembersAreDialedAfterTheyHaveLeft() {
-    Scenario s = start().scenario();
-    s.cluster().join(NEW_MEMBER);
-    awaitMembers(s, TIMEOUT, "n1", "n2", "n3", "n4");
-    SimNode configured = s.follower(1);
-    configured.retire();
-    s.cluster().node(NEW_MEMBER).retire();
-    s.run(MEMBER_TIMEOUT.multipliedBy(2));
-
-    assertThat(membersKnownTo(s, s.leader())).hasSize(2);
-    assertThat(s.leader().dials(configured.id())).as("dials the configured member").isTrue();
-    assertThat(s.leader().dials(NEW_MEMBER)).isFalse();
-    s.check();
-  }
-
   @Test
   public void crashedMemberExpires() {
     S3ScenarioFixture b = start();

@@ -91,16 +91,6 @@ public interface Transport extends AutoCloseable {
   default void members(List<Member> members) {}
 
   /**
-   * Updates the membership like {@link #members(List)}.
-   *
-   * @param former the configured nodes that have left and may return without dialing. The transport
-   *     should keep dialing them, but must not report them as members
-   */
-  default void members(List<Member> members, List<NodeId> former) {
-    members(members);
-  }
-
-  /**
    * Returns true if the peer is connected and the heartbeats of its process arrive on time. When
    * that changes, the transport must first return false here, and then call {@link
    * Listener#overdue} or {@link Listener#lost}. An idle group relies on this to stop its own

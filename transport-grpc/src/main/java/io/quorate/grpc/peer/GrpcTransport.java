@@ -51,7 +51,6 @@ public final class GrpcTransport implements Transport {
   private final CongestionDetector congestion = EventLoops.get().congestion();
   private final CongestionDetector.Registration load = congestion.register();
   private final ServerServiceDefinition service;
-  private volatile List<NodeId> formerMembers = List.of();
 
   /**
    * Creates a transport with its own connections. It is inactive until {@link #start}.
@@ -111,22 +110,12 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public void members(List<Member> members) {
-    members(members, List.of());
-  }
-
-  @Override
-  public void members(List<Member> members, List<NodeId> former) {
-    formerMembers = List.copyOf(former);
-    List<Member> dialed = new ArrayList<>(members);
-    former.forEach(node -> dialed.add(new Member(node, Part.VOTER, "")));
-    peers.updateMembers(dialed);
+    peers.updateMembers(members);
   }
 
   /** Returns the current addresses of all members, including this replica. */
   public SortedMap<NodeId, Endpoint> addresses() {
-    var current = new TreeMap<>(peers.addresses());
-    formerMembers.forEach(current::remove);
-    return current;
+    return peers.addresses();
   }
 
   @Override

@@ -216,22 +216,6 @@ final class GrpcTransportTest {
     }
   }
 
-  @Test
-  void formerMemberIsDialedButNotReported() {
-    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      TestReplica a = group.createReplica(A);
-      a.transport.members(List.of(registered(group, A)), List.of(B));
-      a.start();
-      TestReplica b = group.createReplica(B);
-      b.transport.members(List.of(registered(group, B)), List.of(A));
-      b.start();
-
-      a.awaitConnected(B);
-
-      assertThat(a.transport.addresses()).containsOnlyKeys(A);
-    }
-  }
-
   private static Member registered(TransportTestCluster group, NodeId node) {
     return new Member(node, Part.VOTER, group.members.get(node).toString());
   }

@@ -47,7 +47,6 @@ public final class MemberRegistry {
   private final MemberRegistration localRegistration;
   private final long intervalNanos;
   private final long refreshBackoffMinNanos;
-  private final TreeSet<NodeId> pendingWrites = new TreeSet<>();
   private TreeMap<NodeId, Entry> refreshResults = new TreeMap<>();
 
   /**
@@ -65,6 +64,7 @@ public final class MemberRegistry {
   private long requestedFingerprint;
   private long refreshedFingerprint;
   private boolean refreshing;
+  private boolean registering;
   private int pendingRequests;
   private int writeFailures;
   private long lastRefreshNanos;
@@ -84,7 +84,7 @@ public final class MemberRegistry {
     this.memberView = memberView;
     this.selfRegistering = !context.address().isEmpty();
     this.localRegistration =
-        new MemberRegistration(context.self(), context.address(), context.runId(), true);
+        new MemberRegistration(context.self(), context.address(), context.runId());
     this.intervalNanos = context.config().members().interval().toNanos();
     this.refreshBackoffMinNanos = context.config().timing().heartbeatInterval().toNanos();
     this.refreshBackoffNanos = refreshBackoffMinNanos;
@@ -99,7 +99,7 @@ public final class MemberRegistry {
       started = true;
       lastExpiryNanos = now.monotonicNanos();
       memberView.update(now, out);
-      write(localRegistration, null, now, out);
+      register(null, now, out);
       refresh(now, out);
     }
   }
@@ -159,11 +159,6 @@ public final class MemberRegistry {
     }
   }
 
-  /** Returns true if this replica registers itself in the bucket. */
-  public boolean isSelfRegistering() {
-    return selfRegistering;
-  }
-
   /**
    * Records a message from a peer. A ping triggers a refresh of the member list, because a replica
    * that is looking for the leader may be new or have a new address.
@@ -176,9 +171,6 @@ public final class MemberRegistry {
         leftoversKnown = true;
       }
       boolean isPing = message instanceof S3Message.Ping;
-      if (message instanceof S3Message.PushCredit credit) {
-        memberView.recordSelfRegistration(from, credit.registers());
-      }
       boolean first = memberView.recordContact(from, now);
       if (isPing || memberView.entry(from) == null) {
         requestRefresh(first, now, out);
@@ -188,13 +180,10 @@ public final class MemberRegistry {
 
   /**
    * Requests a refresh of the member list if its fingerprint differs from the leader's. A
-   * fingerprint of 0 means that the leader has no member list, usually because of its release.
+   * fingerprint of 0 means that the leader has no member list yet.
    */
   public void onLeaderFingerprint(long fingerprint, Now now, Effects out) {
-    if (fingerprint == 0) {
-      leaderViewStale = false;
-      memberView.onLegacyLeader(now);
-    } else if (fingerprint == memberView.fingerprint()) {
+    if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
       leaderViewStale = false;
     } else if (started) {
       boolean changed = fingerprint != requestedFingerprint;
@@ -320,7 +309,7 @@ public final class MemberRegistry {
       // overwritten.
       if (node.equals(context.self())) {
         refreshResults.put(
-            node, new Entry(new MemberRegistration(node, "", NO_RUN_ID, false), object.etag()));
+            node, new Entry(new MemberRegistration(node, "", NO_RUN_ID), object.etag()));
       }
     }
   }
@@ -349,39 +338,34 @@ public final class MemberRegistry {
     memberView.update(now, out);
     Entry existing = memberView.entry(context.self());
     if (existing == null || !existing.registration().equals(localRegistration)) {
-      write(localRegistration, existing == null ? null : existing.etag(), now, out);
-    }
-    if (isLeader) {
-      for (NodeId node : memberView.unregisteredLegacyMembers()) {
-        write(new MemberRegistration(node, "", context.runId(), false), null, now, out);
-      }
+      register(existing == null ? null : existing.etag(), now, out);
     }
   }
 
   /**
-   * Writes a member's registration, on the condition that the stored one has not changed since it
+   * Writes this replica's registration, on the condition that the stored one has not changed since it
    * was read. If the write fails, the member list is refreshed.
    */
-  private void write(MemberRegistration registration, @Nullable String etag, Now now, Effects out) {
-    NodeId node = registration.node();
-    if (leaving || !pendingWrites.add(node)) {
+  private void register(@Nullable String etag, Now now, Effects out) {
+    if (leaving || registering) {
       return;
     }
-    String key = context.keys().node(node);
-    byte[] bytes = registration.encode(rootCache.requireRoot().group());
+    registering = true;
+    String key = context.keys().node(context.self());
+    byte[] bytes = localRegistration.encode(rootCache.requireRoot().group());
     requests.sendOnce(
         etag == null
             ? new ObjectRequest.Create(key, bytes)
             : new ObjectRequest.Replace(key, bytes, etag),
         writeFailures + 1,
         (result, sentNanos, then, effects) -> {
-          pendingWrites.remove(node);
+          registering = false;
           if (result instanceof ObjectResult.Stored stored) {
             writeFailures = 0;
-            Entry written = new Entry(registration, stored.etag());
+            Entry written = new Entry(localRegistration, stored.etag());
             // Add the registration to the results of any refresh in progress, whose listing may
             // have missed this write.
-            refreshResults.put(node, written);
+            refreshResults.put(context.self(), written);
             memberView.put(written, then);
             memberView.update(then, effects);
           } else {

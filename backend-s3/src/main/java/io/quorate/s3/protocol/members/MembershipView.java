@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica's view of the membership. It contains the replicas that have registered in the
- * bucket. Older releases do not register, so the members from the configuration file are also
- * included while they might be running such a release. A replica without an address knows only the
- * configured members.
+ * bucket. The members from the configuration file are included too until {@code member-timeout} has
+ * passed, because they may be about to start. A replica without an address knows only those.
  */
 public final class MembershipView {
 
@@ -38,7 +37,6 @@ public final class MembershipView {
   private final TreeMap<NodeId, Entry> registered = new TreeMap<>();
   private final TreeMap<NodeId, Long> lastContact = new TreeMap<>();
   private final TreeSet<NodeId> deregistered = new TreeSet<>();
-  private final TreeSet<NodeId> legacyMembers = new TreeSet<>();
   private List<NodeId> others;
   private @Nullable Configuration reported;
   private long epoch;
@@ -66,13 +64,6 @@ public final class MembershipView {
     return others.contains(node);
   }
 
-  /** Returns the nodes in the configuration file that are not members at present. */
-  public List<NodeId> absent() {
-    return context.members().stream()
-        .filter(node -> !node.equals(context.self()) && !isPeer(node))
-        .toList();
-  }
-
   /**
    * Returns this replica's position in the order in which followers try to replace a failed leader,
    * starting at 0.
@@ -95,24 +86,6 @@ public final class MembershipView {
   /** Records contact with a peer and returns true if this is the first contact. */
   boolean recordContact(NodeId node, Now now) {
     return lastContact.put(node, now.monotonicNanos()) == null;
-  }
-
-  /**
-   * Records whether a member registers itself in the bucket. Members that run an older release do
-   * not.
-   */
-  void recordSelfRegistration(NodeId node, boolean registers) {
-    if (registers) {
-      legacyMembers.remove(node);
-    } else {
-      legacyMembers.add(node);
-    }
-  }
-
-  /** Keeps all configured members, because such a leader registers none that runs its release. */
-  void onLegacyLeader(Now now) {
-    deregistered.clear();
-    timeoutStartNanos = now.monotonicNanos();
   }
 
   @Nullable Entry entry(NodeId node) {
@@ -151,8 +124,7 @@ public final class MembershipView {
   void remove(NodeId node) {
     Entry before = registered.remove(node);
     lastContact.remove(node);
-    legacyMembers.remove(node);
-    if (before != null && before.registration().selfRegistered()) {
+    if (before != null) {
       // Treat the node as having left the group. If it is still running, it will register again.
       deregistered.add(node);
     }
@@ -205,13 +177,6 @@ public final class MembershipView {
     return false;
   }
 
-  /** Returns the configured members that run an older release and have no registration yet. */
-  List<NodeId> unregisteredLegacyMembers() {
-    return legacyMembers.stream()
-        .filter(node -> context.members().contains(node) && !registered.containsKey(node))
-        .toList();
-  }
-
   /** Recomputes the membership and notifies the runtime if it has changed. */
   void update(Now now, Effects out) {
     RootManifest root = rootCache.root();
@@ -223,7 +188,7 @@ public final class MembershipView {
     updatedNanos = nowNanos;
     epoch = root == null ? 0 : root.epoch();
     TreeMap<NodeId, Member> members = new TreeMap<>();
-    if (nowNanos - timeoutStartNanos < expiryNanos || !isLeaderRegistered(root)) {
+    if (nowNanos - timeoutStartNanos < expiryNanos) {
       for (NodeId node : context.members()) {
         if (!deregistered.contains(node)) {
           members.put(node, new Member(node, Part.VOTER, ""));
@@ -240,16 +205,6 @@ public final class MembershipView {
       others = List.copyOf(members.keySet());
       out.members(next);
     }
-  }
-
-  /**
-   * Returns true if the leader is this replica or has registered in the bucket. Otherwise, the
-   * leader may run an older release, in which case the registrations may not list all members.
-   */
-  private boolean isLeaderRegistered(@Nullable RootManifest root) {
-    return root != null
-        && (root.leader().node().equals(context.self())
-            || registered.containsKey(root.leader().node()));
   }
 
   /**

@@ -125,7 +125,7 @@ record AdmissionPolicy(
         stored.memberState().isConfirmed()
             && ours.receiver().equals(PeerRecord.NONE)
             && !stored.memberState().committed().isVoter(peer);
-    // The address of an S3 member that has left is still dialed, but it may have been reused.
+    // The address of an S3 member that has left may have been reused.
     boolean left = ours.usesObjectStore() && !latest.members().isEmpty() && !latest.has(peer);
     return new HistoryCheck(self, stored, ours, peer, theirs, dialed && !neverJoined && !left);
   }

@@ -47,7 +47,6 @@ public final class Membership {
   private final HandshakeBuilder handshakes;
   private final AdmissionHandler admissions;
   private AddressBook.@Nullable Listing listing; // Guarded by this.
-  private volatile boolean unregisteredPeers;
 
   private Membership(MembersStore store, NodeId self, boolean usesRemoteRegistry, long startId) {
     this.store = store;
@@ -207,19 +206,6 @@ public final class Membership {
   /** Records that the group has switched its backend, so that its snapshots list the members. */
   public void markSwitched() {
     handshakes.markSwitched();
-  }
-
-  /**
-   * Records that a configured member that has left may return on release 99c6f1c. That release does
-   * not register in the object store, and waits for the peers with lower names to dial it.
-   */
-  public void allowUnregisteredPeers() {
-    unregisteredPeers = true;
-  }
-
-  /** See {@link #allowUnregisteredPeers}. */
-  public boolean mayHaveUnregisteredPeers() {
-    return unregisteredPeers;
   }
 
   /** Records that the object store has shown a backend switch that this replica missed. */

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipTracker {
   private final Membership members;
   private final Transport transport;
-  private final List<NodeId> configured;
   private Configuration inForce = Configuration.UNKNOWN; // Guarded by this.
 
   private volatile Configuration latest;
@@ -66,7 +65,6 @@ public final class MembershipTracker {
     }
     this.members = members;
     this.transport = transport;
-    this.configured = seat.members();
   }
 
   /**
@@ -160,11 +158,7 @@ public final class MembershipTracker {
       return; // A joining replica has no configuration yet, so keep its existing connections.
     }
     dialed = wantedMembers().stream().filter(member -> !skipped.test(member.node())).toList();
-    List<NodeId> former =
-        members.mayHaveUnregisteredPeers()
-            ? configured.stream().filter(node -> !inForce.has(node) && !skipped.test(node)).toList()
-            : List.of();
-    transport.members(dialed, former);
+    transport.members(dialed);
   }
 
   private List<Member> wantedMembers() {

@@ -77,9 +77,6 @@ public record InitialMembership(
     // With an object store, members register themselves in the bucket. The members file only
     // supplies the addresses that they had at the last backend switch.
     Membership membership = remote ? Membership.registered(self, startId) : stored;
-    if (remote && generation == 0) {
-      membership.allowUnregisteredPeers();
-    }
     environment.tombstone().attachTo(membership);
     return new InitialMembership(
         state, membership, stored, policy.initialVoters(state), policy.contacts(state));

@@ -106,16 +106,6 @@ public final class NodeLocation {
     return connector == null ? listed() : connector.addresses();
   }
 
-  /** Returns the addresses that the transport reports to clients, which omit former members. */
-  public SortedMap<NodeId, String> reported() {
-    var members = new TreeMap<>(known());
-    SimTransport transport = node.backend().transport();
-    if (transport != null) {
-      PeerConnections.of(transport).formerMembers().forEach(members::remove);
-    }
-    return members;
-  }
-
   /** Returns the machine that is connected under a name, or this one for its own name, or null. */
   public @Nullable SimNode holderOf(NodeId name) {
     if (name.equals(node.id())) {

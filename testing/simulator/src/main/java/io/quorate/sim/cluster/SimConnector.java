@@ -119,7 +119,7 @@ final class SimConnector implements ReplicaConnector {
                       new Identity(
                           node.id(),
                           replica.history(),
-                          node.location().reported(),
+                          node.location().known(),
                           replica.announcedAddresses())))) {
             reply.accept(null);
           }

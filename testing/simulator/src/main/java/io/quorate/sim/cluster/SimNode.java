@@ -386,12 +386,6 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
   }
 
-  /** Returns true if the running replica dials the peer whenever they are disconnected. */
-  public boolean dials(NodeId peer) {
-    SimTransport transport = backend.transport();
-    return transport != null && PeerConnections.of(transport).isMember(peer);
-  }
-
   /** Breaks the connection to a peer, which may still be running. */
   public void loseConnection(NodeId peer) {
     process.toTransport(transport -> {

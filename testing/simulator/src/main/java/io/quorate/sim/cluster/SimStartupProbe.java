@@ -69,7 +69,7 @@ record SimStartupProbe(SimCluster cluster, StartupConfig config, SimReplicaEnvir
   private List<NodeId> advertisedBy(SimNode peer) {
     // The default file of a joining machine lists no members, so its transport knows too few.
     return cluster.isOperated()
-        ? List.copyOf(peer.location().reported().keySet())
+        ? List.copyOf(peer.location().known().keySet())
         : viewOf(peer).configuration().members().stream().map(Member::node).toList();
   }
 

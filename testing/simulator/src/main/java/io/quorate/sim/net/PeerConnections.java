@@ -37,8 +37,6 @@ public final class PeerConnections {
   /** The members that the replica has reported, or null if it has not reported any yet. */
   private @Nullable List<NodeId> members;
 
-  private List<NodeId> formerMembers = List.of();
-
   /** The processes whose frames are delivered. */
   private final Set<PeerConnections> admitted = new HashSet<>();
 
@@ -142,15 +140,6 @@ public final class PeerConnections {
   /** Returns true if the replica has asked for a connection to the peer. */
   public boolean isMember(NodeId peer) {
     return members == null || members.contains(peer);
-  }
-
-  /** Returns the nodes that have left the group, and are dialed only because they may return. */
-  public List<NodeId> formerMembers() {
-    return formerMembers;
-  }
-
-  void setFormerMembers(List<NodeId> former) {
-    formerMembers = List.copyOf(former);
   }
 
   /** Returns the process whose connection keeps others of its name from connecting, or null. */

@@ -155,15 +155,6 @@ public final class SimTransport implements Transport {
     }
   }
 
-  @Override
-  public void members(List<Member> members, List<NodeId> former) {
-    connections.setFormerMembers(former);
-    List<Member> dialed = new ArrayList<>(members);
-    former.forEach(node -> dialed.add(new Member(node, Part.VOTER, "")));
-    dialed.sort(Comparator.comparing(Member::node));
-    members(dialed);
-  }
-
   /** Hands an arriving frame to the replica. */
   public void deliver(NodeId from, SimNetwork.Frame frame) {
     SimTransport sender = frame.sender();
