@@ -290,18 +290,11 @@ final class BackendSwitchPlanner {
   }
 
   private void checkSharedStore() throws InterruptedException {
-    SharedStoreCheck check =
-        SharedStoreCheck.run(
+    SharedStoreCheck.run(
             reachable,
             options.target(),
-            (node, request) -> sender.sendAndWait(node, request, CHECK_TIMEOUT));
-    check.problems().forEach(this::addProblem);
-    for (NodeId node : check.unchecked()) {
-      warnings.add(
-          node
-              + " runs an earlier release, which cannot verify that it uses the same object store"
-              + " as the other replicas. Upgrade it, or check this yourself");
-    }
+            (node, request) -> sender.sendAndWait(node, request, CHECK_TIMEOUT))
+        .forEach(this::addProblem);
   }
 
   private static String withHint(String problem) {

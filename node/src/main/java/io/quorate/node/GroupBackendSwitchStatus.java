@@ -26,9 +26,6 @@ import java.util.stream.Stream;
  */
 record GroupBackendSwitchStatus(
     SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Response> failures) {
-  /** The suffix of the error message that earlier releases return for an unknown request. */
-  private static final String OLD_RELEASE_ERROR = "it runs another release";
-
   /** The status of one replica. */
   record Entry(ReplicaReport report, BackendSwitchStatus status) {}
 
@@ -121,7 +118,7 @@ record GroupBackendSwitchStatus(
     return status.problem().isEmpty() ? step : step + " (" + status.problem() + ")";
   }
 
-  /** Returns true if a replica is running, but does not support or permit the status request. */
+  /** Returns true if a replica is running, but does not permit the status request. */
   boolean wasRejectedBy(NodeId node) {
     Response failure = failures.get(node);
     return failure != null && failure.code() == RefusalCode.UNSUPPORTED;
@@ -131,11 +128,6 @@ record GroupBackendSwitchStatus(
   String describeFailure(NodeId node) {
     Response failure = failures.get(node);
     String error = failure == null ? "its address is unknown" : failure.error();
-    if (!wasRejectedBy(node)) {
-      return "the replica is unreachable (" + error + ")";
-    }
-    return error.endsWith(OLD_RELEASE_ERROR)
-        ? "the replica runs a release that cannot switch backends. Upgrade it first"
-        : error;
+    return wasRejectedBy(node) ? error : "the replica is unreachable (" + error + ")";
   }
 }

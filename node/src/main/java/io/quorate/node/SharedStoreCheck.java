@@ -6,10 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest.Marker;
 import io.quorate.node.BackendSwitchRequestSender.Response;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,31 +17,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies that replicas use the same object store: one writes a random object, and the others read
  * it. Equal settings do not prove this, because a path or host name may be local to each machine.
- *
- * @param problems the problem of each replica that failed the check
- * @param unchecked the replicas whose release does not support the check
  */
-record SharedStoreCheck(SortedMap<NodeId, String> problems, List<NodeId> unchecked) {
+final class SharedStoreCheck {
+  private SharedStoreCheck() {}
 
   /** Sends a request to one replica, and waits for the response. */
   interface Sender {
     Response send(NodeId node, Marker request) throws InterruptedException;
   }
 
-  static SharedStoreCheck run(List<NodeId> replicas, BackendSpec target, Sender sender)
+  /** Returns the problem of each replica that fails the check. */
+  static SortedMap<NodeId, String> run(List<NodeId> replicas, BackendSpec target, Sender sender)
       throws InterruptedException {
-    var result = new SharedStoreCheck(new TreeMap<>(), new ArrayList<>());
+    SortedMap<NodeId, String> problems = new TreeMap<>();
     UUID id = UUID.randomUUID();
     NodeId writer = null;
     for (NodeId node : replicas) {
       Marker.Action action = writer == null ? Marker.Action.WRITE : Marker.Action.READ;
       Response response = sender.send(node, new Marker(target, id, action));
-      if (response.code() == RefusalCode.UNSUPPORTED) {
-        result.unchecked.add(node);
-      } else if (!response.succeeded()) {
-        result.problems.put(node, response.error());
+      if (!response.succeeded()) {
+        problems.put(node, response.error());
       } else if (response.body().length > 0) {
-        result.problems.put(node, describe(writer, new String(response.body(), UTF_8)));
+        problems.put(node, describe(writer, new String(response.body(), UTF_8)));
       } else if (writer == null) {
         writer = node;
       }
@@ -51,7 +46,7 @@ record SharedStoreCheck(SortedMap<NodeId, String> problems, List<NodeId> uncheck
     if (writer != null) {
       Response unused = sender.send(writer, new Marker(target, id, Marker.Action.DELETE));
     }
-    return result;
+    return problems;
   }
 
   private static String describe(@Nullable NodeId writer, String error) {

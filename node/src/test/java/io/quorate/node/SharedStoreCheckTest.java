@@ -26,25 +26,22 @@ final class SharedStoreCheckTest {
 
   @Test
   void sharedStorePassesAndIsLeftEmpty() throws InterruptedException {
-    SharedStoreCheck result = check(Map.of(N1, shared, N2, shared, N3, shared));
-
-    assertThat(result.problems()).isEmpty();
-    assertThat(result.unchecked()).isEmpty();
+    assertThat(check(Map.of(N1, shared, N2, shared, N3, shared))).isEmpty();
     assertThat(shared).isEmpty();
   }
 
   @Test
-  void detectsASeparateStoreDespiteAnEarlierRelease() throws InterruptedException {
-    SharedStoreCheck result = check(Map.of(N2, shared, N3, new HashSet<>()));
+  void reportsAnUnreachableReplicaAndASeparateStore() throws InterruptedException {
+    Map<NodeId, String> problems = check(Map.of(N2, shared, N3, new HashSet<>()));
 
-    assertThat(result.unchecked()).containsExactly(N1);
-    assertThat(result.problems()).containsOnlyKeys(N3);
-    assertThat(result.problems().get(N3)).contains("the test object that n2 wrote");
+    assertThat(problems).containsOnlyKeys(N1, N3);
+    assertThat(problems.get(N3)).contains("the test object that n2 wrote");
     assertThat(shared).isEmpty();
   }
 
-  /** Runs the check. A replica without a store responds like an earlier release. */
-  private static SharedStoreCheck check(Map<NodeId, Set<UUID>> stores) throws InterruptedException {
+  /** Runs the check. A replica without a store is unreachable. */
+  private static Map<NodeId, String> check(Map<NodeId, Set<UUID>> stores)
+      throws InterruptedException {
     return SharedStoreCheck.run(
         List.of(N1, N2, N3),
         new BackendSpec("s3", ""),
@@ -52,7 +49,7 @@ final class SharedStoreCheckTest {
           assertThat(BackendSwitchRequest.decode(request.encode())).isEqualTo(request);
           Set<UUID> store = stores.get(node);
           if (store == null) {
-            return Response.failure(RefusalCode.UNSUPPORTED, "unknown switch request type 4");
+            return Response.failure(RefusalCode.NOT_READY, "no connection");
           }
           boolean succeeded =
               switch (request.action()) {

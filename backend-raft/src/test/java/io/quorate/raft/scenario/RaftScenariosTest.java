@@ -41,7 +41,7 @@ public final class RaftScenariosTest implements QuorumContract {
   }
 
   @Test
-  public void anOlderPeerIsNotLeftOutBetweenRareHeartbeats() {
+  public void anUnmonitoredPeerIsNotLeftOutBetweenRareHeartbeats() {
     var timing =
         new RaftConfig.Timing(
             ofSeconds(6), ofSeconds(12), ofSeconds(12), ofSeconds(2), ofSeconds(20), Duration.ZERO);

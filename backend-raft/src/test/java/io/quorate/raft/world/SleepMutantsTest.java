@@ -31,7 +31,7 @@ final class SleepMutantsTest implements MutantSuite {
             SourceMutant.named("presume a peer down between two heartbeats")
                 .replace(CORE, "peer.silentNanos() / 2 < tickNanos", "false"),
             RaftScenariosTest.class,
-            "anOlderPeerIsNotLeftOutBetweenRareHeartbeats",
+            "anUnmonitoredPeerIsNotLeftOutBetweenRareHeartbeats",
             "Sleep"),
         MutantCase.story(
             SourceMutant.named("halt without waking the peers")

@@ -58,9 +58,7 @@ public final class S3Codec implements MessageCodec {
                   .setLog(heartbeat.log()));
       case PushCredit credit ->
           head.setPushCredit(
-              PushCreditHead.newBuilder()
-                  .setSlot(credit.slot())
-                  .setBytes(credit.bytes()));
+              PushCreditHead.newBuilder().setSlot(credit.slot()).setBytes(credit.bytes()));
       case ReadIndex request ->
           head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->

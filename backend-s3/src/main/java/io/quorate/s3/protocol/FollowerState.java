@@ -475,10 +475,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private void sendCredit(NodeId to, Effects out) {
-    out.send(
-        new Outgoing(
-            to,
-            flowControl.renew(rootCache.requireRoot().epoch(), log)));
+    out.send(new Outgoing(to, flowControl.renew(rootCache.requireRoot().epoch(), log)));
   }
 
   private void onHeartbeat(NodeId from, S3Message.Heartbeat heartbeat, Now now, Effects out) {

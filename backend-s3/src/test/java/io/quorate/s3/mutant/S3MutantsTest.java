@@ -9,7 +9,6 @@ import io.quorate.s3.probe.StoreProbeTest;
 import io.quorate.s3.protocol.AppendTest;
 import io.quorate.s3.protocol.CompactionTest;
 import io.quorate.s3.protocol.LostObjectTest;
-import io.quorate.s3.protocol.MemberRegistryTest;
 import io.quorate.s3.protocol.TakeoverTest;
 import io.quorate.s3.scenario.DegradedStorageScenariosTest;
 import io.quorate.s3.scenario.ReaderInterleavingsTest;

@@ -8,7 +8,6 @@ import static io.quorate.s3.protocol.S3TestHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -78,20 +77,8 @@ final class GroupHealthCheck {
       String max = details.get(AdaptiveTimeout.MAX_DETAIL);
       String delay = details.get(AdaptiveTimeout.DELAY_DETAIL);
       return min == null || max == null || delay == null
-          ? parseLegacy(details.getOrDefault("patience", ""))
+          ? null
           : new ElectionTimeout(Long.parseLong(min), Long.parseLong(max), Long.parseLong(delay));
-    }
-
-    private static @Nullable ElectionTimeout parseLegacy(String detail) {
-      Matcher matcher = TIMEOUT_DETAIL.matcher(detail);
-      if (!matcher.matches()) {
-        return null;
-      }
-      String late = matcher.group(4);
-      return new ElectionTimeout(
-          Long.parseLong(matcher.group(1)),
-          Long.parseLong(matcher.group(2)),
-          late == null ? 0 : Long.parseLong(late));
     }
   }
 
@@ -158,8 +145,7 @@ final class GroupHealthCheck {
       NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
     Long micros = sample.counter("log_sync_p99_us");
     if (micros == null || electionTimeout == null) {
-      addUnknown(
-          node, "disk", "no fsync has been measured yet, or the replica runs an earlier release");
+      addUnknown(node, "disk", "no fsync has been measured yet");
       return;
     }
     long timeoutMillis = timeout == null ? electionTimeout.minMillis() : timeout.toMillis();

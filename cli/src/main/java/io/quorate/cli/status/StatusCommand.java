@@ -170,7 +170,7 @@ public final class StatusCommand extends Subcommand {
 
   /**
    * Returns the display label for a status key. The key {@code patience} is renamed only for
-   * display; it is kept in JSON and on the wire for compatibility.
+   * display, because the manual documents it in the JSON output.
    */
   private static String label(String key) {
     return key.equals("patience") ? "timing" : key.replace('_', ' ');
@@ -305,10 +305,7 @@ public final class StatusCommand extends Subcommand {
     return WaitingTimeLimiter.isOverloaded(report) ? "overloaded" : "ok";
   }
 
-  /**
-   * Returns a version from the report, or "-" if the replica runs an earlier release that reports
-   * none.
-   */
+  /** Returns a version from the report, or "-" if the replica reports none. */
   private static String formatVersion(ReplicaReport report, String counter) {
     Long version = report.counters().get(counter);
     return version == null ? "-" : version.toString();

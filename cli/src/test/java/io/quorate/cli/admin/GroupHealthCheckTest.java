@@ -42,7 +42,14 @@ class GroupHealthCheckTest {
               "consensus_time_ahead_ms",
               0L));
   private final SortedMap<String, String> details =
-      new TreeMap<>(Map.of("patience", "150 to 300 ms of silence"));
+      new TreeMap<>(
+          Map.of(
+              AdaptiveTimeout.MIN_DETAIL,
+              "150",
+              AdaptiveTimeout.MAX_DETAIL,
+              "300",
+              AdaptiveTimeout.DELAY_DETAIL,
+              "0"));
   private final List<RoleHistory.Moment> roles = new ArrayList<>();
 
   private ReplicaReport report(NodeId self, String backend) {
@@ -114,17 +121,8 @@ class GroupHealthCheckTest {
 
     timeout.recordHeartbeat(160 * MILLI, now);
     timeout.addDetails(details, now);
-    details.put("patience", "any wording");
     assertOnlyBad(findings("vsr"), "network", "110 ms late, so the election timeout grew to");
     assertThat(findings("vsr").get(1).explanation()).contains("380 ms", "vsr.view-change-timeout");
-
-    // Releases d022432b and 5ac6dd71 report only a sentence.
-    var findings = findings("vsr");
-    details.clear();
-    details.put("patience", "election timeout 380 to 760 ms (heartbeats were up to 110 ms late)");
-    assertThat(findings("vsr")).isEqualTo(findings);
-    details.put("patience", "380 to 760 ms of silence: signs of life came up to 110 ms late");
-    assertThat(findings("vsr")).isEqualTo(findings);
 
     counters.put("uptime_ms", 5_000L);
     assertThat(findings("vsr").get(1).result()).isEqualTo(CheckResult.UNKNOWN);

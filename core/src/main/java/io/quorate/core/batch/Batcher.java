@@ -8,7 +8,6 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ public final class Batcher {
   private final ArrayDeque<Batch> fullBatches = new ArrayDeque<>();
   private final RecentCommandCache admitted = new RecentCommandCache();
   private @Nullable Batch openBatch;
-  private IntSupplier rocksDigest = () -> 0;
+  private int rocksDigest;
   private int pendingCommands;
   private int expectedBytes = 4096;
   private int expectedCommands = 16;
@@ -64,8 +63,8 @@ public final class Batcher {
     this.batchCommandsMax = batchCommandsMax;
   }
 
-  /** Sets the source for {@link Slab.Writer#setRocksDigest}, which is read once per batch. */
-  public synchronized void recordRocksDigest(IntSupplier number) {
+  /** Sets the value that new batches pass to {@link Slab.Writer#setRocksDigest}. */
+  public synchronized void recordRocksDigest(int number) {
     rocksDigest = number;
   }
 
@@ -120,7 +119,7 @@ public final class Batcher {
               Math.max(expectedBytes, recordBytes),
               expectedCommands,
               monotonicNanos.getAsLong(),
-              rocksDigest.getAsInt());
+              rocksDigest);
       openBatch = batch;
     }
     batch.append(
@@ -139,7 +138,7 @@ public final class Batcher {
     if (!admission.tryAdmit(bytes)) {
       return false;
     }
-    Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong(), rocksDigest.getAsInt());
+    Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong(), rocksDigest);
     batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
     onBatchFull();
     fullBatches.addFirst(batch);

@@ -89,8 +89,6 @@ public final class ClientErrorMapper {
     return switch (refusal.code()) {
       case COMMAND_FAILED -> FailureText.decode(text);
       case RESULT_DROPPED -> new ResultDropped(text);
-      // Do not use the replica's error message, because earlier releases wrongly state that the
-      // command was answered.
       case STALE_SEQUENCE ->
           indeterminate(
               "the session no longer records whether this command was applied or skipped");

@@ -70,8 +70,8 @@ final class MemberPoll implements Gateway.ReplySink {
 
   @Override
   public void refused(long tag, Refusal refusal) {
-    // The first release does not support the request, but it has answered. A replica that rejects
-    // the client's token may belong to another deployment, which has taken over the address.
+    // A replica without membership information has answered too. One that rejects the client's
+    // token may belong to another deployment, which has taken over the address.
     unanswered = refusal.code() != RefusalCode.UNSUPPORTED;
   }
 

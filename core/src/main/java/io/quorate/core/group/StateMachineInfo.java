@@ -5,7 +5,7 @@ package io.quorate.core.group;
 /**
  * The part of a handshake that describes the sender's state machine.
  *
- * @param version the highest version that its code supports; 0 for an earlier release of Quorate
+ * @param version the highest version that its code supports
  * @param verifiesResults whether it compares results with its peers
  */
 public record StateMachineInfo(int version, boolean verifiesResults) {

@@ -6,8 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.ProtocolMessage;
 
 /**
- * Tests whether a follower can reach a replica that the leader does not hear. Older releases drop
- * this message.
+ * Tests whether a follower can reach a replica that the leader does not hear.
  *
  * @param target the replica that the leader does not hear
  */

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Now;
  * Sends a snapshot to one replica, with several chunks in flight. Acknowledgements are cumulative.
  *
  * <p>After a loss, the transfer returns to the acknowledged offset and sends one chunk at a time
- * for a while. This also suits older releases, which drop chunks that arrive during a write.
+ * for a while.
  *
  * <p>Invariant: {@code offset <= sentEnd <= requestedEnd}.
  */

@@ -15,7 +15,7 @@ import java.util.Arrays;
  * offset  bytes
  *      0      1  format version (1)
  *      1      1  order: 1 = of submission, 2 = none
- *      2      1  1: the result is to include the group id; earlier releases ignore this
+ *      2      1  1: the result is to include the group id, which stored commands may omit
  *      3      5  zero
  *      8     16  nonce
  *     24      8  inactivity timeout in nanoseconds
@@ -52,7 +52,7 @@ public record OpenSessionCommand(Nonce nonce, SessionOptions.Order order, long t
    * @param group the id of the group that opened it
    */
   public record OpenResult(long session, long ttlNanos, GroupIdentity group) {
-    /** Creates a result without a group id, as returned by replicas of earlier releases. */
+    /** Creates a result without a group id. */
     public OpenResult(long session, long ttlNanos) {
       this(session, ttlNanos, GroupIdentity.UNKNOWN);
     }

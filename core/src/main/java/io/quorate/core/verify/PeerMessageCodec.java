@@ -27,7 +27,7 @@ import java.util.List;
  * offset  bytes
  *      0      8  a zero byte, with which no protobuf message starts, and "verify1"
  *      8     32  the request: slot, from, to, slot of the digest
- *     40      4  responses only: version, negated (see ResultHashCheckpoint)
+ *     40      4  responses only: version
  *     44     20  digest: slot, index, value
  *     64      4  number of samples
  *     68         samples: index (8), sum (4)
@@ -70,7 +70,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
       ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
       write(response.request(), out);
       StateDigest digest = response.digest();
-      out.putInt(-response.version());
+      out.putInt(response.version());
       out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
       ResultHashSample.write(response.samples(), out);
       return new WireMessage(head, List.of());
@@ -163,7 +163,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
       return request;
     }
     try {
-      int version = -in.getInt();
+      int version = in.getInt();
       StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
       return new Response(request, ResultHashSample.read(in), version, digest);
     } catch (BufferUnderflowException | IllegalArgumentException e) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -47,7 +46,6 @@ public final class StateComparator {
 
   private final StateHasher hasher;
   private final BiConsumer<NodeId, VerificationMessage> send;
-  private final TreeSet<NodeId> capable = new TreeSet<>();
   private final TreeMap<NodeId, Exchange> exchanges = new TreeMap<>();
 
   /** When each comparison is overdue. A new connection restarts the exchange, but not this time. */
@@ -61,13 +59,8 @@ public final class StateComparator {
     this.send = send;
   }
 
-  /** Handles a new connection. Earlier releases do not compare states. */
-  public void onConnected(NodeId peer, boolean comparesStates) {
+  public void onConnected(NodeId peer) {
     exchanges.remove(peer);
-    capable.remove(peer);
-    if (comparesStates) {
-      capable.add(peer);
-    }
   }
 
   public void onDisconnected(NodeId peer) {
@@ -86,9 +79,6 @@ public final class StateComparator {
 
   /** Starts a comparison with a peer unless there is one, and returns its outcome. */
   public Outcome compare(NodeId peer, long nowNanos) {
-    if (!capable.contains(peer)) {
-      return Outcome.DIFFERENT;
-    }
     Exchange exchange = exchanges.get(peer);
     if (exchange == null
         || (exchange.isOpen() && exchange.slotAgreed && !hasher.scheduleAt(exchange.slot))) {
@@ -129,10 +119,7 @@ public final class StateComparator {
    */
   public void receive(NodeId from, VerificationMessage message, boolean trusted, long nowNanos) {
     Exchange exchange = exchanges.get(from);
-    if (message instanceof VerificationMessage.Response results && results.version() > 0) {
-      // A custom transport may drop the part of the handshake that identifies the release.
-      capable.add(from);
-    } else if (message instanceof StateRequest request && trusted) {
+    if (message instanceof StateRequest request && trusted) {
       long slot = hasher.scheduleFrom(request.minSlot());
       requested.put(from, slot);
       send.accept(from, new StateResponse(slot, StateHash.PENDING));

@@ -82,8 +82,8 @@ public final class StateHasher {
   }
 
   /**
-   * Like {@link #scheduleFrom}, but skips the hash if a snapshot is open. State machines written
-   * for earlier releases may support only one view at a time.
+   * Like {@link #scheduleFrom}, but skips the hash if a snapshot is open. A state machine may
+   * support only one view at a time.
    */
   public synchronized long scheduleOptional(long minSlot) {
     boolean needed = needs(minSlot);

@@ -27,8 +27,7 @@ public sealed interface VerificationMessage extends ProtocolMessage {
   /**
    * The response to a {@link Request}. It omits any hash samples that the sender no longer has.
    *
-   * @param version the highest version that the sender's state machine supports; negative if the
-   *     sender runs an earlier release
+   * @param version the highest version that the sender's state machine supports
    */
   record Response(Request request, List<ResultHashSample> samples, int version, StateDigest digest)
       implements VerificationMessage {

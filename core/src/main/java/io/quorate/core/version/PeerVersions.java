@@ -80,7 +80,7 @@ public final class PeerVersions {
     for (NodeId voter : voters) {
       if (versionOf(voter) == UNKNOWN && !ignoreUnknown) {
         return voter
-            + " is not connected, or runs an earlier release of Quorate. Start it with"
+            + " is not connected. Start it with"
             + " the new application version, or run 'quorate admin upgrade --force'";
       }
     }

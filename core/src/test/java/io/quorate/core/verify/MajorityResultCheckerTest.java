@@ -250,7 +250,7 @@ final class MajorityResultCheckerTest {
   }
 
   @Test
-  void skipsPeersOnEarlierRelease() {
+  void skipsPeersThatDoNotVerify() {
     own.apply(1);
     check.onConnected(N2, false);
     check.onConnected(N3, false);

@@ -51,9 +51,7 @@ public final class RecordBatch {
     /** A successful response with a result. */
     public static final int DONE = 4;
 
-    /**
-     * An error response. The detail byte is the error number defined by {@link RefusalCodec}.
-     */
+    /** An error response. The detail byte is the error number defined by {@link RefusalCodec}. */
     public static final int REFUSED = 5;
 
     /**

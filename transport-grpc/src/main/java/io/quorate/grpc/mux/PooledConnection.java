@@ -13,7 +13,6 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**

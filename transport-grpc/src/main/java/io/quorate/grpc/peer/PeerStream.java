@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * oldest messages instead would leave a gap, so the peer could not use the remaining ones.
  *
  * <p>Priority messages, such as heartbeats, are sent ahead of queued regular messages. If the main
- * stream is congested, they use a separate stream and wait only for data
- * that is already in the socket buffer.
+ * stream is congested, they use a separate stream and wait only for data that is already in the
+ * socket buffer.
  */
 final class PeerStream {
   /** The number of bytes that gRPC may buffer before the stream is no longer ready. */

@@ -8,10 +8,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,8 +40,7 @@ final class RefusalCodecTest {
     Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
     StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
-    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers()))
-        .isEqualTo(refusal);
+    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers())).isEqualTo(refusal);
   }
 
   @Test

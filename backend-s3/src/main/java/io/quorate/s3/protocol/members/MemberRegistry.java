@@ -16,7 +16,6 @@ import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootManifestCache;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -343,8 +342,8 @@ public final class MemberRegistry {
   }
 
   /**
-   * Writes this replica's registration, on the condition that the stored one has not changed since it
-   * was read. If the write fails, the member list is refreshed.
+   * Writes this replica's registration, on the condition that the stored one has not changed since
+   * it was read. If the write fails, the member list is refreshed.
    */
   private void register(@Nullable String etag, Now now, Effects out) {
     if (leaving || registering) {

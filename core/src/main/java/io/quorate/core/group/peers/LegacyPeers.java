@@ -45,10 +45,6 @@ final class LegacyPeers {
     return peer.greeting().admission().word() != Admission.Word.UNTOLD;
   }
 
-  static boolean isLevelZero(PeerState peer) {
-    return peer.levels().readable() == 0;
-  }
-
   static boolean reportsLeadership(PeerState peer) {
     return !peer.address().isEmpty();
   }

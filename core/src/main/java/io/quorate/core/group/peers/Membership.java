@@ -247,17 +247,6 @@ public final class Membership {
     return record().memberState().isJoinSlotUnknown();
   }
 
-  /**
-   * Returns the members that, according to their last handshake, run a release that does not
-   * support membership changes.
-   */
-  public List<NodeId> legacyMembers() {
-    return configuration().members().stream()
-        .map(Member::node)
-        .filter(peers::lacksMembershipChanges)
-        .toList();
-  }
-
   /** Records the latest configuration in the log, committed or not. */
   public void setLatestConfiguration(Configuration latest) {
     handshakes.setLatestConfiguration(latest);
@@ -329,11 +318,6 @@ public final class Membership {
   /** Returns the feature level that this replica or a connected peer allows, or 0. */
   public int featureLevelOf(NodeId node) {
     return handshakes.featureLevelOf(node);
-  }
-
-  /** Returns true if a peer's last handshake came from d022432b or earlier. */
-  public boolean hasLevelZeroPeer() {
-    return peers.hasLevelZeroPeer();
   }
 
   /**
@@ -511,7 +495,7 @@ public final class Membership {
     return handshakes.consistentStateFor(to).encode();
   }
 
-  /** Returns the part of the handshake that every release understands. */
+  /** Returns the handshake without its extension. */
   public Greeting handshakeFor(NodeId to) {
     return handshakes.consistentStateFor(to).greeting();
   }

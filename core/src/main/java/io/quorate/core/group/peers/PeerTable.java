@@ -19,7 +19,6 @@ final class PeerTable {
   private final Map<NodeId, PeerState> accepted = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
-  private volatile boolean levelZeroPeer;
 
   PeerTable(NodeId self, MembersStore store) {
     this.self = self;
@@ -28,17 +27,7 @@ final class PeerTable {
 
   void accept(NodeId peer, PeerState state) {
     accepted.put(peer, state);
-    levelZeroPeer = accepted.values().stream().anyMatch(LegacyPeers::isLevelZero);
     setConnected(peer, true);
-  }
-
-  boolean hasLevelZeroPeer() {
-    return levelZeroPeer;
-  }
-
-  boolean lacksMembershipChanges(NodeId peer) {
-    PeerState state = accepted.get(peer);
-    return store.hasFile() && state != null && !LegacyPeers.supportsMembershipChanges(state);
   }
 
   boolean isConnected(NodeId peer) {

@@ -347,14 +347,10 @@ public final class ResultVerifier implements Actor {
     });
   }
 
-  void onConnected(NodeId peer, boolean verifiesResults) {
-    onConnected(peer, verifiesResults, false);
-  }
-
-  public void onConnected(NodeId peer, boolean verifiesResults, boolean comparesStates) {
+  public void onConnected(NodeId peer, boolean verifiesResults) {
     submit(nowNanos -> {
       checker.onConnected(peer, verifiesResults);
-      comparator.onConnected(peer, comparesStates);
+      comparator.onConnected(peer);
     });
   }
 

@@ -106,9 +106,7 @@ final class PeerListener implements Transport.Listener {
       connected.put(from, true);
       sleep.accept(new PeerSignal.Connected(from));
       versions.peers().onConnected(from, theirs.stateMachine().version());
-      // Every release that sends the extension compares states.
-      verifier.onConnected(
-          from, theirs.stateMachine().verifiesResults(), handshake.extension().length > 0);
+      verifier.onConnected(from, theirs.stateMachine().verifiesResults());
       if (versions.canUpgrade()) {
         queue.wake();
       }

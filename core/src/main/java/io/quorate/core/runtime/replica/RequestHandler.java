@@ -231,10 +231,7 @@ final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.
       ReplyUtils.reject(sink, tag, LogSealTracker.SWITCHING);
       return;
     }
-    Refusal tooOld =
-        command instanceof AdminCommand.ChangeMembers ? members.checkChangeAllowed() : null;
-    if (rejectIfPresent(tooOld, sink, tag)
-        || rejectIfPresent(health.refusalIfHalted(), sink, tag)) {
+    if (rejectIfPresent(health.refusalIfHalted(), sink, tag)) {
       return;
     }
     if (command instanceof AdminCommand.TakeSnapshot) {

@@ -7,7 +7,6 @@ import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
-import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
@@ -70,7 +69,7 @@ final class SharedState {
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
             () -> clock.monotonicNanos());
-    recordRocksDigest(knownRocksDigest(components), storage.members());
+    batcher.recordRocksDigest(knownRocksDigest(components).orElse(RocksDigest.CONTENTS).number());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
     var replay = StartupReplay.of(applier, head);
@@ -107,13 +106,5 @@ final class SharedState {
   static RocksDigest knownRocksDigest(Replica.Components components) {
     boolean history = components.storage().members().hasHistoryDigests();
     return components.rocksDigest().orElse(history ? RocksDigest.HISTORY : RocksDigest.AUTO);
-  }
-
-  private void recordRocksDigest(RocksDigest known, Membership members) {
-    // Followers of earlier releases ignore the recorded definition, so a leader must use theirs.
-    batcher.recordRocksDigest(() -> {
-      RocksDigest ofPeers = members.hasLevelZeroPeer() ? RocksDigest.HISTORY : RocksDigest.CONTENTS;
-      return known.orElse(ofPeers).number();
-    });
   }
 }

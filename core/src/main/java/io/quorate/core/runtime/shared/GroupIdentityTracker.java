@@ -145,7 +145,7 @@ public final class GroupIdentityTracker implements ReplySink {
    * Checks that a command's session belongs to this group. Session ids are log indexes, so another
    * group may use the same ids for other clients.
    *
-   * @param openedIn the group that opened the session; unknown for clients of earlier releases
+   * @param openedIn the group that opened the session, which may be unknown
    * @return the refusal, or null if the command may be logged
    */
   public @Nullable Refusal check(GroupIdentity openedIn, long session) {

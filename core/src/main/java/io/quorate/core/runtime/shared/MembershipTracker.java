@@ -211,16 +211,4 @@ public final class MembershipTracker {
     }
     return command;
   }
-
-  /** Returns why the membership cannot be changed yet, or null if it can. */
-  public @Nullable Refusal checkChangeAllowed() {
-    List<NodeId> older = members.legacyMembers();
-    return older.isEmpty()
-        ? null
-        : Refusal.of(
-            RefusalCode.UNSUPPORTED,
-            older.getFirst()
-                + " runs a release that does not support membership changes. Upgrade all replicas"
-                + " first");
-  }
 }

@@ -483,10 +483,7 @@ final class BackendSwitchDriver implements Actor {
     boolean voteSafe = remote || !status.members().isVoter(self) || unsealed;
     Membership members = replica == null ? null : replica.components().storage().members();
     if (members != null && members.isChoosingHistory()) {
-      // Earlier releases may omit their history from a handshake with another backend.
-      boolean witnessed =
-          status.isFromEarlierRelease() || members.isWitnessed(status.history(), !remote);
-      return new Evidence(true, witnessed, voteSafe);
+      return new Evidence(true, members.isWitnessed(status.history(), !remote), voteSafe);
     }
     if (isJoiningWithoutGroupId(replica) && peers.mayOtherHistoryHaveLeader(status, self)) {
       return new Evidence(true, false, voteSafe); // A wrong switch cannot be undone.

@@ -28,7 +28,7 @@ public sealed interface BackendSwitchRequest {
 
   /**
    * Accesses a temporary object in the target's object store. The response is a problem in UTF-8,
-   * or is empty on success. Earlier releases reject this request as unsupported.
+   * or is empty on success.
    */
   record Marker(BackendSpec target, UUID id, Action action) implements BackendSwitchRequest {
     /** The operation on the object. The names are sent over the network. */

@@ -27,13 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param members the committed membership, or {@link Configuration#UNKNOWN} while no backend runs
  * @param snapshot the replica's newest snapshot, or null if it has none
  * @param problem the error from the last attempt at the current step, or an empty string
- * @param ancestors the ancestors of the group id; earlier releases report none
- * @param appliedSlot the slot up to which {@code seal} is current; earlier releases report 0
+ * @param ancestors the ancestors of the group id
+ * @param appliedSlot the slot up to which {@code seal} is current
  * @param lastSlot the end of the local log, or {@link Long#MAX_VALUE} if that log is closed or has
- *     lost entries; earlier releases report 0
- * @param hasLeader whether the replica leads or is connected to its leader; true for earlier
- *     releases
- * @param knownStarts the id of each peer's last recorded startup; earlier releases report none
+ *     lost entries
+ * @param hasLeader whether the replica leads or is connected to its leader
+ * @param knownStarts the id of each peer's last recorded startup
  */
 public record BackendSwitchStatus(
     GroupIdentity identity,
@@ -98,11 +97,6 @@ public record BackendSwitchStatus(
     return new GroupHistory(identity, ancestors);
   }
 
-  /** Returns true if the status has the defaults of release 93c39806 or earlier. */
-  boolean isFromEarlierRelease() {
-    return hasLeader && appliedSlot == 0 && lastSlot == 0;
-  }
-
   boolean isSupersededBy(Collection<BackendSwitchStatus> peers) {
     return peers.stream().anyMatch(peer -> peer.ancestors.contains(identity));
   }
@@ -149,15 +143,15 @@ public record BackendSwitchStatus(
         in.getFlag() ? readSnapshot(in) : null,
         in.getText(),
         readAncestors(in),
-        in.remaining() == 0 ? 0 : in.getLong(),
-        in.remaining() == 0 ? 0 : in.getLong(),
-        in.remaining() == 0 || in.getFlag(),
+        in.getLong(),
+        in.getLong(),
+        in.getFlag(),
         readStarts(in));
   }
 
   private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
     SortedMap<NodeId, Long> starts = new TreeMap<>();
-    for (int count = in.remaining() == 0 ? 0 : in.getCount(Long.BYTES); count > 0; count--) {
+    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
       starts.put(NodeId.of(in.getText()), in.getLong());
     }
     return starts;
@@ -165,7 +159,7 @@ public record BackendSwitchStatus(
 
   private static List<GroupIdentity> readAncestors(ByteReader<IllegalArgumentException> in) {
     List<GroupIdentity> ancestors = new ArrayList<>();
-    for (int count = in.remaining() == 0 ? 0 : in.getCount(Long.BYTES); count > 0; count--) {
+    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
       ancestors.add(new GroupIdentity(in.getLong()));
     }
     return ancestors;

@@ -82,7 +82,6 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
       }
       return "";
     } catch (IOException | RuntimeException e) {
-      // A rejected request would look like an earlier release, which skips the check.
       return Objects.requireNonNullElse(e.getMessage(), e.toString());
     }
   }

@@ -106,7 +106,6 @@ final class MembershipTest {
     Runnable networkThread =
         () -> {
           a.replica.setLatestConfiguration(a.replica.configuration());
-          assertThat(a.replica.legacyMembers()).isEmpty();
           assertThat(a.replica.exclusionReason()).isNull();
           sent.add(a.replica.handshake(B).greeting());
         };
@@ -129,19 +128,6 @@ final class MembershipTest {
 
     assertThat(a.replica.handshake(B).greeting().receiver().last().id())
         .isEqualTo(b.replica.startId());
-  }
-
-  @Test
-  void reportsALevelZeroPeerUntilItIsUpgraded() {
-    TestNode leader = new TestNode(A);
-    TestNode follower = new TestNode(B);
-
-    assertThat(leader.replica.onOutboundHandshake(B, follower.replica.handshakeFor(A))).isNull();
-    assertThat(leader.replica.hasLevelZeroPeer()).isTrue();
-
-    assertThat(leader.handshakeWith(follower)).isTrue();
-    assertThat(leader.replica.hasLevelZeroPeer()).isFalse();
-    assertThat(leader.start().hasHistoryDigests()).isFalse();
   }
 
   @Test

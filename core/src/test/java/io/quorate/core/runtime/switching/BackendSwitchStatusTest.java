@@ -9,7 +9,6 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,19 +20,6 @@ class BackendSwitchStatusTest {
     BackendSwitchStatus status = leaderless(Map.of(NodeId.of("n2"), 7L));
 
     assertThat(BackendSwitchStatus.decode(status.encode())).isEqualTo(status);
-    assertThat(status.isFromEarlierRelease()).isFalse();
-  }
-
-  @Test
-  void recognizesTheStatusOfAnEarlierRelease() {
-    byte[] current = leaderless(Map.of()).encode();
-    int addedBytes = 2 * Long.BYTES + 2 * Integer.BYTES;
-
-    BackendSwitchStatus earlier =
-        BackendSwitchStatus.decode(Arrays.copyOf(current, current.length - addedBytes));
-
-    assertThat(earlier.isFromEarlierRelease()).isTrue();
-    assertThat(earlier.knownStarts()).isEmpty();
   }
 
   private static BackendSwitchStatus leaderless(Map<NodeId, Long> starts) {

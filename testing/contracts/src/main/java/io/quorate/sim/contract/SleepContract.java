@@ -261,7 +261,7 @@ public interface SleepContract {
   }
 
   @Test
-  default void aGroupWithAnOlderPeerStaysAwake() {
+  default void aGroupWithAnUnmonitoredPeerStaysAwake() {
     var hosts = new SharedMachinesFixture(this::withDefaultTimeouts, 1, 1);
     Scenario s = hosts.first;
     s.until(() -> s.cluster().leader() != null, ofSeconds(10), "a leader is elected");

@@ -34,9 +34,9 @@ public final class DivergenceMutants {
         MutantCase.story(
             mutant(
                 "halt without comparing the states",
-                "verify.StateComparator",
-                "!capable.contains(peer)",
-                "true"),
+                "runtime.apply.ResultVerifier",
+                "comparator.compare(peer, nowNanos)",
+                "io.quorate.core.verify.StateComparator.Outcome.DIFFERENT"),
             test,
             "aMinorityWithAnEqualStateKeepsServing",
             "halted"),

@@ -277,7 +277,7 @@ public class BrokenMinorityTest {
     List<StateComparator.Outcome> outcomes = new ArrayList<>();
 
     for (long seconds : new long[] {0, 59, 60}) {
-      comparator.onConnected(peer, true);
+      comparator.onConnected(peer);
       outcomes.add(comparator.compare(peer, Duration.ofSeconds(seconds).toNanos()));
     }
 

@@ -41,7 +41,7 @@ public final class SimMachines {
     world.after(0, () -> step(0));
   }
 
-  /** Turns off a machine's process heartbeats, as in an older release. */
+  /** Turns off a machine's process heartbeats, as if its transport sent none. */
   public void disableHeartbeats(NodeId machine) {
     unmonitored.add(machine);
   }

@@ -23,7 +23,6 @@ import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
-import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
