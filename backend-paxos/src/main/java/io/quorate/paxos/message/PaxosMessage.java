@@ -27,20 +27,6 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   @Override
-  default String originalName() {
-    return switch (name()) {
-      case "Heartbeat" -> "Alive";
-      case "Nack" -> "Outbid";
-      case "FetchResponse" -> "Fetched";
-      case "RepairRequest" -> "Mend";
-      case "RepairResponse" -> "Mended";
-      case "RecoveryRequest" -> "Recall";
-      case "RecoveryResponse" -> "Recollection";
-      default -> name();
-    };
-  }
-
-  @Override
   default boolean mayOvertake() {
     return true;
   }

@@ -34,7 +34,7 @@ import io.quorate.sim.contract.CodecContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests message round trips and compatibility with the encoding of earlier releases. */
+/** Tests message round trips and their encodings. */
 final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   private final PaxosCodec codec = new PaxosCodec();
 

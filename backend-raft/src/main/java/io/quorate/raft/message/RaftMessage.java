@@ -24,15 +24,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
   long term();
 
   @Override
-  default String originalName() {
-    return switch (name()) {
-      case "AppendEntries" -> "Append";
-      case "InstallSnapshot" -> "SnapshotChunk";
-      default -> name();
-    };
-  }
-
-  @Override
   default boolean mayOvertake() {
     return true;
   }

@@ -112,15 +112,8 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void triggerAcceptsOriginalMessageName() {
-    List<TraceLine> trace = runAndTrace("when somebody sends Append crash n1 for 100ms");
-    assertThat(findFirst(trace, TraceKind.FAULT, "when").nanos())
-        .isEqualTo(findFirst(trace, TraceKind.SEND, "AppendEntries(").nanos());
-  }
-
-  @Test
-  void dropKindAcceptsOriginalMessageName() {
-    assertThat(runAndTrace("at 1s drop-kind Append for 200ms"))
+  void dropKindDropsOnlyThatMessage() {
+    assertThat(runAndTrace("at 1s drop-kind AppendEntries for 200ms"))
         .filteredOn(line -> line.kind() == TraceKind.DROP)
         .isNotEmpty()
         .allMatch(line -> line.what().toString().startsWith("AppendEntries("));

@@ -21,7 +21,7 @@ import io.quorate.sim.contract.CodecContract;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests message round trips and wire compatibility with earlier releases. */
+/** Tests message round trips and their encodings. */
 final class S3CodecTest implements CodecContract<S3Message> {
   private final S3Codec codec = new S3Codec();
 

@@ -34,15 +34,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   @Override
-  default String originalName() {
-    return switch (name()) {
-      case "GetState" -> "GetPrepares";
-      case "NewState" -> "Prepares";
-      default -> name();
-    };
-  }
-
-  @Override
   default boolean mayOvertake() {
     return !bringsEntries();
   }

@@ -37,7 +37,7 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests message round trips and compatibility with the encoding of earlier releases. */
+/** Tests message round trips and their encodings. */
 final class VsrCodecTest implements CodecContract<VsrMessage> {
   private final VsrCodec codec = new VsrCodec();
 

@@ -9,14 +9,6 @@ public interface ProtocolMessage {
   String name();
 
   /**
-   * Returns the name that this message type had when it was first released. Simulator scenarios
-   * accept both names, so renaming a type does not break them.
-   */
-  default String originalName() {
-    return name();
-  }
-
-  /**
    * Returns true if the message carries log entries. A replica with a full disk cannot store them.
    */
   default boolean bringsEntries() {

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tests that every {@link MessageCodec} must pass: round trips, compatibility with version 1,
+ * The tests that every {@link MessageCodec} must pass: round trips, stable encodings,
  * and rejection of malformed input.
  *
- * <p>The version 1 encodings are in the resource {@code messages-v1.txt} in the package of the test
+ * <p>The expected encodings are in the resource {@code messages-v1.txt} in the package of the test
  * class. It lists the number and name of each message, then its header and attachments in hex.
  *
  * @param <M> the sealed interface of the messages
@@ -78,7 +78,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     Map<String, WireMessage> golden = readGoldenFile();
     int number = 0;
     for (M message : messages()) {
-      String name = ++number + " " + message.originalName();
+      String name = ++number + " " + message.name();
       WireMessage old = golden.remove(name);
       assertThat(old).as("%s is missing in %s:\n%s", name, GOLDEN, render()).isNotNull();
       if (old != null) {
@@ -94,7 +94,7 @@ public interface CodecContract<M extends ProtocolMessage> {
     int number = 0;
     for (M message : messages()) {
       WireMessage wire = codec().encode(message);
-      text.append(++number).append(' ').append(message.originalName()).append('\n');
+      text.append(++number).append(' ').append(message.name()).append('\n');
       text.append("  head ").append(HexFormat.of().formatHex(wire.head())).append('\n');
       for (byte[] attachment : wire.attachments()) {
         text.append("  attachment ").append(HexFormat.of().formatHex(attachment)).append('\n');

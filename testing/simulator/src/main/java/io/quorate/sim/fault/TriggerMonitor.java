@@ -82,8 +82,7 @@ final class TriggerMonitor {
           subjectMatches
               && (kind == TraceKind.SEND || kind == TraceKind.DROP)
               && what instanceof ProtocolMessage message
-              && (message.name().equals(trigger.message())
-                  || message.originalName().equals(trigger.message()));
+              && message.name().equals(trigger.message());
       case LEADS -> {
         if (kind != TraceKind.ROLE
             || !(what instanceof RoleChangeEvent roleEvent)

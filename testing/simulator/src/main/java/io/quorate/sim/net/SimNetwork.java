@@ -11,7 +11,9 @@ import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -63,8 +65,7 @@ public final class SimNetwork {
   private final Map<String, Map<String, Link>> linksBySender = new HashMap<>();
   private final Map<NodeId, Inbound> inbounds = new HashMap<>();
 
-  /** Maps the name of each message type sent so far to its original name. */
-  private final LinkedHashMap<String, String> kindsSeen = new LinkedHashMap<>();
+  private final Set<String> namesSeen = new LinkedHashSet<>();
 
   private @Nullable Interceptor interceptor;
   private long sent;
@@ -127,17 +128,9 @@ public final class SimNetwork {
     links.values().forEach(Link::heal);
   }
 
-  /**
-   * Returns the {@linkplain ProtocolMessage#originalName original names} of the messages, in order
-   * of first use.
-   */
-  public List<String> kindsSeen() {
-    return new ArrayList<>(kindsSeen.values());
-  }
-
   /** Returns the message names that traces show, in order of first use. */
   public List<String> namesSeen() {
-    return new ArrayList<>(kindsSeen.keySet());
+    return new ArrayList<>(namesSeen);
   }
 
   /** Returns the number of messages sent between replicas. */
@@ -179,12 +172,10 @@ public final class SimNetwork {
     List<Integer> deliveredIndexes = new ArrayList<>(survivors);
     for (int i = 0; i < frame.messages().size(); i++) {
       String name = frame.names().get(i);
-      String originalName =
-          frame.shown().get(i) instanceof ProtocolMessage message ? message.originalName() : name;
-      kindsSeen.putIfAbsent(name, originalName);
+      namesSeen.add(name);
       sent++;
       long lateNanos = link.nextExtraDelayNanos();
-      boolean dropped = link.shouldDrop(name) || link.shouldDrop(originalName);
+      boolean dropped = link.shouldDrop(name);
       boolean passes = i < survivors && !dropped && lateNanos != Link.LOST;
       TraceKind kind = passes ? TraceKind.SEND : TraceKind.DROP;
       long digest = digest(frame.messages().get(i));
