@@ -116,8 +116,7 @@ public final class PaxosCodec implements MessageCodec {
           head.setFetch(
               FetchHead.newBuilder().setFrom(request.from()).setThrough(request.through()));
       case FetchResponse response -> {
-        long commit = response.commit() == Long.MAX_VALUE ? 0 : response.commit() + 1;
-        head.setFetched(FetchedHead.newBuilder().setCommit(commit));
+        head.setFetched(FetchedHead.newBuilder().setCommit(response.commit()));
         attachments = toFrames(response.entries());
       }
       case SnapshotChunk chunk -> {
@@ -274,7 +273,7 @@ public final class PaxosCodec implements MessageCodec {
     return new FetchResponse(
         ballot,
         decodeEntries(ballot, attachments, false),
-        commit == 0 ? Long.MAX_VALUE : commit - 1);
+        commit);
   }
 
   private static RepairRequest decodeRepairRequest(long ballot, MendHead head)

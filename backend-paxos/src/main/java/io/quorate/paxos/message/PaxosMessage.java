@@ -12,12 +12,6 @@ import java.util.List;
  * that must be durable before it is sent.
  */
 public sealed interface PaxosMessage extends ProtocolMessage {
-  /**
-   * The attempt ID that is used when a {@link Prepare} or {@link Promise} comes from an older
-   * release that does not send attempt IDs.
-   */
-  long NO_ATTEMPT = 0;
-
   /** The ballot that the message belongs to. */
   long ballot();
 
@@ -50,10 +44,6 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    */
   record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
       implements PaxosMessage {
-    /** Creates a message without an attempt ID, as sent by older releases. */
-    public Prepare(long ballot, long last, long commit, boolean insists) {
-      this(ballot, last, commit, insists, NO_ATTEMPT);
-    }
   }
 
   /**
@@ -76,10 +66,6 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    */
   record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes, long attempt)
       implements PaxosMessage {
-    /** Creates a message without an attempt ID, as sent by older releases. */
-    public Promise(long ballot, long commit, long commitEpoch, List<Vote> votes) {
-      this(ballot, commit, commitEpoch, votes, NO_ATTEMPT);
-    }
   }
 
   /**
@@ -167,14 +153,9 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * ascending order and possibly with gaps.
    *
    * @param commit the sender's commit slot when it read the entries; entries after it are accepted
-   *     but may be undecided. {@link Long#MAX_VALUE} from an older release, which does not send it
+   *     but may be undecided
    */
   record FetchResponse(long ballot, List<Entry> entries, long commit) implements PaxosMessage {
-    /** Creates a message without a commit slot, as sent by older releases. */
-    public FetchResponse(long ballot, List<Entry> entries) {
-      this(ballot, entries, Long.MAX_VALUE);
-    }
-
     @Override
     public boolean mayOvertake() {
       return false;

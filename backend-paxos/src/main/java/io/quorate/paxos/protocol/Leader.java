@@ -257,8 +257,7 @@ final class Leader implements LeaderOperations {
   }
 
   /**
-   * Sends heartbeats, which also notify the learners of decided slots. Paxos never pauses them,
-   * because acceptors of earlier releases would take a pause for a failure.
+   * Sends heartbeats, which also notify the learners of decided slots. Paxos never pauses them.
    */
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {

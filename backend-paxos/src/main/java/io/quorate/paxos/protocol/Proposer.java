@@ -107,8 +107,7 @@ final class Proposer {
     this.quorums = quorums;
     this.timeout = timeout;
     this.timer = timer;
-    // Start from a non-negative value, so that incrementing it never yields NO_ATTEMPT.
-    this.lastAttempt = nonce >>> 2;
+    this.lastAttempt = nonce;
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
@@ -132,9 +131,8 @@ final class Proposer {
   }
 
   /**
-   * Returns the highest ballot that this replica has promised or requested. The ballots of
-   * abandoned attempts are included, because a promise from an older release does not identify the
-   * attempt it answers.
+   * Returns the highest ballot that this replica has promised or requested. A recovering acceptor
+   * may have promised a requested ballot before it lost its disk.
    *
    * <p>Rule: Ignore promises from earlier phase 1 attempts.
    */
@@ -335,7 +333,7 @@ final class Proposer {
           new Trace.Ignored(from, promise.name(), "phase 1 is not in progress for this ballot"));
       return;
     }
-    if (promise.attempt() != current.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
+    if (promise.attempt() != current.attempt) {
       out.trace(
           new Trace.Ignored(
               from, promise.name(), "the promise belongs to an earlier phase 1 attempt"));

@@ -51,15 +51,15 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   @Override
   public List<PaxosMessage> messages() {
     return List.of(
-        new Prepare(4, 7, 5, true),
-        new Promise(4, 3, 2, List.of(new Vote(4, 3, 2, true), new Vote(6, 3, 3, false))),
+        new Prepare(4, 7, 5, true, 0),
+        new Promise(4, 3, 2, List.of(new Vote(4, 3, 2, true), new Vote(6, 3, 3, false)), 0),
         new Nack(4, 5),
         new Accept(4, 2, 3, entries()),
         new Accepted(4, 5, List.of(7L, 9L), 17, true),
         new Heartbeat(4, 9, 7, 17, 1_000_000, 16),
         new Heartbeat(4, 0, 0, 1, Long.MAX_VALUE, 0),
         new Fetch(4, 5, 9),
-        new FetchResponse(4, entries()),
+        new FetchResponse(4, entries(), 0),
         new SnapshotChunk(4, snapshot(), 8, bytes(16)),
         new SnapshotAck(4, "00000007-3-abc", 24),
         new TakeOver(4),
@@ -73,7 +73,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
         new RepairResponse(4, 3, entries()),
         new Prepare(4, 7, 5, true, 9),
         new Promise(4, 3, 2, List.of(), 9),
-        new FetchResponse(4, List.of(), 0));
+        new FetchResponse(4, List.of(), 1));
   }
 
   @Override
@@ -105,8 +105,8 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   @Test
   void rejectsOutOfRangeNumbers() {
     assertRefused(
-        new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true))), "invalid vote for slot 3");
-    assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true))), "accepted in ballot 5");
+        new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true)), 0), "invalid vote for slot 3");
+    assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true)), 0), "accepted in ballot 5");
     assertRefused(new Heartbeat(4, 3, 5, 1, 0, 0), "commit slot 5 exceeds");
     assertRefused(new SnapshotChunk(4, snapshot(), 30, bytes(16)), "beyond");
     assertRefused(codec.encode(new TakeOver(1)).head(), List.of(new byte[1]), "attachments");

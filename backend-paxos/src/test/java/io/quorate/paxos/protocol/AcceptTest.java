@@ -35,7 +35,7 @@ public final class AcceptTest {
 
   @Test // Rule: Reject proposals below the promised ballot
   public void rejectsAcceptBelowPromisedBallot() {
-    PaxosFixture f = PaxosFixture.ofThree().receive(N3, new Prepare(3, 0, 0, false)).persist();
+    PaxosFixture f = PaxosFixture.ofThree().receive(N3, new Prepare(3, 0, 0, false, 0)).persist();
     f.receive(N2, accept(2, 1, 2)).persist();
     assertThat(f.lastSentTo(N2, Nack.class)).isEqualTo(new Nack(2, 3));
     assertThat(f.epochs()).isEmpty();
@@ -66,7 +66,7 @@ public final class AcceptTest {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 3, 1, 4, 4)).persist();
     assertThat(f.lastSentTo(N3, Accepted.class)).isEqualTo(accepted(4, 0, 3L));
-    f.start().receive(N2, new Prepare(5, 3, 0, false)).persist();
+    f.start().receive(N2, new Prepare(5, 3, 0, false, 0)).persist();
     assertThat(f.lastSentTo(N2, Promise.class).votes())
         .containsExactly(vote(1, 1, 1), vote(2, 1, 1), vote(3, 4, 4));
   }
@@ -120,7 +120,7 @@ public final class AcceptTest {
     f.receive(N3, accept(5, 3, 1, 3, 5)).receive(N3, accept(5, 1, 1)).persist();
     assertThat(f.lastSentTo(N3, Accepted.class)).isEqualTo(accepted(5, 3));
 
-    f.start().receive(N2, new Prepare(6, 3, 0, false)).persist();
+    f.start().receive(N2, new Prepare(6, 3, 0, false, 0)).persist();
 
     assertThat(f.lastSentTo(N2, Promise.class).votes())
         .as("a value of ballot 4 must not win slot 2")
@@ -131,9 +131,9 @@ public final class AcceptTest {
   public void voteKeepsBallotAfterCommitMarkerLoss() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, heartbeat(5, 2, 1));
-    f.advanceClock(5_000).receive(N2, new Prepare(6, 1, 0, false)).persist();
+    f.advanceClock(5_000).receive(N2, new Prepare(6, 1, 0, false, 0)).persist();
 
-    f.withoutCommitMarker().start().receive(N2, new Prepare(7, 1, 0, false)).persist();
+    f.withoutCommitMarker().start().receive(N2, new Prepare(7, 1, 0, false, 0)).persist();
 
     assertThat(f.lastSentTo(N2, Promise.class).votes()).containsExactly(vote(1, 5, 1));
   }
@@ -149,7 +149,7 @@ public final class AcceptTest {
     f.receive(N3, new SnapshotChunk(5, snapshot, 0, new byte[4]));
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
 
-    f.advanceClock(5_000).receive(N2, new Prepare(6, 3, 2, false)).persist();
+    f.advanceClock(5_000).receive(N2, new Prepare(6, 3, 2, false, 0)).persist();
 
     assertThat(f.lastSentTo(N2, Promise.class).votes()).containsExactly(vote(3, 5, 1));
   }

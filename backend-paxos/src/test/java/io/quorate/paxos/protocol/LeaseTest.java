@@ -97,7 +97,7 @@ public final class LeaseTest {
 
   @Test // Rule: Wait for lease expiry before promising
   public void restartedAcceptorWaitsForLeaseExpiry() {
-    Prepare request = new Prepare(5, 9, 0, false);
+    Prepare request = new Prepare(5, 9, 0, false, 0);
     assertThat(grantsPromise(group().advanceClock(149), request)).isFalse();
     assertThat(grantsPromise(group().advanceClock(150), request)).isTrue();
   }
@@ -109,20 +109,20 @@ public final class LeaseTest {
       f.advanceClock(100).receive(N2, HEARTBEAT);
     }
     f.step(new Event.Disconnected(N2));
-    assertThat(grantsPromise(f.advanceClock(149), new Prepare(5, 9, 0, false))).isFalse();
+    assertThat(grantsPromise(f.advanceClock(149), new Prepare(5, 9, 0, false, 0))).isFalse();
   }
 
   @Test // Rule: Wait for lease expiry before promising
   public void higherBallotDoesNotEndLease() {
     PaxosFixture f = group().advanceClock(1_000).receive(N2, HEARTBEAT).receive(N3, new Nack(1, 4));
-    assertThat(grantsPromise(f.advanceClock(149), new Prepare(4, 9, 0, false))).isFalse();
-    assertThat(grantsPromise(f, new Prepare(5, 9, 0, false))).isFalse();
-    assertThat(grantsPromise(f.advanceClock(1), new Prepare(5, 9, 0, false))).isTrue();
+    assertThat(grantsPromise(f.advanceClock(149), new Prepare(4, 9, 0, false, 0))).isFalse();
+    assertThat(grantsPromise(f, new Prepare(5, 9, 0, false, 0))).isFalse();
+    assertThat(grantsPromise(f.advanceClock(1), new Prepare(5, 9, 0, false, 0))).isTrue();
   }
 
   @Test // Rule: Wait for lease expiry before promising
   public void latePrepareOfLeaderDoesNotEndLease() {
-    Prepare late = new Prepare(5, 9, 0, false);
+    Prepare late = new Prepare(5, 9, 0, false, 0);
     PaxosFixture f = group().advanceClock(1_000).receive(N3, HEARTBEAT).persist();
     assertThat(grantsPromise(f.advanceClock(149), late)).isFalse();
     assertThat(grantsPromise(f.advanceClock(1), late)).isTrue();

@@ -69,7 +69,7 @@ public final class LostTruncationTest {
   @Test // Rule: Ignore stored log metadata after lost writes
   public void doesNotSendRevertedEntryToProposer() {
     PaxosFixture f =
-        afterCommit().advanceClock(5_000).receive(N2, new Prepare(4, 0, 0, false)).persist();
+        afterCommit().advanceClock(5_000).receive(N2, new Prepare(4, 0, 0, false, 0)).persist();
 
     f.revertLogTo(entries(1, 1)).start().receive(N2, new Fetch(4, 1, 2)).persist();
 

@@ -27,6 +27,7 @@ import java.util.List;
 final class PaxosFixture extends ProtocolCoreFixture<PaxosFixture> {
 
   private PaxosConfig config = PaxosConfig.defaults();
+  private long attempt;
 
   private PaxosFixture(int size) {
     super(size);
@@ -63,14 +64,26 @@ final class PaxosFixture extends ProtocolCoreFixture<PaxosFixture> {
   /** Triggers an election timeout and returns the requested ballot. */
   long startPhase1() {
     tick();
-    return lastSentTo(N2, Prepare.class).ballot();
+    Prepare request = lastSentTo(N2, Prepare.class);
+    attempt = request.attempt();
+    return request.ballot();
+  }
+
+  /** Returns a reply to the last {@link #startPhase1} from an acceptor without decided slots. */
+  Promise promise(long ballot, Vote... votes) {
+    return promise(ballot, 0, 0, votes);
+  }
+
+  /** Returns a reply to the last {@link #startPhase1}. */
+  Promise promise(long ballot, long commit, long commitEpoch, Vote... votes) {
+    return new Promise(ballot, commit, commitEpoch, List.of(votes), attempt);
   }
 
   /**
    * Makes this replica the leader by delivering a promise from n2 that lists no accepted entries.
    */
   PaxosFixture becomeLeader() {
-    receive(N2, new Promise(startPhase1(), 0, 0, List.of())).persist();
+    receive(N2, promise(startPhase1())).persist();
     assertThat(status().role()).isEqualTo(Role.LEADER);
     return this;
   }

@@ -36,7 +36,7 @@ public final class PromiseTest {
   private static final Heartbeat HEARTBEAT = new Heartbeat(1, 0, 0, 1, Long.MAX_VALUE, 0);
 
   private static Prepare prepare(long ballot) {
-    return new Prepare(ballot, 9, 0, false);
+    return new Prepare(ballot, 9, 0, false, 0);
   }
 
   @Test // Rule: Persist before responding
@@ -44,7 +44,7 @@ public final class PromiseTest {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, prepare(3));
     assertThat(f.sentTo(N2, Promise.class)).isEmpty();
     assertThat(f.persist().lastSentTo(N2, Promise.class))
-        .isEqualTo(new Promise(3, 0, 0, List.of()));
+        .isEqualTo(new Promise(3, 0, 0, List.of(), 0));
   }
 
   @Test // Rule: Persist before responding
@@ -84,7 +84,7 @@ public final class PromiseTest {
         PaxosFixture.ofThree().receive(N2, HEARTBEAT).receive(N3, prepare(5)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
     assertThat(f.status().epoch()).isEqualTo(1);
-    f.receive(N3, new Prepare(5, 0, 0, true)).persist();
+    f.receive(N3, new Prepare(5, 0, 0, true, 0)).persist();
     assertThat(f.sentTo(N3, Promise.class)).as("promises during a leadership transfer").hasSize(1);
   }
 
@@ -96,9 +96,9 @@ public final class PromiseTest {
     Arrays.fill(ballots, 1);
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, ballots));
     f.receive(N2, new Heartbeat(1, 1_030, 1_030, 1, Long.MAX_VALUE, 0)).persist().advanceClock(500);
-    f.receive(N3, new Prepare(5, 5, 5, false)).persist();
+    f.receive(N3, new Prepare(5, 5, 5, false, 0)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
-    f.receive(N3, new Prepare(5, 6, 5, false)).persist();
+    f.receive(N3, new Prepare(5, 6, 5, false, 0)).persist();
     assertThat(f.sentTo(N3, Promise.class)).hasSize(1);
   }
 
@@ -194,9 +194,9 @@ public final class PromiseTest {
     f.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist().advanceClock(5_000);
 
-    f.receive(N2, new Prepare(5, 1, 0, false)).persist();
+    f.receive(N2, new Prepare(5, 1, 0, false, 0)).persist();
     assertThat(f.sentTo(N2, Promise.class)).as("slot 2 cannot be fetched").isEmpty();
-    f.receive(N2, new Prepare(5, 2, 0, false)).persist();
+    f.receive(N2, new Prepare(5, 2, 0, false, 0)).persist();
     assertThat(f.sentTo(N2, Promise.class)).as("no other replica can lead").hasSize(1);
   }
 }

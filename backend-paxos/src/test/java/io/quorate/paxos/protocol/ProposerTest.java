@@ -45,8 +45,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests phase 1 on the proposer. */
 public final class ProposerTest {
-  private static Promise promise(long ballot, Vote... votes) {
-    return new Promise(ballot, 0, 0, List.of(votes));
+  /** Returns the response of an acceptor that knows the entries to be decided. */
+  private static FetchResponse decided(long ballot, List<Entry> entries) {
+    return new FetchResponse(ballot, entries, Long.MAX_VALUE);
   }
 
   @Test
@@ -101,7 +102,7 @@ public final class ProposerTest {
   @Test // Rule: Persist before responding
   public void leadsOnlyWhenOwnPromiseIsDurable() {
     PaxosFixture f = PaxosFixture.ofThree();
-    f.receive(N2, promise(f.startPhase1()));
+    f.receive(N2, f.promise(f.startPhase1()));
     assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(f.sentTo(N2, Accept.class)).isEmpty();
     f.persist();
@@ -114,9 +115,9 @@ public final class ProposerTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
-    f.receive(N3, promise(ballot, vote(1, 3, 3)));
+    f.receive(N3, f.promise(ballot, vote(1, 3, 3)));
     assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
-    f.receive(N3, new FetchResponse(ballot, entries(3))).persist();
+    f.receive(N3, decided(ballot, entries(3))).persist();
     assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
@@ -125,7 +126,7 @@ public final class ProposerTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(3, 1, 3)).persist().advanceClock(5_000);
     long ballot = f.startPhase1();
-    f.receive(N3, promise(ballot, vote(1, 1, 1))).persist();
+    f.receive(N3, f.promise(ballot, vote(1, 1, 1))).persist();
     assertThat(f.sentTo(N3, Fetch.class)).isEmpty();
     assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
@@ -135,11 +136,11 @@ public final class ProposerTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
-    f.receive(N3, new Promise(ballot, 3, 3, List.of())).persist();
+    f.receive(N3, f.promise(ballot, 3, 3)).persist();
     assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 3));
-    f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
+    f.receive(N3, decided(ballot, entries(2, 2))).persist();
     assertThat(f.lastSentTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 3, 3));
-    f.receive(N3, new FetchResponse(ballot, entries(2, 2, 3).subList(2, 3))).persist();
+    f.receive(N3, decided(ballot, entries(2, 2, 3).subList(2, 3))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.out().commits).containsExactly(2L, 3L);
     assertThat(f.epochs()).startsWith(2L, 2L, 3L, ballot);
@@ -150,12 +151,12 @@ public final class ProposerTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
-    f.receive(N3, new Promise(ballot, 3, 3, List.of())).persist();
-    f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
+    f.receive(N3, f.promise(ballot, 3, 3)).persist();
+    f.receive(N3, decided(ballot, entries(2, 2))).persist();
     int before = f.sentTo(N3, Fetch.class).size();
     for (int i = 0; i < 5; i++) {
-      f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
-      f.receive(N3, new FetchResponse(ballot, List.of())).persist();
+      f.receive(N3, decided(ballot, entries(2, 2))).persist();
+      f.receive(N3, decided(ballot, List.of())).persist();
     }
     assertThat(f.sentTo(N3, Fetch.class).size() - before).as("further requests").isZero();
   }
@@ -165,12 +166,12 @@ public final class ProposerTest {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
-    f.receive(N3, promise(ballot, vote(1, 3, 3)));
-    f.receive(N3, new FetchResponse(ballot, List.of()));
+    f.receive(N3, f.promise(ballot, vote(1, 3, 3)));
+    f.receive(N3, decided(ballot, List.of()));
     int before = f.sentTo(N3, Fetch.class).size();
     f.advanceClock(100).tick();
     assertThat(f.sentTo(N3, Fetch.class)).hasSize(before + 1);
-    f.receive(N3, new FetchResponse(ballot, entries(3))).persist();
+    f.receive(N3, decided(ballot, entries(3))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
@@ -178,7 +179,7 @@ public final class ProposerTest {
   public void fillsGapWithNoOp() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist().advanceClock(5_000);
-    f.receive(N3, promise(f.startPhase1())).persist();
+    f.receive(N3, f.promise(f.startPhase1())).persist();
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
     assertThat(f.entry(3).kind())
         .as("slot 3 links to the lost value")
@@ -190,9 +191,9 @@ public final class ProposerTest {
     PaxosConfig two = PaxosConfig.defaults().withAcceptQuorum(2);
     PaxosFixture f = PaxosFixture.ofGroup(5).config(two).start();
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    f.receive(N2, f.promise(ballot)).receive(N3, f.promise(ballot)).persist();
     assertThat(f.status().role()).as("three of five promises").isEqualTo(Role.CANDIDATE);
-    f.receive(NodeId.of("n4"), promise(ballot)).persist();
+    f.receive(NodeId.of("n4"), f.promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     f.receiveAccepted(N2, f.status().lastSlot());
     assertThat(f.status().commitSlot())
@@ -209,11 +210,11 @@ public final class ProposerTest {
         Entry.control(EntryKind.CONFIGURATION, 1, 1, 1, 1, ChainHash.ROOT, others.encode());
     PaxosFixture f = PaxosFixture.ofThree();
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot, vote(1, 1, 1)));
-    f.receive(N2, new FetchResponse(ballot, List.of(change))).persist();
+    f.receive(N2, f.promise(ballot, vote(1, 1, 1)));
+    f.receive(N2, decided(ballot, List.of(change))).persist();
     assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(f.lastSentTo(n4, Prepare.class).ballot()).isEqualTo(ballot);
-    f.receive(n4, promise(ballot, vote(1, 1, 1))).persist();
+    f.receive(n4, f.promise(ballot, vote(1, 1, 1))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
@@ -221,9 +222,9 @@ public final class ProposerTest {
   public void discardsCorruptValueThatNoQuorumAccepted() {
     PaxosFixture f = PaxosFixture.ofThree();
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot, new Vote(1, 1, 1, false))).persist();
+    f.receive(N2, f.promise(ballot, new Vote(1, 1, 1, false))).persist();
     assertThat(f.status().role()).as("n3 may have a copy").isEqualTo(Role.CANDIDATE);
-    f.receive(N3, promise(ballot)).persist();
+    f.receive(N3, f.promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
@@ -237,7 +238,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).as("the role of the blocked leader").isEqualTo(Role.FOLLOWER);
     assertThat(f.status().roleReason()).contains("undecided slot 1");
     long ballot = f.advanceClock(10_000).startPhase1();
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    f.receive(N2, f.promise(ballot)).receive(N3, f.promise(ballot)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
@@ -273,7 +274,7 @@ public final class ProposerTest {
     Entry first = f.entry(1);
     f.corruptSlots(2).start();
     long ballot = f.advanceClock(5_000).startPhase1();
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot));
+    f.receive(N2, f.promise(ballot)).receive(N3, f.promise(ballot));
     assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
     assertThat(HardState.decode(f.out().writes.getLast().hardState()).promisedTo())
         .as("the owner of the aborted ballot")
@@ -281,7 +282,7 @@ public final class ProposerTest {
 
     f.persist().step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
     ballot = f.advanceClock(5_000).startPhase1();
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    f.receive(N2, f.promise(ballot)).receive(N3, f.promise(ballot)).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
@@ -299,8 +300,8 @@ public final class ProposerTest {
         .persist()
         .advanceClock(500);
     long ballot = f.startPhase1();
-    f.receive(N2, new Promise(ballot, 2, 1, List.of(vote(3, 2, 2))));
-    f.receive(N2, new FetchResponse(ballot, entries(1, 2, 2).subList(2, 3))).persist();
+    f.receive(N2, f.promise(ballot, 2, 1, vote(3, 2, 2)));
+    f.receive(N2, decided(ballot, entries(1, 2, 2).subList(2, 3))).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(3).kind()).isEqualTo(EntryKind.TAKEOVER);
     assertThat(f.entry(3).epoch()).isEqualTo(ballot);
@@ -330,8 +331,8 @@ public final class ProposerTest {
     PaxosFixture f = PaxosFixture.ofThree();
     long ballot = f.startPhase1();
 
-    f.receive(N2, promise(ballot, vote(2, 1, 1)));
-    f.receive(N2, new FetchResponse(ballot, List.of(change))).persist();
+    f.receive(N2, f.promise(ballot, vote(2, 1, 1)));
+    f.receive(N2, decided(ballot, List.of(change))).persist();
 
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
@@ -347,7 +348,7 @@ public final class ProposerTest {
         .advanceClock(5_000)
         .startPhase1();
 
-    f.receive(N3, new Prepare(9, 0, 0, false));
+    f.receive(N3, new Prepare(9, 0, 0, false, 0));
 
     assertThat(f.advanceClock(5_000).startPhase1())
         .as("must exceed the ballot requested by n3")
@@ -358,14 +359,14 @@ public final class ProposerTest {
   public void promiseFromOtherAcceptorDoesNotCommitFetchedEntries() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    f.receive(N2, f.promise(ballot, vote(1, 1, 1)));
     assertThat(f.lastSentTo(N2, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
 
-    f.receive(N3, new Promise(ballot, 1, 2, List.of()));
-    f.receive(N2, new FetchResponse(ballot, entries(1))).persist();
+    f.receive(N3, f.promise(ballot, 1, 2));
+    f.receive(N2, decided(ballot, entries(1))).persist();
     assertThat(f.out().commits).as("the vote of n2 is not the decided value").isEmpty();
 
-    f.receive(N3, new FetchResponse(ballot, entries(2))).persist();
+    f.receive(N3, decided(ballot, entries(2))).persist();
     assertThat(f.out().commits).containsExactly(1L);
     assertThat(commandText(f.entry(1))).isEqualTo("slot 1 of epoch 2");
   }
@@ -374,10 +375,10 @@ public final class ProposerTest {
   public void duplicatePromiseDoesNotCommitFetchedEntries() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    f.receive(N2, f.promise(ballot, vote(1, 1, 1)));
 
-    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
-    f.receive(N2, new FetchResponse(ballot, entries(1))).persist();
+    f.receive(N2, f.promise(ballot, 1, 2));
+    f.receive(N2, decided(ballot, entries(1))).persist();
 
     assertThat(f.out().commits).as("n2 sent this before it learned slot 1").isEmpty();
   }
@@ -388,7 +389,7 @@ public final class ProposerTest {
     f.receive(N3, accept(2, 1, 1, 2)).receive(N3, new Heartbeat(2, 2, 2, 1, Long.MAX_VALUE, 0));
 
     long ballot = f.persist().advanceClock(5_000).startPhase1();
-    f.receive(N3, new Promise(ballot, 2, 2, List.of())).persist();
+    f.receive(N3, f.promise(ballot, 2, 2)).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
     assertThat(f.entry(3).kind()).as("stale value after the gap").isEqualTo(EntryKind.TAKEOVER);
@@ -400,8 +401,8 @@ public final class ProposerTest {
         PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().advanceClock(5_000);
     long ballot = f.startPhase1();
 
-    f.receive(N3, promise(ballot, vote(1, 1, 1), vote(2, 1, 1)));
-    f.receive(N3, new FetchResponse(ballot, entries(1, 1))).persist();
+    f.receive(N3, f.promise(ballot, vote(1, 1, 1), vote(2, 1, 1)));
+    f.receive(N3, decided(ballot, entries(1, 1))).persist();
 
     assertThat(f.entry(3).hash()).isEqualTo(entries(1, 1, 1).getLast().hash());
   }
@@ -410,7 +411,7 @@ public final class ProposerTest {
   public void doesNotWaitForCorruptValueAfterGap() {
     PaxosFixture f = PaxosFixture.ofThree();
 
-    f.receive(N2, promise(f.startPhase1(), new Vote(2, 1, 1, false))).persist();
+    f.receive(N2, f.promise(f.startPhase1(), new Vote(2, 1, 1, false))).persist();
 
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
@@ -425,10 +426,10 @@ public final class ProposerTest {
     long ballot = f.persist().advanceClock(5_000).startPhase1();
 
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
-    f.receive(N3, promise(ballot)).persist();
+    f.receive(N3, f.promise(ballot)).persist();
     assertThat(f.status().role()).as("n3 is no longer a voter").isEqualTo(Role.CANDIDATE);
 
-    f.receive(n4, new Promise(ballot, 3, 1, List.of())).persist();
+    f.receive(n4, f.promise(ballot, 3, 1)).persist();
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
@@ -436,10 +437,10 @@ public final class ProposerTest {
   public void rejectsDeposedLeaderAfterLearningLaterCommit() {
     // The leader of ballot 3 has committed entries from ballot 1 that the leader of ballot 2 never
     // received.
-    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false, 0)).persist();
     long ballot = f.receive(N3, new Nack(0, 3)).advanceClock(5_000).startPhase1();
-    f.receive(N3, new Promise(ballot, 3, 3, List.of()));
-    f.receive(N3, new FetchResponse(ballot, entries(1, 1))).persist();
+    f.receive(N3, f.promise(ballot, 3, 3));
+    f.receive(N3, decided(ballot, entries(1, 1))).persist();
     assertThat(f.status().commitSlot()).isEqualTo(2);
 
     f.receive(N2, new Heartbeat(2, 1, 0, 1, Long.MAX_VALUE, 0))
@@ -454,10 +455,10 @@ public final class ProposerTest {
   public void doesNotCommitEntriesFetchedForEarlierAttempt() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
-    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    f.receive(N2, f.promise(ballot, vote(1, 1, 1)));
     assertThat(f.advanceClock(5_000).startPhase1()).isEqualTo(ballot);
 
-    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, f.promise(ballot, 1, 2));
     f.receive(N2, new FetchResponse(ballot, entries(1), 0)).persist();
     assertThat(f.out().commits).as("a vote fetched for the earlier attempt").isEmpty();
 
@@ -489,8 +490,8 @@ public final class ProposerTest {
         PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 0, List.of(begin))).persist();
     long ballot = f.advanceClock(5_000).startPhase1();
 
-    f.receive(N2, promise(ballot, vote(1, 1, 1), vote(2, 1, 1))).receive(N3, promise(ballot));
-    f.receive(N2, new FetchResponse(ballot, List.of(end))).persist();
+    f.receive(N2, f.promise(ballot, vote(1, 1, 1), vote(2, 1, 1))).receive(N3, f.promise(ballot));
+    f.receive(N2, decided(ballot, List.of(end))).persist();
 
     assertThat(f.status().role()).as("n3 may have recovered without n1").isEqualTo(Role.FOLLOWER);
   }
@@ -508,8 +509,8 @@ public final class ProposerTest {
         PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 1, List.of(add, promotion)));
     long ballot = f.persist().receive(N3, new Nack(0, 2)).advanceClock(5_000).startPhase1();
 
-    f.receive(N2, promise(ballot)).receive(N3, promise(ballot, vote(2, 2, 2)));
-    f.receive(N3, new FetchResponse(ballot, List.of(noOp))).persist();
+    f.receive(N2, f.promise(ballot)).receive(N3, f.promise(ballot, vote(2, 2, 2)));
+    f.receive(N3, decided(ballot, List.of(noOp))).persist();
 
     assertThat(f.status().role()).as("a leader never promotes itself").isEqualTo(Role.FOLLOWER);
   }
@@ -519,7 +520,7 @@ public final class ProposerTest {
     PaxosFixture f = PaxosFixture.ofThree().receive(N3, accept(1, 1, 1, 1, 1)).persist();
     f.withTailEntries(1).crashAndStart();
     long ballot = f.receive(N2, new Nack(0, 2)).advanceClock(5_000).startPhase1();
-    f.receive(N2, promise(ballot, vote(1, 2, 2)));
+    f.receive(N2, f.promise(ballot, vote(1, 2, 2)));
     f.receive(N2, new FetchResponse(ballot, entries(2), 0)).persist();
     assertThat(f.status().role())
         .as("slot 2 is only on disk, and n3 is down")

@@ -87,7 +87,7 @@ final class BallotInvariantTest {
   }
 
   private void promiseWithoutVotes() {
-    invariant.onLeave(N2, N1, new Promise(4, 0, 0, List.of()));
+    invariant.onLeave(N2, N1, new Promise(4, 0, 0, List.of(), 0));
   }
 
   private static Entry valueOf(long ballot) {

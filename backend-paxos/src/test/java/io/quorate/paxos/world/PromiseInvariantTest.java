@@ -23,7 +23,7 @@ final class PromiseInvariantTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
-  private static final Promise PROMISE = new Promise(2, 0, 0, List.of());
+  private static final Promise PROMISE = new Promise(2, 0, 0, List.of(), 0);
 
   private final PromiseInvariant invariant = new PromiseInvariant(0);
 

@@ -53,26 +53,18 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param transfer true if the previous leader requested this election, so voters need not wait
    *     for their election timeout (dissertation §3.10)
-   * @param nonce a random value generated at each start of the candidate; 0 from earlier releases
+   * @param nonce a random value generated at each start of the candidate
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
       implements ElectionMessage {
-    /** Creates a request without a nonce, as sent by earlier releases. */
-    public RequestVote(long term, long lastSlot, long lastTerm, boolean transfer) {
-      this(term, lastSlot, lastTerm, transfer, 0);
-    }
   }
 
   /**
    * The reply to {@link RequestVote}. A vote is sent only after the term and the vote are durable.
    *
-   * @param nonce the request's nonce; 0 from earlier releases, or if the terms differ
+   * @param nonce the request's nonce
    */
   record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {
-    /** Creates a reply without a nonce. */
-    public VoteReply(long term, boolean granted) {
-      this(term, granted, 0);
-    }
   }
 
   /**

@@ -283,7 +283,7 @@ public final class RaftReplica implements ReplicaCore {
       if (message instanceof RequestVote request
           && elections.isDisruptiveVoteRequest(request, now)) {
         out.trace(new Trace.Ignored(from, message.name(), "the current leader is still active"));
-        out.send(new Outgoing(from, new VoteReply(log.term(), false)));
+        out.send(new Outgoing(from, new VoteReply(log.term(), false, request.nonce())));
         return;
       }
       endLeadership(out);
@@ -319,7 +319,7 @@ public final class RaftReplica implements ReplicaCore {
     switch (message) {
       case AppendEntries append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
-      case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
+      case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false, request.nonce())));
       case PreVote request ->
           throw new AssertionError(
               message.name() + " should have been handled before the term check");

@@ -59,8 +59,8 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
     return List.of(
         new PreVote(3, 7, 2),
         new PreVoteReply(3, 4, true),
-        new RequestVote(4, 7, 2, true),
-        new VoteReply(4, true),
+        new RequestVote(4, 7, 2, true, 0),
+        new VoteReply(4, true, 0),
         new AppendEntries(4, 3, 2, hash(3), 5, 17, 1_000_000, entries()),
         new AppendEntries(4, 0, 0, null, 0, 0, Long.MAX_VALUE, List.of()),
         new AppendOk(4, 9, 17),

@@ -455,7 +455,7 @@ final class RaftMutants {
   static SourceMutant voteNonceIgnored() {
     return SourceMutant.named(
             "count a vote for an earlier start (rule: Ignore votes requested before a restart)")
-        .replace(ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
+        .replace(ELECTIONS, "reply.nonce() != nonce", "false");
   }
 
   /** Returns a mutant in which a member that has lost its data rejoins without being detected. */

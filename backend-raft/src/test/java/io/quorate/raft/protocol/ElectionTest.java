@@ -97,11 +97,11 @@ public class ElectionTest {
   @Test
   void majorityOfVotesWins() {
     RaftFixture replica = RaftFixture.ofGroup(5).start().campaign();
-    replica.receive(N2, new VoteReply(1, true));
+    replica.receiveVote(N2, true);
     assertThat(replica.status().phase()).isEqualTo("candidate");
-    replica.receive(N2, new VoteReply(1, true));
+    replica.receiveVote(N2, true);
     assertThat(replica.status().phase()).as("a repeated vote counts once").isEqualTo("candidate");
-    replica.receive(N3, new VoteReply(1, true));
+    replica.receiveVote(N3, true);
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
     assertThat(replica.out().roles.get(replica.out().roles.size() - 1).leader()).isEqualTo(N1);
   }
@@ -128,7 +128,7 @@ public class ElectionTest {
   @Test
   void candidateStepsDownWhenMajorityRejects() {
     RaftFixture replica = RaftFixture.ofThree().start().campaign();
-    replica.receive(N2, new VoteReply(1, false)).receive(N3, new VoteReply(1, false));
+    replica.receiveVote(N2, false).receiveVote(N3, false);
     assertThat(replica.status().phase()).isEqualTo("follower");
   }
 
@@ -207,7 +207,7 @@ public class ElectionTest {
     replica.receive(N3, append(1, 0, 0));
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().leader()).isEqualTo(N3);
-    replica.receive(N2, new VoteReply(1, true)).assertIgnored("VoteReply");
+    replica.receiveVote(N2, true).assertIgnored("VoteReply");
     assertThat(replica.status().phase()).as("late votes are ignored").isEqualTo("follower");
   }
 
@@ -227,7 +227,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N2, VoteReply.class)).isEmpty();
     assertThat(replica.out().writes.get(0).hardState()).isEqualTo(new HardState(1, N2).encode());
     replica.persist();
-    assertThat(replica.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(1, true));
+    assertThat(replica.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(1, true, 0));
   }
 
   /** Raft paper Figure 2: a vote is persisted even if the term does not change. */
@@ -236,7 +236,7 @@ public class ElectionTest {
     RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
     replica.receive(N2, requestVote(5, 0, 0)).persist().crashAndStart();
     replica.receive(N3, requestVote(5, 0, 0)).persist();
-    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false));
+    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false, 0));
   }
 
   /**
@@ -247,9 +247,9 @@ public class ElectionTest {
   void oneVotePerTerm() {
     RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(N2, requestVote(1, 0, 0)).receive(N3, requestVote(1, 0, 0)).persist();
-    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
+    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false, 0));
     replica.receive(N2, requestVote(1, 0, 0)).persist();
-    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true));
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true, 0));
   }
 
   /** Raft paper Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
@@ -258,7 +258,7 @@ public class ElectionTest {
     RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(N2, requestVote(1, 0, 0)).persist().crashAndStart();
     replica.receive(N3, requestVote(1, 0, 0)).persist();
-    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
+    assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false, 0));
   }
 
   /** Raft paper §5.4.1: the voter denies its vote if its own log is more up to date. */
@@ -273,7 +273,7 @@ public class ElectionTest {
   void votesOnlyForLogsThatAreUpToDate(long lastSlot, long lastTerm, boolean granted) {
     RaftFixture voter = RaftFixture.ofThree().log(1, 2, 2).start();
     voter.receive(N2, requestVote(5, lastSlot, lastTerm)).persist();
-    assertThat(voter.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(5, granted));
+    assertThat(voter.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(5, granted, 0));
     RaftFixture asked = RaftFixture.ofThree().log(1, 2, 2).start();
     asked.receive(N2, preVote(4, lastSlot, lastTerm));
     assertThat(asked.lastSentTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
@@ -299,7 +299,7 @@ public class ElectionTest {
     replica.receive(N2, append(4, 0, 0)).assertIgnored("Heartbeat");
     assertThat(replica.lastSentTo(N2, StaleTerm.class)).isEqualTo(new StaleTerm(5));
     replica.receive(N2, requestVote(4, 9, 4)).assertIgnored("RequestVote");
-    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(5, false));
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(5, false, 0));
     replica.receive(N2, preVote(3, 9, 3));
     assertThat(replica.lastSentTo(N2, PreVoteReply.class)).isEqualTo(new PreVoteReply(5, 4, false));
     replica.receive(N3, new AppendOk(4, 9, 1)).assertIgnored("AppendOk");
@@ -316,13 +316,13 @@ public class ElectionTest {
         RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist().clearOutputs();
     replica.advanceClock(100).receive(N3, requestVote(9, 9, 8)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isEqualTo(1);
-    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(1, false));
+    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(1, false, 0));
     replica.receive(N3, preVote(8, 9, 8));
     assertThat(replica.lastSentTo(N3, PreVoteReply.class).granted()).isFalse();
     replica.advanceClock(51).receive(N3, preVote(8, 9, 8));
     assertThat(replica.lastSentTo(N3, PreVoteReply.class).granted()).isTrue();
     replica.receive(N3, requestVote(9, 9, 8)).persist();
-    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true));
+    assertThat(replica.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true, 0));
   }
 
   /** Raft dissertation §4.2.3: the leader also rejects disruptive candidates. */
@@ -414,7 +414,7 @@ public class ElectionTest {
   @Test
   void ignoresUnknownPeers() {
     RaftFixture replica = RaftFixture.ofThree().start();
-    replica.receive(NodeId.of("n9"), new VoteReply(0, true)).assertIgnored("VoteReply");
+    replica.receive(NodeId.of("n9"), new VoteReply(0, true, 0)).assertIgnored("VoteReply");
     replica.receive(N1, requestVote(1, 0, 0)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isZero();
     replica.receive(N2, new PreVoteReply(0, 1, true)).assertIgnored("PreVoteReply");

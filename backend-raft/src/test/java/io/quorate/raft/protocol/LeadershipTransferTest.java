@@ -56,8 +56,8 @@ class LeadershipTransferTest {
   @Test
   void grantsTransferVoteDespiteActiveLeader() {
     RaftFixture voter = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
-    voter.receive(N3, new RequestVote(2, 0, 0, true)).persist();
-    assertThat(voter.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
+    voter.receive(N3, new RequestVote(2, 0, 0, true, 0)).persist();
+    assertThat(voter.lastSentTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true, 0));
   }
 
   /**
@@ -68,7 +68,7 @@ class LeadershipTransferTest {
   void completesAdminRequestAfterTransfer() {
     RaftFixture leader = RaftFixture.ofThree().start().becomeLeaderAndCommit();
     long request = leader.transfer(N2);
-    leader.receive(N2, new RequestVote(2, 2, 1, true)).persist();
+    leader.receive(N2, new RequestVote(2, 2, 1, true, 0)).persist();
     assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(leader.out().adminResults).containsEntry(request, "done");
     assertThat(leader.lastSentTo(N2, VoteReply.class).granted()).isTrue();

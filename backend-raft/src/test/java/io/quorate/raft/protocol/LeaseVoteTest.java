@@ -32,7 +32,7 @@ public class LeaseVoteTest {
       List.of(
           new PreVoteReply(2, 2, false),
           new StaleTerm(2),
-          new VoteReply(2, false),
+          new VoteReply(2, false, 0),
           new TermReply(2, 7));
 
   @Test
@@ -80,7 +80,7 @@ public class LeaseVoteTest {
   @Test
   void transferDoesNotWaitForLeaseExpiry() {
     RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2));
-    assertThat(grantsVote(voter, new RequestVote(2, 1, 1, true))).isTrue();
+    assertThat(grantsVote(voter, new RequestVote(2, 1, 1, true, 0))).isTrue();
   }
 
   @Test

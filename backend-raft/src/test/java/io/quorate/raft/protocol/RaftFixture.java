@@ -95,13 +95,18 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
     return core.deadlineNanos() - nanos;
   }
 
+  /** Delivers a voter's reply to the latest request for its vote. */
+  RaftFixture receiveVote(NodeId from, boolean granted) {
+    RequestVote request = lastSentTo(from, RequestVote.class);
+    return receive(from, new VoteReply(request.term(), granted, request.nonce()));
+  }
+
   /** Wins an uncontested election for the next term. */
   RaftFixture becomeLeader() {
     campaign();
-    long term = status().epoch();
-    receive(N2, new VoteReply(term, true));
+    receiveVote(N2, true);
     if (members.size() > 3) {
-      receive(N3, new VoteReply(term, true));
+      receiveVote(N3, true);
     }
     assertThat(status().role()).isEqualTo(Role.LEADER);
     return this;
@@ -180,7 +185,7 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
   }
 
   static RequestVote requestVote(long term, long lastSlot, long lastTerm) {
-    return new RequestVote(term, lastSlot, lastTerm, false);
+    return new RequestVote(term, lastSlot, lastTerm, false, 0);
   }
 
   static PreVote preVote(long term, long lastSlot, long lastTerm) {

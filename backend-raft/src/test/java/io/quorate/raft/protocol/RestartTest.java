@@ -112,7 +112,7 @@ public final class RestartTest {
     replica.receive(N2, preVote(1, 9, 1));
     assertThat(replica.lastSentTo(N2, PreVoteReply.class).granted()).isFalse();
     replica.receive(N2, requestVote(2, 9, 1)).persist();
-    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(2, false));
+    assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(2, false, 0));
   }
 
   /** A recovering replica votes again once its log is durable up to the leader's last slot. */

@@ -24,18 +24,18 @@ final class VoteInvariantTest {
 
   @Test // A replica may vote at most once per term (Raft paper §5.2).
   void detectsTwoVotesInOneTerm() {
-    invariant.onLeave(N1, N2, new VoteReply(4, true));
+    invariant.onLeave(N1, N2, new VoteReply(4, true, 0));
 
-    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessage("n1 voted twice in term 4; its first vote was for n2");
   }
 
   @Test // Requesting votes counts as the candidate's vote for itself (Raft paper §5.2).
   void detectsCandidateVotingForAnother() {
-    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
+    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false, 0));
 
-    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(4, true, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n1 voted twice in term 4; its first vote was for n1");
   }
@@ -44,7 +44,7 @@ final class VoteInvariantTest {
   void detectsVoteThatIsNotDurable() {
     byte[] termOnly = new HardState(4, null).encode();
 
-    assertThatThrownBy(() -> invariant.onPromise(N1, N2, new VoteReply(4, true), termOnly))
+    assertThatThrownBy(() -> invariant.onPromise(N1, N2, new VoteReply(4, true, 0), termOnly))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(
             "n1 sent a message in term 4 with a vote for n2 before persisting that state");
@@ -53,8 +53,8 @@ final class VoteInvariantTest {
         .hasMessageContaining("n1 sent a message in term 5 before persisting that state");
     assertThatCode(
             () -> {
-              invariant.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());
-              invariant.onPromise(N1, N2, new VoteReply(4, true), new HardState(5, N3).encode());
+              invariant.onPromise(N1, N2, new VoteReply(4, true, 0), new HardState(4, N2).encode());
+              invariant.onPromise(N1, N2, new VoteReply(4, true, 0), new HardState(5, N3).encode());
               invariant.onPromise(N1, N2, new AppendOk(4, 1, 1), termOnly);
             })
         .doesNotThrowAnyException();
@@ -64,13 +64,13 @@ final class VoteInvariantTest {
   // voted for it.
   @Test
   void diskLossCancelsOnlySelfVote() {
-    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
-    invariant.onLeave(N1, N2, new VoteReply(3, true));
+    invariant.onLeave(N1, N2, new RequestVote(4, 7, 3, false, 0));
+    invariant.onLeave(N1, N2, new VoteReply(3, true, 0));
     invariant.onPromise(N1, N2, new TermQuery(0, 1), HardState.LOST.encode());
 
-    assertThatCode(() -> invariant.onLeave(N1, N3, new VoteReply(4, true)))
+    assertThatCode(() -> invariant.onLeave(N1, N3, new VoteReply(4, true, 0)))
         .doesNotThrowAnyException();
-    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(3, true)))
+    assertThatThrownBy(() -> invariant.onLeave(N1, N3, new VoteReply(3, true, 0)))
         .isInstanceOf(InvariantViolation.class);
   }
 
@@ -78,10 +78,10 @@ final class VoteInvariantTest {
   void allowsRepeatedVotesRejectionsAndNewTerms() {
     assertThatCode(
             () -> {
-              invariant.onLeave(N1, N2, new VoteReply(4, true));
-              invariant.onLeave(N1, N2, new VoteReply(4, true));
-              invariant.onLeave(N1, N3, new VoteReply(4, false));
-              invariant.onLeave(N1, N3, new VoteReply(5, true));
+              invariant.onLeave(N1, N2, new VoteReply(4, true, 0));
+              invariant.onLeave(N1, N2, new VoteReply(4, true, 0));
+              invariant.onLeave(N1, N3, new VoteReply(4, false, 0));
+              invariant.onLeave(N1, N3, new VoteReply(5, true, 0));
             })
         .doesNotThrowAnyException();
   }

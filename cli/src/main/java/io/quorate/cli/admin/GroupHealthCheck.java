@@ -37,10 +37,6 @@ final class GroupHealthCheck {
    */
   private static final int SYNCS_PER_TIMEOUT = 3;
 
-  /** Matches the description of the election timeout from releases that report no numbers. */
-  private static final Pattern TIMEOUT_DETAIL =
-      Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
-
   enum CheckResult {
     OK,
     UNKNOWN,

@@ -466,7 +466,7 @@ public final class LeaderElection {
       out.trace(new Trace.Ignored(from, reply.name(), "no election is in progress"));
       return false;
     }
-    if (reply.nonce() != 0 && reply.nonce() != nonce) {
+    if (reply.nonce() != nonce) {
       // Ignore a vote that was requested before the restart. A candidate that has lost its disk may
       // campaign in the same term twice.
       // Rule: Ignore votes requested before a restart.

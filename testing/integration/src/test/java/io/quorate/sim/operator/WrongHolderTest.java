@@ -694,7 +694,7 @@ final class WrongHolderTest extends OperatorFixture {
     admin.sleep(5 * Fleet.SECOND);
 
     assertThat(NodeLocation.of(last).known()).containsKey(former.id());
-    assertThat(NodeLocation.of(last).reported().values()).containsExactly("a", "c");
+    assertThat(NodeLocation.of(last).known().values()).containsExactly("a", "c");
   }
 
   @Test

@@ -305,7 +305,7 @@ final class HistoryChecker {
 
   private static boolean dials(SimNode from, SimNode to) {
     NodeLocation location = NodeLocation.of(from);
-    String address = location.reported().get(to.id());
+    String address = location.known().get(to.id());
     SimNode holder = location.holderOf(to.id());
     // The owner of the address is running, so only an outdated DNS record leads to the other
     // machine. That could equally be a test system with a recycled IP address, which must not stop
