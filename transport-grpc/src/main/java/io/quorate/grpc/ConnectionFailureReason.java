@@ -98,7 +98,7 @@ public record ConnectionFailureReason(Kind kind, String text) {
               + endpoint
               + " is not a Quorate replica ("
               + reason(status)
-              + "). Check the host and port");
+              + "). Check the host and port, and that both sides run the same release");
     }
     return new ConnectionFailureReason(
         Kind.UNREACHABLE, "no connection to " + endpoint + ": " + reason(status));

@@ -9,11 +9,13 @@ import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.mux.SharedConnector.Lease;
+import io.quorate.grpc.mux.SharedStreamAcceptor;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthGrpc;
@@ -48,6 +50,7 @@ final class ChannelPoolTest {
 
   private Server listen(int port) throws IOException {
     return NettyServerBuilder.forPort(port)
+        .fallbackHandlerRegistry(new SharedStreamAcceptor(new MutableHandlerRegistry(), 1 << 20))
         .addService(
             new HealthGrpc.HealthImplBase() {
               @Override

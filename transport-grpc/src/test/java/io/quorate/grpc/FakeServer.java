@@ -10,6 +10,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.util.MutableHandlerRegistry;
+import io.quorate.grpc.mux.SharedStreamAcceptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -44,6 +46,8 @@ public final class FakeServer implements AutoCloseable {
             }
           };
         });
+    var services = new MutableHandlerRegistry();
+    services.addService(service.build());
     EventLoops loops = EventLoops.get();
     try {
       server =
@@ -54,7 +58,7 @@ public final class FakeServer implements AutoCloseable {
               .workerEventLoopGroup(loops.group())
               .channelType(loops.serverChannelType())
               .directExecutor()
-              .addService(service.build())
+              .fallbackHandlerRegistry(new SharedStreamAcceptor(services, 16 << 20))
               .build()
               .start();
     } catch (IOException e) {

@@ -270,10 +270,7 @@ public final class PaxosCodec implements MessageCodec {
   private static FetchResponse decodeFetchResponse(
       long ballot, FetchedHead head, List<byte[]> attachments) throws MalformedMessage {
     long commit = notNegative(head.getCommit(), "slot");
-    return new FetchResponse(
-        ballot,
-        decodeEntries(ballot, attachments, false),
-        commit);
+    return new FetchResponse(ballot, decodeEntries(ballot, attachments, false), commit);
   }
 
   private static RepairRequest decodeRepairRequest(long ballot, MendHead head)

@@ -43,8 +43,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param attempt identifies this attempt to win the ballot, and is unique across restarts
    */
   record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
-      implements PaxosMessage {
-  }
+      implements PaxosMessage {}
 
   /**
    * A vote, which identifies the entry that an acceptor has accepted for one slot.
@@ -65,8 +64,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param attempt copied from the {@link Prepare} that this answers
    */
   record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes, long attempt)
-      implements PaxosMessage {
-  }
+      implements PaxosMessage {}
 
   /**
    * Sent by an acceptor to reject a phase 1 or phase 2 request.

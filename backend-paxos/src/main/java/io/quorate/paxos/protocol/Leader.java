@@ -256,9 +256,7 @@ final class Leader implements LeaderOperations {
     return slot != Long.MAX_VALUE && now.monotonicNanos() - damagedSinceNanos >= timeoutNanos;
   }
 
-  /**
-   * Sends heartbeats, which also notify the learners of decided slots. Paxos never pauses them.
-   */
+  /** Sends heartbeats, which also notify the learners of decided slots. Paxos never pauses them. */
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     long round = heartbeats.round();

@@ -15,7 +15,6 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.paxos.PaxosConfig;
-import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
 import io.quorate.paxos.message.PaxosMessage.FetchResponse;
 import io.quorate.paxos.message.PaxosMessage.Nack;

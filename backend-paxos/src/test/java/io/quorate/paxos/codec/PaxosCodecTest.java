@@ -106,7 +106,8 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
   void rejectsOutOfRangeNumbers() {
     assertRefused(
         new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true)), 0), "invalid vote for slot 3");
-    assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true)), 0), "accepted in ballot 5");
+    assertRefused(
+        new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true)), 0), "accepted in ballot 5");
     assertRefused(new Heartbeat(4, 3, 5, 1, 0, 0), "commit slot 5 exceeds");
     assertRefused(new SnapshotChunk(4, snapshot(), 30, bytes(16)), "beyond");
     assertRefused(codec.encode(new TakeOver(1)).head(), List.of(new byte[1]), "attachments");

@@ -31,7 +31,6 @@ import io.quorate.paxos.message.PaxosMessage.FetchResponse;
 import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
-import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
 import io.quorate.paxos.message.PaxosMessage.RepairResponse;

@@ -56,16 +56,14 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * @param nonce a random value generated at each start of the candidate
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
-      implements ElectionMessage {
-  }
+      implements ElectionMessage {}
 
   /**
    * The reply to {@link RequestVote}. A vote is sent only after the term and the vote are durable.
    *
    * @param nonce the request's nonce
    */
-  record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {
-  }
+  record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {}
 
   /**
    * The AppendEntries request, which is a heartbeat if it has no entries (§5.3). Only the leader's

@@ -319,7 +319,8 @@ public final class RaftReplica implements ReplicaCore {
     switch (message) {
       case AppendEntries append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
-      case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false, request.nonce())));
+      case RequestVote request ->
+          out.send(new Outgoing(from, new VoteReply(log.term(), false, request.nonce())));
       case PreVote request ->
           throw new AssertionError(
               message.name() + " should have been handled before the term check");

@@ -344,7 +344,7 @@ public final class S3RemoteLogManagerTest {
       objects.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).encode(id));
       parent = entry.hash();
     }
-    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id, true).encode(id));
+    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id).encode(id));
   }
 
   private void assertIntact(UUID id) throws IOException {

@@ -173,7 +173,7 @@ public final class GrpcTransport implements Transport {
         .links()
         .forEach((node, link) -> {
           ConnectionFailureReason problem = link.problem();
-          if (problem != null && !formerMembers.contains(node)) {
+          if (problem != null) {
             problems.put(node, problem);
           }
         });

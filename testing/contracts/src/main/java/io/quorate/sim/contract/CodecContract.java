@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tests that every {@link MessageCodec} must pass: round trips, stable encodings,
- * and rejection of malformed input.
+ * The tests that every {@link MessageCodec} must pass: round trips, stable encodings, and rejection
+ * of malformed input.
  *
  * <p>The expected encodings are in the resource {@code messages-v1.txt} in the package of the test
  * class. It lists the number and name of each message, then its header and attachments in hex.

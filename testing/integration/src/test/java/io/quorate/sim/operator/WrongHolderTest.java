@@ -685,7 +685,7 @@ final class WrongHolderTest extends OperatorFixture {
   }
 
   @Test
-  void formerS3MemberIsDialedButNotReported() {
+  void formerS3MemberIsNotDialed() {
     create("s3");
     SimNode former = add("n2", "b");
     SimNode last = add("n3", "c");
@@ -693,7 +693,6 @@ final class WrongHolderTest extends OperatorFixture {
     admin.remove(former);
     admin.sleep(5 * Fleet.SECOND);
 
-    assertThat(NodeLocation.of(last).known()).containsKey(former.id());
     assertThat(NodeLocation.of(last).known().values()).containsExactly("a", "c");
   }
 

@@ -4,17 +4,15 @@ package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec.WireMessage;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.zip.CRC32C;
