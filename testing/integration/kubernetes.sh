@@ -90,6 +90,20 @@ check() {
     mark_ready $pod
   done
   await has statefulset/orders .status.readyReplicas "$replicas"
+
+  # An update stalls if its first pod never becomes ready. The steps of the upgrade complete it.
+  kubectl set image statefulset/orders '*=example.com/quorate:3'
+  await has "pod/orders-$((replicas - 1))" '.spec.containers[0].image' example.com/quorate:3
+  await has statefulset/orders .status.updatedReplicas 1
+  kubectl scale statefulset/orders --replicas=0
+  kubectl wait --for=delete pod -l app=orders --timeout=5m
+  kubectl set image statefulset/orders '*=example.com/quorate:3'
+  kubectl scale statefulset/orders --replicas="$replicas"
+  for ((pod = 0; pod < replicas; pod++)); do
+    await has "pod/orders-$pod" '.spec.containers[0].image' example.com/quorate:3
+    mark_ready $pod
+  done
+  kubectl rollout status statefulset/orders --timeout=2m
 }
 
 start_control_plane
