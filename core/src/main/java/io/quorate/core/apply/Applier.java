@@ -80,13 +80,6 @@ public final class Applier {
   private long timeFloorNanos = Long.MIN_VALUE;
   private boolean inconsistent;
 
-  /**
-   * The state machine name found in the last restored snapshot. New snapshots reuse this name for
-   * compatibility: it may be the name of a generated subclass, and replicas that run an earlier
-   * release require an exact match.
-   */
-  private @Nullable String restoredName;
-
   /** Creates the initial state with the default options. */
   public Applier(GroupId group, StateMachine stateMachine, SessionLimits limits) {
     this(group, stateMachine, limits, ApplyOptions.DEFAULT);
@@ -384,7 +377,7 @@ public final class Applier {
     SnapshotHeader header =
         new SnapshotHeader(
             group,
-            restoredName == null ? stateMachine.name() : restoredName,
+            stateMachine.name(),
             format,
             appliedSlot,
             appliedEpoch,
@@ -450,7 +443,6 @@ public final class Applier {
     appliedIndex = header.lastIndex();
     timeFloorNanos = header.timeFloorNanos();
     seal().restore(ref);
-    restoredName = header.stateMachine();
     inconsistent = false;
   }
 

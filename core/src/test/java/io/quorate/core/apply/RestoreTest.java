@@ -321,12 +321,12 @@ class RestoreTest {
   }
 
   @Test
-  void preservesGeneratedNameForEarlierReleases() throws IOException {
+  void replacesAGeneratedNameThatAnEarlierReleaseStored() throws IOException {
     Snapshot old =
         takeSnapshot(populatedApplier(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
 
     assertThat(takeSnapshot(restore(old, new CountingStateMachine("Tally", 1))).bytes)
-        .isEqualTo(old.bytes);
+        .isEqualTo(takeSnapshot(populatedApplier(new CountingStateMachine("Tally", 1))).bytes);
     assertThatThrownBy(() -> restore(old, new CountingStateMachine("Other", 1)))
         .isInstanceOf(SnapshotMismatchException.class);
   }
