@@ -356,7 +356,6 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         config.group(),
         config.node(),
         addresses(),
-        selected.config().agreement(),
         selected.config().settingsAgreement(),
         new PeerMessageCodec(selected.plugins().backend().codec()));
   }

@@ -29,8 +29,6 @@ public interface Network {
    * @param members the addresses of all members including this one, sorted by id
    * @param agreement the hash of the settings that all members must share; the handshake rejects
    *     peers with a different hash
-   * @param settings the same hash without the member names, used with peers that also send it;
-   *     empty if unknown
    * @param codec the codec for protocol messages
    */
   record Place(
@@ -38,18 +36,7 @@ public interface Network {
       NodeId self,
       SortedMap<NodeId, Endpoint> members,
       String agreement,
-      String settings,
       MessageCodec codec) {
-    /** Creates the settings for a group with fixed membership. */
-    public Place(
-        GroupId group,
-        NodeId self,
-        SortedMap<NodeId, Endpoint> members,
-        String agreement,
-        MessageCodec codec) {
-      this(group, self, members, agreement, "", codec);
-    }
-
     /** Returns this replica's advertised address. */
     public Endpoint address() {
       Endpoint address = members.get(self);

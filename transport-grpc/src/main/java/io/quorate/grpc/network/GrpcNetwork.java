@@ -180,7 +180,6 @@ public final class GrpcNetwork implements Network {
         place.self(),
         UUID.randomUUID(),
         place.agreement() + suffix,
-        place.settings().isEmpty() ? "" : place.settings() + suffix,
         endpoints(place.members()),
         settings.tls(),
         access,

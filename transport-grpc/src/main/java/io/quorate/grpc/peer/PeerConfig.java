@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param runId a random ID generated on every process start
  * @param configurationHash a hash of all settings that members must agree on, compared in the
  *     handshake
- * @param settingsHash the same hash without the member names, or empty if unknown. It is compared
- *     instead if both sides send it.
  * @param members the addresses of all members, including this replica
  * @param tls the TLS files, or null for plaintext
  * @param access the rules that determine whether a replica's certificate must name it
@@ -33,7 +31,6 @@ public record PeerConfig(
     NodeId self,
     UUID runId,
     String configurationHash,
-    String settingsHash,
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
     AccessControl access,
@@ -49,17 +46,7 @@ public record PeerConfig(
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
       Limits limits) {
-    this(
-        group,
-        self,
-        runId,
-        configurationHash,
-        "",
-        members,
-        tls,
-        AccessControl.allowAll(),
-        limits,
-        0);
+    this(group, self, runId, configurationHash, members, tls, AccessControl.allowAll(), limits, 0);
   }
 
   /** Checks that this replica is one of the members. */

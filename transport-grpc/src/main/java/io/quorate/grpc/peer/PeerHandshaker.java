@@ -45,7 +45,6 @@ final class PeerHandshaker {
             .setIncarnationHigh(config.runId().getMostSignificantBits())
             .setIncarnationLow(config.runId().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
-            .setSettingsHash(config.settingsHash())
             .setBackendGeneration(config.generation())
             .setExtension(ByteString.copyFrom(handshake.extension()))
             .setGroupId(replicaState.identity().value())
@@ -200,9 +199,8 @@ final class PeerHandshaker {
           "node %s is not among the peers of %s (members: %s). Correct quorate.members"
               .formatted(peer, self, members.keySet()));
     }
-    boolean both = !config.settingsHash().isEmpty() && !theirs.getSettingsHash().isEmpty();
-    String ours = both ? config.settingsHash() : config.configurationHash();
-    String others = both ? theirs.getSettingsHash() : theirs.getConfigurationHash();
+    String ours = config.configurationHash();
+    String others = theirs.getConfigurationHash();
     if (!others.equals(ours)) {
       return new ConnectionFailureReason(
           Kind.OTHER_CONFIGURATION,

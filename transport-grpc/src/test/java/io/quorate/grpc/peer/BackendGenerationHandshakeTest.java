@@ -33,7 +33,6 @@ final class BackendGenerationHandshakeTest {
                 node,
                 UUID.randomUUID(),
                 "5eed",
-                "",
                 cluster.members,
                 null,
                 AccessControl.allowAll(),

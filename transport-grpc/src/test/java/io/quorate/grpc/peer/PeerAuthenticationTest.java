@@ -56,7 +56,6 @@ final class PeerAuthenticationTest {
         config.self(),
         config.runId(),
         config.configurationHash(),
-        config.settingsHash(),
         config.members(),
         tls,
         new AccessControl(() -> rules),
