@@ -2,10 +2,14 @@
 
 package io.quorate.bench.compare;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 
 /**
- * The result of checking a run's history.
+ * The result of checking a run's history, as it is stored in {@code results.json}.
  *
  * @param checked number of calls checked for linearizability
  * @param linearizable whether the calls on every checked key are linearizable
@@ -22,7 +26,8 @@ public record HistoryValidationResult(
     long duplicates,
     boolean statesAgree,
     List<String> problems,
-    List<String> skipped) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> skipped) {
 
   /** Creates the result for a run in which no check was skipped. */
   public HistoryValidationResult(
@@ -35,7 +40,20 @@ public record HistoryValidationResult(
     this(checked, linearizable, lost, duplicates, statesAgree, problems, List.of());
   }
 
+  /** Combines the results of one contender's runs, which all skip the same checks. */
+  public static HistoryValidationResult combine(List<HistoryValidationResult> all) {
+    return new HistoryValidationResult(
+        all.stream().mapToLong(HistoryValidationResult::checked).sum(),
+        all.stream().allMatch(HistoryValidationResult::linearizable),
+        all.stream().mapToLong(HistoryValidationResult::lost).sum(),
+        all.stream().mapToLong(HistoryValidationResult::duplicates).sum(),
+        all.stream().allMatch(HistoryValidationResult::statesAgree),
+        all.stream().flatMap(each -> each.problems.stream()).toList(),
+        all.getFirst().skipped);
+  }
+
   /** Returns true if the run passed all checks. */
+  @JsonProperty(value = "good", access = JsonProperty.Access.READ_ONLY)
   public boolean passed() {
     return linearizable && lost == 0 && duplicates == 0 && statesAgree && problems.isEmpty();
   }

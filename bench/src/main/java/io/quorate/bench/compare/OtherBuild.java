@@ -2,7 +2,6 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.api.ReplicatedLog;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,21 +34,10 @@ public final class OtherBuild implements Contender {
   private final String directory;
   private final ClassLoader loader;
 
-  /** Throws {@link IllegalArgumentException} if the directory has no build, or too old a build. */
+  /** Throws {@link IllegalArgumentException} if the directory has no build. */
   OtherBuild(String directory) {
     this.directory = directory;
     this.loader = LOADERS.computeIfAbsent(directory, name -> new Loader(classPath(Path.of(name))));
-    try {
-      // The load would otherwise fail at its first write, after the groups have started.
-      loader.loadClass(ReplicatedLog.class.getName()).getMethod("submit", byte[].class);
-    } catch (ReflectiveOperationException | LinkageError e) {
-      throw new IllegalArgumentException(
-          "--build: "
-              + directory
-              + " lacks ReplicatedLog.submit, which the load calls. Pass a complete build of"
-              + " release 93c39806 or later",
-          e);
-    }
   }
 
   private static URL[] classPath(Path directory) {

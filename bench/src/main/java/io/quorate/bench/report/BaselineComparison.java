@@ -5,6 +5,7 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.report.Metric.Direction;
 import io.quorate.bench.report.Metric.NoiseThreshold;
+import io.quorate.bench.report.ResultRow.Statistics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +21,14 @@ import java.util.stream.Stream;
  *
  * @param created when the baseline was recorded
  * @param sameMachine whether both comparisons ran on matching hardware
- * @param sameMethod whether both had the same contenders, and the same way of taking turns
+ * @param sameContenders whether both had the same contenders
  * @param differences the options that differ; if there are any, no change counts as a regression
  * @param changes the changes per contender and metric, in table order
  */
 record BaselineComparison(
     String created,
     boolean sameMachine,
-    boolean sameMethod,
+    boolean sameContenders,
     List<String> differences,
     List<Change> changes) {
   /** The options that may differ from the baseline. */
@@ -36,8 +37,6 @@ record BaselineComparison(
 
   /** The two-sided significance level. It is low, because each contender has several tests. */
   static final double SIGNIFICANCE = 0.01;
-
-  private static final List<String> HARDWARE_KEYS = List.of("cores", "cpu", "memoryBytes");
 
   /**
    * The classification of a change. Only metrics that are checked for regressions are classified as
@@ -69,8 +68,8 @@ record BaselineComparison(
       String point,
       String contender,
       Metric metric,
-      JsonNode oldValue,
-      JsonNode newValue,
+      Statistics oldValue,
+      Statistics newValue,
       Kind kind,
       double threshold) {
 
@@ -88,8 +87,8 @@ record BaselineComparison(
      * Formats the change as a percentage of the old value, or as {@code new} if it rose from zero.
      */
     String formatPercent() {
-      double before = oldValue.get("median").doubleValue();
-      double current = newValue.get("median").doubleValue();
+      double before = oldValue.median();
+      double current = newValue.median();
       if (before == 0) {
         return current == 0 ? "±0%" : "new";
       }
@@ -106,16 +105,16 @@ record BaselineComparison(
    *
    * @throws IllegalArgumentException if either check fails
    */
-  static void check(SavedResults baseline, JsonNode planned) {
-    List<String> different = differences(baseline.root(), planned);
+  static void check(SavedResults baseline, Results planned) {
+    List<String> different = differences(baseline.results(), planned);
     if (!different.isEmpty()) {
       throw new IllegalArgumentException(
           ("--against: %s was measured with different options (%s). Use the same options,"
                   + " or compare the files with 'quorate report'")
               .formatted(baseline.file(), String.join("; ", different)));
     }
-    List<JsonNode> before = baseline.root().at("/options/backends").valueStream().toList();
-    if (planned.at("/options/backends").valueStream().noneMatch(before::contains)) {
+    List<String> before = baseline.results().options().backends();
+    if (planned.options().backends().stream().noneMatch(before::contains)) {
       throw noCommonContenders(baseline);
     }
   }
@@ -125,7 +124,7 @@ record BaselineComparison(
         baseline.file() + " has no results for the selected backends and --sweep values");
   }
 
-  private static List<String> differences(JsonNode old, JsonNode current) {
+  private static List<String> differences(Results old, Results current) {
     SortedMap<String, String> before = options(old);
     SortedMap<String, String> after = options(current);
     TreeSet<String> keys = new TreeSet<>(before.keySet());
@@ -141,15 +140,16 @@ record BaselineComparison(
     return different;
   }
 
-  private static SortedMap<String, String> options(JsonNode root) {
+  private static SortedMap<String, String> options(Results results) {
     SortedMap<String, String> options = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> each : root.path("options").properties()) {
+    for (Map.Entry<String, JsonNode> each :
+        ResultsJson.MAPPER.valueToTree(results.options()).properties()) {
       if (!MAY_DIFFER.contains(each.getKey())) {
         options.put(each.getKey(), canonical(each.getValue()));
       }
     }
-    if (root.has("sweep")) {
-      options.put("sweep", root.get("sweep").toString());
+    if (results.isSweep()) {
+      options.put("sweep", ResultsJson.MAPPER.valueToTree(results.sweep()).toString());
     }
     return options;
   }
@@ -158,9 +158,7 @@ record BaselineComparison(
     if (value.isObject()) {
       return value.propertyStream().map(Object::toString).sorted().toList().toString();
     }
-    return value.isNumber()
-        ? value.decimalValue().stripTrailingZeros().toPlainString()
-        : value.toString();
+    return value.toString();
   }
 
   /**
@@ -168,28 +166,26 @@ record BaselineComparison(
    *
    * @throws IllegalArgumentException if they have no contender in common
    */
-  static BaselineComparison of(SavedResults baseline, JsonNode current) {
-    JsonNode old = baseline.root();
+  static BaselineComparison of(SavedResults baseline, Results current) {
+    Results old = baseline.results();
     List<String> differences = differences(old, current);
     List<Change> changes = new ArrayList<>();
-    for (JsonNode row : current.get("table")) {
-      String point = row.get("point").textValue();
-      String contender = row.get("contender").textValue();
-      JsonNode before = RunAggregator.find(old.get("table"), point, contender);
+    for (ResultRow row : current.table()) {
+      String point = row.point();
+      String contender = row.contender();
+      ResultRow before = old.row(point, contender);
       if (before != null) {
-        int runs = Math.min(row.get("runs").size(), before.get("runs").size());
+        int runs = Math.min(row.runs().size(), before.runs().size());
         for (Metric metric : Metric.ALL) {
-          JsonNode oldValue = before.get("figures").get(metric.key());
-          JsonNode newValue = row.get("figures").get(metric.key());
+          Statistics oldValue = before.figures().get(metric.key());
+          Statistics newValue = row.figures().get(metric.key());
           if (oldValue != null && newValue != null) {
             boolean noise = metric.withinNoise(oldValue, newValue, runs);
             double threshold = metric.tolerance(runs);
             if (runs >= Metric.RUNS_FOR_TEST) {
               RelativeDifference test =
                   RelativeDifference.independent(
-                      RunAggregator.samples(old, before, metric),
-                      RunAggregator.samples(current, row, metric),
-                      SIGNIFICANCE);
+                      before.samples(old, metric), row.samples(current, metric), SIGNIFICANCE);
               noise |= !test.isSignificant();
               threshold = Math.max(threshold, test.threshold());
             }
@@ -203,20 +199,17 @@ record BaselineComparison(
     if (changes.isEmpty()) {
       throw noCommonContenders(baseline);
     }
-    boolean same =
-        HARDWARE_KEYS.stream()
-            .allMatch(key -> old.at("/machine/" + key).equals(current.at("/machine/" + key)));
-    boolean sameMethod =
-        SavedResults.predatesTurns(old) == SavedResults.predatesTurns(current)
-            && old.at("/options/backends").equals(current.at("/options/backends"));
     return new BaselineComparison(
-        old.get("made").textValue(), same, sameMethod, differences, changes);
+        old.made(),
+        old.machine().hasSameHardware(current.machine()),
+        old.options().backends().equals(current.options().backends()),
+        differences,
+        changes);
   }
 
   private static Kind kind(
-      Metric metric, JsonNode oldValue, JsonNode newValue, boolean sameOptions) {
-    boolean more =
-        newValue.get("median").decimalValue().compareTo(oldValue.get("median").decimalValue()) > 0;
+      Metric metric, Statistics oldValue, Statistics newValue, boolean sameOptions) {
+    boolean more = newValue.median() > oldValue.median();
     if (!metric.gatesRegression() || !sameOptions) {
       return more ? Kind.HIGHER : Kind.LOWER;
     }
@@ -261,9 +254,7 @@ record BaselineComparison(
             .distinct()
             .toList();
     String caveat =
-        sameMethod
-            ? ""
-            : "The contenders or the method have changed, which can shift the results. ";
+        sameContenders ? "" : "The contenders have changed, which can shift the results. ";
     return worse.isEmpty()
         ? caveat + "No contender regressed."
         : caveat

@@ -2,9 +2,8 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.faults.FaultMatrix;
@@ -55,7 +54,7 @@ public record ComparisonReport(
       @Nullable DiskProfile disk,
       @Nullable SavedResults baseline,
       Instant created) {
-    return render(ResultsJson.build(sweep, runs, disk, created), baseline);
+    return render(Results.of(sweep, runs, disk, created), baseline);
   }
 
   /**
@@ -64,53 +63,50 @@ public record ComparisonReport(
    * @throws IllegalArgumentException if the results and the baseline have no contender in common
    */
   public static ComparisonReport of(SavedResults results, @Nullable SavedResults baseline) {
-    return render(results.root(), baseline);
+    return render(results.results(), baseline);
   }
 
   /** Returns a copy of this report that also has the command line and the fault matrix. */
   public ComparisonReport with(
       List<String> arguments, @Nullable FaultMatrix matrix, @Nullable SavedResults baseline)
       throws IOException {
-    ObjectNode root = (ObjectNode) ResultsJson.parse(json);
-    arguments.forEach(root.putArray("arguments")::add);
-    if (matrix != null) {
-      root.set(FaultMatrixSection.FIELD, FaultMatrixSection.toJson(matrix));
-    }
-    return render(root, baseline);
+    Results results = ResultsJson.MAPPER.readValue(json, Results.class);
+    return render(
+        results.with(arguments, matrix == null ? null : FaultMatrixSection.of(matrix)), baseline);
   }
 
-  static ComparisonReport render(JsonNode root, @Nullable SavedResults baseline) {
+  static ComparisonReport render(Results results, @Nullable SavedResults baseline) {
     List<String> problems = new ArrayList<>();
-    for (JsonNode run : root.get("runs")) {
-      String prefix = run.get("contender").textValue() + ": ";
-      JsonNode history = run.get("history");
-      history.get("problems").forEach(problem -> problems.add(prefix + problem.textValue()));
-      if (!history.get("good").booleanValue() && history.get("problems").isEmpty()) {
+    for (ResultRun run : results.runs()) {
+      String prefix = run.contender() + ": ";
+      HistoryValidationResult history = run.history();
+      history.problems().forEach(problem -> problems.add(prefix + problem));
+      if (!history.passed() && history.problems().isEmpty()) {
         problems.add(prefix + WinnerSelector.describeViolations(history));
       }
     }
-    BaselineComparison changes = baseline == null ? null : BaselineComparison.of(baseline, root);
-    String suffix = OverloadSection.text(root);
+    BaselineComparison changes = baseline == null ? null : BaselineComparison.of(baseline, results);
+    String suffix = OverloadSection.text(results);
     if (changes != null) {
       problems.addAll(changes.regressions());
       suffix += "\n" + changes.render();
     }
     return new ComparisonReport(
-        ResultsJson.write(root),
-        HtmlReport.render(root, changes),
-        MarkdownSummary.render(root, suffix, problems),
-        ComparisonTable.render(root, false) + suffix + matrixText(root, false),
-        ComparisonTable.render(root, true) + suffix + matrixText(root, true),
-        advice(root),
+        ResultsJson.write(results),
+        HtmlReport.render(results, changes),
+        MarkdownSummary.render(results, suffix, problems),
+        ComparisonTable.render(results, false) + suffix + matrixText(results, false),
+        ComparisonTable.render(results, true) + suffix + matrixText(results, true),
+        advice(results),
         problems);
   }
 
-  private static String matrixText(JsonNode root, boolean verbose) {
-    JsonNode matrix = root.get(FaultMatrixSection.FIELD);
-    if (matrix == null) {
+  private static String matrixText(Results results, boolean verbose) {
+    FaultMatrixSection section = results.faultMatrix();
+    if (section == null) {
       return "";
     }
-    var section = new FaultMatrixSection(matrix);
+
     String text =
         verbose
             ? section.text(true)
@@ -118,10 +114,10 @@ public record ComparisonReport(
     return "\n" + text + FaultMatrixSection.CAVEAT + "\n";
   }
 
-  private static String advice(JsonNode root) {
-    List<String> lines = new ArrayList<>(ReportNotes.describeSetup(root));
-    ReportNotes.warnings(root).forEach(warning -> lines.add("Warning: " + warning));
-    List<String> recommendation = RecommendationGenerator.generate(root);
+  private static String advice(Results results) {
+    List<String> lines = new ArrayList<>(ReportNotes.describeSetup(results));
+    ReportNotes.warnings(results).forEach(warning -> lines.add("Warning: " + warning));
+    List<String> recommendation = RecommendationGenerator.generate(results);
     if (!recommendation.isEmpty()) {
       lines.add("\nRecommendation");
       recommendation.forEach(sentence -> lines.add("  " + sentence));
@@ -141,7 +137,7 @@ public record ComparisonReport(
    * @throws IllegalArgumentException if the baseline is not comparable
    */
   public static void check(ParameterSweep sweep, SavedResults baseline) {
-    BaselineComparison.check(baseline, ResultsJson.build(sweep, List.of(), null, Instant.EPOCH));
+    BaselineComparison.check(baseline, Results.of(sweep, List.of(), null, Instant.EPOCH));
   }
 
   /** Returns 1 if a check failed or a metric regressed, and 0 otherwise. */

@@ -2,8 +2,10 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
+
 import io.quorate.bench.TextTable;
+import io.quorate.bench.compare.HistoryValidationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,24 +27,23 @@ final class ComparisonTable {
   /**
    * Renders the content of {@code results.json} as a table. The returned text ends with a newline.
    */
-  static String render(JsonNode root, boolean verbose) {
+  static String render(Results results, boolean verbose) {
     StringBuilder text = new StringBuilder();
-    if (root.has("sweep")) {
-      text.append(renderSweep(root));
+    if (results.isSweep()) {
+      text.append(renderSweep(results));
       if (verbose) {
-        root.at("/sweep/points")
-            .forEach(point -> text.append('\n').append(allMetrics(root, point.asText())));
+        results.points().forEach(point -> text.append('\n').append(allMetrics(results, point)));
       }
     } else {
-      text.append(verbose ? allMetrics(root, "") : formatTable(mainMetrics(root, "")));
+      text.append(verbose ? allMetrics(results, "") : formatTable(mainMetrics(results, "")));
     }
-    text.append(describeError(root)).append('\n');
-    RunWarnings.formatAll(root).forEach(sentence -> text.append(sentence).append('\n'));
+    text.append(describeError(results)).append('\n');
+    RunWarnings.formatAll(results).forEach(sentence -> text.append(sentence).append('\n'));
     return text.toString();
   }
 
-  static String describeError(JsonNode root) {
-    int rounds = root.at("/options/repeat").asInt();
+  static String describeError(Results results) {
+    int rounds = results.options().repeat();
     return rounds > 1
         ? "Means of "
             + rounds
@@ -52,53 +53,49 @@ final class ComparisonTable {
   }
 
   /** Returns the throughput ratios, which are more precise than the throughputs themselves. */
-  static Optional<Line> ratios(List<JsonNode> rows) {
+  static Optional<Line> ratios(List<ResultRow> rows) {
     return rows.size() < 2
         ? Optional.empty()
         : Optional.of(
             line(
-                "throughput relative to " + rows.getFirst().get("contender").asText(),
+                "throughput relative to " + rows.getFirst().contender(),
                 rows,
-                row -> row.has("ratio") ? MeanEstimate.read(row.get("ratio")).format("") : "-"));
+                row ->
+                    row.ratio() == null
+                        ? "-"
+                        : MeanEstimate.stored(row.ratio().mean(), row.ratio().error()).format("")));
   }
 
-  static Line tolerance(JsonNode root, List<JsonNode> rows) {
-    return line(FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(root, row));
+  static Line tolerance(Results results, List<ResultRow> rows) {
+    return line(FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(results, row));
   }
 
-  static List<Line> mainMetrics(JsonNode root, String point) {
-    List<JsonNode> table = RunAggregator.rowsAt(root, point);
+  static List<Line> mainMetrics(Results results, String point) {
+    List<ResultRow> table = results.rowsAt(point);
     List<Line> lines = new ArrayList<>();
-    lines.add(line("", table, row -> row.get("contender").textValue()));
+    lines.add(line("", table, ResultRow::contender));
     ratios(table).ifPresent(lines::add);
-    for (Metric metric : Metric.summary(root)) {
+    for (Metric metric : Metric.summary(results)) {
       lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
     }
-    lines.add(tolerance(root, table));
+    lines.add(tolerance(results, table));
     lines.add(
         line(
             "history check",
             table,
-            row ->
-                RunAggregator.isReference(row)
-                    ? SKIPPED
-                    : row.at("/history/good").booleanValue() ? "passed" : "FAILED"));
+            row -> row.isReference() ? SKIPPED : row.history().passed() ? "passed" : "FAILED"));
     return lines;
   }
 
-  private static String allMetrics(JsonNode root, String point) {
-    List<JsonNode> table = RunAggregator.rowsAt(root, point);
+  private static String allMetrics(Results results, String point) {
+    List<ResultRow> table = results.rowsAt(point);
     List<Line> lines = new ArrayList<>();
-    lines.add(
-        line(
-            ReportNumberFormatter.atPoint(root, point).strip(),
-            table,
-            row -> row.get("contender").textValue()));
-    lines.add(line("durability", table, row -> row.get("durability").textValue()));
-    lines.add(tolerance(root, table));
+    lines.add(line(results.atPoint(point).strip(), table, ResultRow::contender));
+    lines.add(line("durability", table, ResultRow::durability));
+    lines.add(tolerance(results, table));
     ratios(table).ifPresent(lines::add);
     for (Metric metric : Metric.ALL) {
-      if (anyHas(table, metric.key())) {
+      if (table.stream().anyMatch(row -> row.has(metric.key()))) {
         lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
       }
     }
@@ -107,74 +104,61 @@ final class ComparisonTable {
   }
 
   /** Returns one row for each history check. */
-  static List<Line> historyCheckRows(Iterable<JsonNode> table) {
+  static List<Line> historyCheckRows(List<ResultRow> table) {
     return List.of(
-        line("history: calls checked", table, row -> formatCount(row, "checked")),
-        line("history: linearizable", table, row -> formatYesNo(row, "linearizable")),
-        line("acknowledged writes lost", table, row -> formatCount(row, "lost")),
-        line("duplicates", table, row -> formatCount(row, "duplicates")),
-        line("replicas agree", table, row -> formatYesNo(row, "statesAgree")));
+        checkLine("history: calls checked", table, "checked", each -> formatNumber(each.checked())),
+        checkLine(
+            "history: linearizable", table, "linearizable", each -> yesNo(each.linearizable())),
+        checkLine("acknowledged writes lost", table, "lost", each -> formatNumber(each.lost())),
+        checkLine("duplicates", table, "duplicates", each -> formatNumber(each.duplicates())),
+        checkLine("replicas agree", table, "statesAgree", each -> yesNo(each.statesAgree())));
   }
 
-  private static String renderSweep(JsonNode root) {
+  private static Line checkLine(
+      String title,
+      List<ResultRow> table,
+      String check,
+      Function<HistoryValidationResult, String> cell) {
+    return line(
+        title,
+        table,
+        row -> row.history().skipped().contains(check) ? SKIPPED : cell.apply(row.history()));
+  }
+
+  private static String yesNo(boolean passed) {
+    return passed ? "yes" : "NO";
+  }
+
+  private static String renderSweep(Results results) {
     List<Line> lines = new ArrayList<>();
     lines.add(
         new Line(
-            ReportNumberFormatter.sweptName(root),
-            RunAggregator.names(RunAggregator.rowsAt(root, root.at("/sweep/points/0").asText()))));
-    for (JsonNode point : root.at("/sweep/points")) {
-      List<JsonNode> rows = RunAggregator.rowsAt(root, point.asText());
-      Stream.concat(ratios(rows).stream(), Stream.of(tolerance(root, rows)))
-          .forEach(line -> lines.add(new Line(point.asText() + ": " + line.title, line.cells)));
+            results.sweptName(), ResultRow.names(results.rowsAt(results.points().getFirst()))));
+    for (String point : results.points()) {
+      List<ResultRow> rows = results.rowsAt(point);
+      Stream.concat(ratios(rows).stream(), Stream.of(tolerance(results, rows)))
+          .forEach(line -> lines.add(new Line(point + ": " + line.title, line.cells)));
     }
-    for (Metric metric : Metric.ofSweep(root)) {
-      for (JsonNode point : root.at("/sweep/points")) {
+    for (Metric metric : Metric.ofSweep(results)) {
+      for (String point : results.points()) {
         lines.add(
             line(
-                point.asText() + ": " + metric.title(),
-                RunAggregator.rowsAt(root, point.asText()),
-                row ->
-                    formatCell(row, metric)
-                        + (row.at("/history/good").booleanValue() ? "" : " FAILED")));
+                point + ": " + metric.title(),
+                results.rowsAt(point),
+                row -> formatCell(row, metric) + (row.history().passed() ? "" : " FAILED")));
       }
     }
     return formatTable(lines);
   }
 
-  /** Returns true if any row has the given metric. */
-  static boolean anyHas(Iterable<JsonNode> table, String key) {
-    for (JsonNode row : table) {
-      if (row.get("figures").has(key)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
-  static String formatCell(JsonNode row, Metric metric) {
-    JsonNode of = row.get("figures").get(metric.key());
+  static String formatCell(ResultRow row, Metric metric) {
+    ResultRow.Statistics of = row.figures().get(metric.key());
     return of == null ? "-" : metric.estimate(of).format(metric.unit());
   }
 
-  private static String formatCount(JsonNode row, String field) {
-    return isSkipped(row, field)
-        ? SKIPPED
-        : ReportNumberFormatter.formatNumber(row.get("history").get(field).longValue());
-  }
-
-  private static String formatYesNo(JsonNode row, String field) {
-    if (isSkipped(row, field)) {
-      return SKIPPED;
-    }
-    return row.get("history").get(field).booleanValue() ? "yes" : "NO";
-  }
-
-  private static Line line(
-      String title, Iterable<JsonNode> table, Function<JsonNode, String> cell) {
-    List<String> cells = new ArrayList<>();
-    table.forEach(row -> cells.add(cell.apply(row)));
-    return new Line(title, cells);
+  private static Line line(String title, List<ResultRow> table, Function<ResultRow, String> cell) {
+    return new Line(title, table.stream().map(cell).toList());
   }
 
   /** Aligns the columns and underlines the header. */
@@ -185,9 +169,5 @@ final class ComparisonTable {
     List<String> table = TextTable.align(rows);
     table.add(1, "-".repeat(table.getFirst().length()));
     return String.join("\n", table) + "\n";
-  }
-
-  private static boolean isSkipped(JsonNode row, String field) {
-    return row.at("/history/skipped").valueStream().anyMatch(name -> name.asText().equals(field));
   }
 }

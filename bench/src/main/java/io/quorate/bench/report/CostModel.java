@@ -9,6 +9,7 @@ import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.PriceList.HostingPrices;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.s3.S3Config;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -259,6 +260,6 @@ record CostModel(
   }
 
   private static String formatNumber(double value) {
-    return Metric.round(value).toPlainString();
+    return BigDecimal.valueOf(Metric.round(value)).stripTrailingZeros().toPlainString();
   }
 }

@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,57 +17,54 @@ final class FailureTolerance {
 
   private FailureTolerance() {}
 
-  static String describe(JsonNode root, JsonNode row) {
-    if (usesBucket(row)) {
-      return switch (ReportNotes.embeddedLatency(root)) {
+  static String describe(Results results, ResultRow row) {
+    if (row.usesBucket()) {
+      return switch (ReportNotes.embeddedLatency(results)) {
         case "standard" -> "all machines + 1 zone";
         case "express" -> "all machines, but no zone";
         default -> "all machines";
       };
     }
-    int replicas = replicas(root, row);
-    return replicas < 3 || RunAggregator.isReference(row)
+    int replicas = replicas(results, row);
+    return replicas < 3 || row.isReference()
         ? "nothing"
-        : (replicas - 1) / 2 + " of " + replicas + " " + failureDomain(root) + "s";
+        : (replicas - 1) / 2 + " of " + replicas + " " + failureDomain(results) + "s";
   }
 
   /** Returns true for a bucket that does not pay for a distance that other contenders pay for. */
-  static boolean isWeaker(JsonNode root, JsonNode row) {
-    String domain = failureDomain(root);
-    return usesBucket(row)
-        && replicas(root, row) >= 3
-        && !root.get("table").valueStream().allMatch(FailureTolerance::usesBucket)
-        && (domain.equals("region") || (domain.equals("zone") && isSingleZone(root)));
+  static boolean isWeaker(Results results, ResultRow row) {
+    String domain = failureDomain(results);
+    return row.usesBucket()
+        && replicas(results, row) >= 3
+        && !results.table().stream().allMatch(ResultRow::usesBucket)
+        && (domain.equals("region") || (domain.equals("zone") && isSingleZone(results)));
   }
 
-  private static boolean isSingleZone(JsonNode root) {
-    return ReportNotes.embeddedLatency(root).equals("express");
+  private static boolean isSingleZone(Results results) {
+    return ReportNotes.embeddedLatency(results).equals("express");
   }
 
   /** Returns the sentence that must accompany any ranking of rows with unequal durability. */
-  static Optional<String> caveat(JsonNode root, List<JsonNode> rows) {
-    List<JsonNode> buckets = rows.stream().filter(FailureTolerance::usesBucket).toList();
+  static Optional<String> caveat(Results results, List<ResultRow> rows) {
+    List<ResultRow> buckets = rows.stream().filter(ResultRow::usesBucket).toList();
     if (buckets.isEmpty() || buckets.size() == rows.size()) {
       return Optional.empty();
     }
-    String names = ReportNumberFormatter.joinWithAnd(RunAggregator.names(buckets));
+    String names = ReportNumberFormatter.joinWithAnd(ResultRow.names(buckets));
     return Optional.of(
-        isWeaker(root, buckets.getFirst())
+        isWeaker(results, buckets.getFirst())
             ? "The ranking omits %s, whose bucket does not survive the loss of its %s."
-                .formatted(names, isSingleZone(root) ? "zone" : "region")
+                .formatted(names, isSingleZone(results) ? "zone" : "region")
             : "The durability of %s differs from the rest; see \"%s\".".formatted(names, TITLE));
   }
 
-  static String failureDomain(JsonNode root) {
-    double millis = root.at("/options/rttMillis").asDouble();
+  static String failureDomain(Results results) {
+    double millis = results.options().rttMillis();
     return millis >= REGION_MILLIS_MIN ? "region" : millis > 0 ? "zone" : "machine";
   }
 
-  static boolean usesBucket(JsonNode row) {
-    return row.get("figures").has("requestsPerThousand");
-  }
-
-  private static int replicas(JsonNode root, JsonNode row) {
-    return root.at("/options/replicas").asInt(row.get("point").asInt());
+  private static int replicas(Results results, ResultRow row) {
+    Integer replicas = results.options().replicas();
+    return replicas == null ? Integer.parseInt(row.point()) : replicas;
   }
 }

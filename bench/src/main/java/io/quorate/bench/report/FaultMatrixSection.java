@@ -2,9 +2,9 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.bench.Launcher;
 import io.quorate.bench.faults.FaultMatrix;
 import java.math.BigDecimal;
@@ -13,11 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Renders the fault matrix for a terminal, the HTML report and the manual. */
-public final class FaultMatrixSection {
-  /** The field of {@code results.json}. */
-  static final String FIELD = "faultMatrix";
-
+/**
+ * The fault matrix as it is stored in {@code results.json}. Renders it for a terminal, the HTML
+ * report and the manual.
+ */
+public record FaultMatrixSection(
+    int seeds, List<String> backends, List<Row> rows, List<Counts> counts) {
   static final String CAVEAT =
       "A measured election takes longer, because the simulation has one caller and almost no CPU"
           + " cost.";
@@ -31,45 +32,51 @@ public final class FaultMatrixSection {
   private static final String COUNTS_TITLE =
       "Simulated work per command, without batching, on three replicas";
 
-  private final JsonNode matrix;
+  /** The results for one fault, in the order of the backends. */
+  public record Row(String fault, String description, String explanation, List<Cell> cells) {
+    static Row of(FaultMatrix.Row row) {
+      return new Row(
+          row.fault().optionValue(),
+          row.fault().description(),
+          row.fault().explanation(),
+          row.cells().stream().map(Cell::of).toList());
+    }
+  }
 
-  FaultMatrixSection(JsonNode matrix) {
-    this.matrix = matrix;
+  /** The pauses of one backend, and the command that replays the worst. */
+  public record Cell(long medianMillis, long worstMillis, String replay) {
+    static Cell of(FaultMatrix.Cell cell) {
+      return new Cell(
+          Math.round(cell.medianNanos() / 1e6), Math.round(cell.worstNanos() / 1e6), cell.replay());
+    }
+
+    String format() {
+      return formatNumber(medianMillis) + " (" + formatNumber(worstMillis) + ")";
+    }
+  }
+
+  /** The rounded work per command of one backend. */
+  public record Counts(
+      double messages, long bytes, double fsyncs, @JsonProperty("PUTs") double puts) {
+    static Counts of(FaultMatrix.Counts counts) {
+      return new Counts(
+          tenths(counts.messages()),
+          Math.round(counts.bytes()),
+          tenths(counts.fsyncs()),
+          tenths(counts.puts()));
+    }
   }
 
   public static FaultMatrixSection of(FaultMatrix matrix) {
-    return new FaultMatrixSection(toJson(matrix));
+    return new FaultMatrixSection(
+        matrix.seeds(),
+        matrix.backends(),
+        matrix.rows().stream().map(Row::of).toList(),
+        matrix.counts().stream().map(Counts::of).toList());
   }
 
-  static JsonNode toJson(FaultMatrix matrix) {
-    ObjectNode node = JsonNodeFactory.instance.objectNode().put("seeds", matrix.seeds());
-    matrix.backends().forEach(node.putArray("backends")::add);
-    for (FaultMatrix.Row row : matrix.rows()) {
-      ObjectNode line = node.withArrayProperty("rows").addObject();
-      line.put("fault", row.fault().optionValue());
-      line.put("description", row.fault().description());
-      line.put("explanation", row.fault().explanation());
-      for (FaultMatrix.Cell cell : row.cells()) {
-        line.withArrayProperty("cells")
-            .addObject()
-            .put("medianMillis", Math.round(cell.medianNanos() / 1e6))
-            .put("worstMillis", Math.round(cell.worstNanos() / 1e6))
-            .put("replay", cell.replay());
-      }
-    }
-    for (FaultMatrix.Counts counts : matrix.counts()) {
-      node.withArrayProperty("counts")
-          .addObject()
-          .put("messages", tenths(counts.messages()))
-          .put("bytes", Math.round(counts.bytes()))
-          .put("fsyncs", tenths(counts.fsyncs()))
-          .put("PUTs", tenths(counts.puts()));
-    }
-    return node;
-  }
-
-  private static BigDecimal tenths(double value) {
-    return BigDecimal.valueOf(value).setScale(1, RoundingMode.HALF_UP).stripTrailingZeros();
+  private static double tenths(double value) {
+    return BigDecimal.valueOf(value).setScale(1, RoundingMode.HALF_UP).doubleValue();
   }
 
   /** Returns the terminal output. If {@code verbose}, it has the replay command of each cell. */
@@ -79,14 +86,13 @@ public final class FaultMatrixSection {
     if (!List.of("", "raft", "vsr", "paxos", "s3").containsAll(header(""))) {
       notes.append("These notes describe only the built-in backends.\n");
     }
-    for (JsonNode row : matrix.get("rows")) {
-      String name = row.get("fault").asText();
-      times.add(line(name, row.get("cells"), FaultMatrixSection::formatCell));
-      notes.append(name).append(": ").append(verbose ? row.get("description").asText() + " " : "");
-      notes.append(row.get("explanation").asText()).append('\n');
+    for (Row row : rows) {
+      String name = row.fault();
+      times.add(line(name, row.cells(), Cell::format));
+      notes.append(name).append(": ").append(verbose ? row.description() + " " : "");
+      notes.append(row.explanation()).append('\n');
       if (verbose) {
-        row.get("cells")
-            .forEach(cell -> notes.append("  ").append(cell.get("replay").asText()).append('\n'));
+        row.cells().forEach(cell -> notes.append("  ").append(cell.replay()).append('\n'));
       }
     }
     if (!verbose) {
@@ -94,20 +100,20 @@ public final class FaultMatrixSection {
           .append("To replay a cell: " + Launcher.command())
           .append(" faults --backends NAME --fault NAME --verbose\n");
     }
-    return String.join("\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(counts()));
+    return String.join(
+        "\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(countsTable()));
   }
 
   /** Returns a table of the faults that cause a noticeable pause. */
   List<ComparisonTable.Line> longPauses(boolean described) {
     List<ComparisonTable.Line> lines =
-        new ArrayList<>(List.of(new ComparisonTable.Line("", backends())));
-    for (JsonNode row : matrix.get("rows")) {
-      if (backends().stream().anyMatch(name -> median(row, name) >= PAUSE_MILLIS_MIN)) {
+        new ArrayList<>(List.of(new ComparisonTable.Line("", backends)));
+    for (Row row : rows) {
+      if (backends.stream().anyMatch(name -> median(row, name) >= PAUSE_MILLIS_MIN)) {
         lines.add(
             new ComparisonTable.Line(
-                row.get("fault").asText()
-                    + (described ? ": " + row.get("description").asText() : ""),
-                row.get("cells").valueStream().map(FaultMatrixSection::formatCell).toList()));
+                row.fault() + (described ? ": " + row.description() : ""),
+                row.cells().stream().map(Cell::format).toList()));
       }
     }
     return lines;
@@ -117,10 +123,10 @@ public final class FaultMatrixSection {
    * Names the faults in which one contender is clearly worse, and those that have no such fault.
    */
   List<String> recommend(List<String> contenders) {
-    List<String> names = backends().stream().filter(contenders::contains).toList();
+    List<String> names = backends.stream().filter(contenders::contains).toList();
     List<String> robust = new ArrayList<>(names);
     List<String> sentences = new ArrayList<>();
-    for (JsonNode row : matrix.get("rows")) {
+    for (Row row : rows) {
       long best = names.stream().mapToLong(name -> median(row, name)).min().orElse(0);
       List<String> worse =
           names.stream()
@@ -131,7 +137,7 @@ public final class FaultMatrixSection {
         sentences.add(
             "In the simulated %s, %s (best: %s)."
                 .formatted(
-                    row.get("fault").asText(),
+                    row.fault(),
                     ReportNumberFormatter.joinWithAnd(
                         worse.stream()
                             .map(name -> name + " pauses for " + seconds(median(row, name)))
@@ -153,25 +159,25 @@ public final class FaultMatrixSection {
     return MeanEstimate.of(millis / 1e3).format("s");
   }
 
-  private List<String> backends() {
-    return matrix.get("backends").valueStream().map(JsonNode::asText).toList();
-  }
-
-  private long median(JsonNode row, String backend) {
-    return row.get("cells").get(backends().indexOf(backend)).get("medianMillis").asLong();
+  private long median(Row row, String backend) {
+    return row.cells().get(backends.indexOf(backend)).medianMillis();
   }
 
   /** Returns the tables of {@code docs/learning/protocol-differences.md}. */
   public String markdown() {
     List<List<String>> times = new ArrayList<>(List.of(header("fault")));
     times.getFirst().add("why");
-    for (JsonNode row : matrix.get("rows")) {
-      String name = "`" + row.get("fault").asText() + "`: " + row.get("description").asText();
-      times.add(line(name, row.get("cells"), FaultMatrixSection::formatCell));
-      times.getLast().add(row.get("explanation").asText());
+    for (Row row : rows) {
+      String name = "`" + row.fault() + "`: " + row.description();
+      times.add(line(name, row.cells(), Cell::format));
+      times.getLast().add(row.explanation());
     }
     return String.join(
-        "\n", title() + ":\n", markdownTable(times), COUNTS_TITLE + ":\n", markdownTable(counts()));
+        "\n",
+        title() + ":\n",
+        markdownTable(times),
+        COUNTS_TITLE + ":\n",
+        markdownTable(countsTable()));
   }
 
   String html() {
@@ -188,57 +194,49 @@ public final class FaultMatrixSection {
     html.open("div", "class", "scroll", "tabindex", "0").open("table").open("thead").open("tr");
     header("").forEach(name -> html.textElement("th", name, "scope", "col"));
     html.close().close().open("tbody");
-    for (JsonNode row : matrix.get("rows")) {
-      html.open("tr").open("th", "scope", "row").textElement("b", row.get("fault").asText());
-      html.text(": " + row.get("description").asText());
-      html.textElement("span", row.get("explanation").asText(), "class", "range").close();
-      for (JsonNode cell : row.get("cells")) {
-        long millis = cell.get("medianMillis").asLong();
+    for (Row row : rows) {
+      html.open("tr").open("th", "scope", "row").textElement("b", row.fault());
+      html.text(": " + row.description());
+      html.textElement("span", row.explanation(), "class", "range").close();
+      for (Cell cell : row.cells()) {
+        long millis = cell.medianMillis();
         html.open(
             "td",
             "class",
             millis >= 5000 ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value");
-        html.open("details").textElement("summary", formatCell(cell));
-        html.textElement("code", cell.get("replay").asText()).close().close();
+        html.open("details").textElement("summary", cell.format());
+        html.textElement("code", cell.replay()).close().close();
       }
       html.closeLine();
     }
     html.close().close().closeLine();
-    return html.textElement("h3", COUNTS_TITLE).table(counts()).closeLine().toString();
+    return html.textElement("h3", COUNTS_TITLE).table(countsTable()).closeLine().toString();
   }
 
   String title() {
-    int seeds = matrix.get("seeds").asInt();
+
     return "Simulated time without a commit, in ms: median (worst) of "
         + seeds
         + (seeds == 1 ? " seed" : " seeds");
   }
 
-  private List<List<String>> counts() {
-    List<List<String>> rows = new ArrayList<>(List.of(header("")));
-    for (String key : List.of("messages", "bytes", "fsyncs", "PUTs")) {
-      rows.add(line(key, matrix.get("counts"), counts -> number(counts, key)));
-    }
-    return rows;
+  private List<List<String>> countsTable() {
+    return List.of(
+        header(""),
+        line("messages", counts, each -> formatNumber(each.messages())),
+        line("bytes", counts, each -> formatNumber(each.bytes())),
+        line("fsyncs", counts, each -> formatNumber(each.fsyncs())),
+        line("PUTs", counts, each -> formatNumber(each.puts())));
   }
 
   private List<String> header(String first) {
-    return line(first, matrix.get("backends"), JsonNode::asText);
+    return line(first, backends, Function.identity());
   }
 
-  private static List<String> line(
-      String title, JsonNode cells, Function<JsonNode, String> format) {
+  private static <T> List<String> line(String title, List<T> cells, Function<T, String> format) {
     List<String> line = new ArrayList<>(List.of(title));
     cells.forEach(cell -> line.add(format.apply(cell)));
     return line;
-  }
-
-  private static String formatCell(JsonNode cell) {
-    return number(cell, "medianMillis") + " (" + number(cell, "worstMillis") + ")";
-  }
-
-  private static String number(JsonNode node, String key) {
-    return ReportNumberFormatter.withUnit(node.get(key), "");
   }
 
   private static String textTable(List<List<String>> rows) {

@@ -2,7 +2,8 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.report.ResultsJson.OmitEmpty;
+import io.quorate.bench.report.ResultsJson.OmitNull;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URL;
@@ -10,14 +11,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the hardware and software that a comparison ran on. */
-final class HostInfo {
+/** The hardware and software that a comparison ran on. */
+record HostInfo(
+    int cores,
+    @OmitNull @Nullable String cpu,
+    @OmitEmpty long memoryBytes,
+    long heapBytesMax,
+    String os,
+    String architecture,
+    String java) {
   private static final Path CPUS = Path.of("/proc/cpuinfo");
   private static final Pattern MODEL = Pattern.compile("(?m)^model name\\s*:\\s*(.+)$");
   private static final Pattern JAR = Pattern.compile(".*?-(\\d[^/]*)\\.jar$");
@@ -36,23 +45,24 @@ final class HostInfo {
               "Quorate", "io.quorate.node.QuorateNode",
               "RocksDB", "org.rocksdb.RocksDB"));
 
-  private HostInfo() {}
+  static HostInfo current() {
+    return new HostInfo(
+        Runtime.getRuntime().availableProcessors(),
+        cpuModel(),
+        ManagementFactory.getOperatingSystemMXBean()
+                instanceof com.sun.management.OperatingSystemMXBean system
+            ? system.getTotalMemorySize()
+            : 0,
+        Runtime.getRuntime().maxMemory(),
+        System.getProperty("os.name") + " " + System.getProperty("os.version"),
+        System.getProperty("os.arch"),
+        System.getProperty("java.vm.name") + " " + System.getProperty("java.version"));
+  }
 
-  static void describe(ObjectNode machine) {
-    machine.put("cores", Runtime.getRuntime().availableProcessors());
-    String cpu = cpuModel();
-    if (cpu != null) {
-      machine.put("cpu", cpu);
-    }
-    if (ManagementFactory.getOperatingSystemMXBean()
-        instanceof com.sun.management.OperatingSystemMXBean system) {
-      machine.put("memoryBytes", system.getTotalMemorySize());
-    }
-    machine.put("heapBytesMax", Runtime.getRuntime().maxMemory());
-    machine.put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"));
-    machine.put("architecture", System.getProperty("os.arch"));
-    machine.put(
-        "java", System.getProperty("java.vm.name") + " " + System.getProperty("java.version"));
+  boolean hasSameHardware(HostInfo other) {
+    return cores == other.cores
+        && Objects.equals(cpu, other.cpu)
+        && memoryBytes == other.memoryBytes;
   }
 
   private static @Nullable String cpuModel() {
@@ -64,14 +74,16 @@ final class HostInfo {
     }
   }
 
-  /** Adds the versions of the available libraries, taken from their jar names. */
-  static void addVersions(ObjectNode versions) {
+  /** Returns the versions of the available libraries, taken from their jar names. */
+  static Map<String, String> versions() {
+    Map<String, String> versions = new TreeMap<>();
     LIBRARIES.forEach((name, type) -> {
       String version = version(type);
       if (version != null) {
         versions.put(name, version);
       }
     });
+    return versions;
   }
 
   private static @Nullable String version(String type) {

@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -25,35 +24,28 @@ final class HtmlReport {
   private static final String CHARTS = "/META-INF/resources/webjars/chart.js/";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
 
-  private final JsonNode root;
-  private final JsonNode table;
+  private final Results results;
   private final List<String> contenders;
 
-  private HtmlReport(JsonNode root) {
-    this.root = root;
-    this.table = root.get("table");
-    this.contenders = new ArrayList<>();
-    for (JsonNode row : table) {
-      if (!contenders.contains(name(row))) {
-        contenders.add(name(row));
-      }
-    }
+  private HtmlReport(Results results) {
+    this.results = results;
+    this.contenders = ResultRow.names(results.table()).stream().distinct().toList();
   }
 
   /**
    * Renders the page.
    *
-   * @param root the content of {@code results.json}
+   * @param results the content of {@code results.json}
    * @param baselineChanges the changes since a baseline, or null if there is none
    */
-  static String render(JsonNode root, @Nullable BaselineComparison baselineChanges) {
+  static String render(Results results, @Nullable BaselineComparison baselineChanges) {
     try {
-      HtmlReport page = new HtmlReport(root);
+      HtmlReport page = new HtmlReport(results);
       Map<String, String> parts = new LinkedHashMap<>();
       page.addTextSections(parts, baselineChanges);
       parts.put("style", readResource("page.css"));
       // Escape "<" in JSON strings, so that it cannot close the script element.
-      parts.put("results", ResultsJson.write(root).replace("<", "\\u003c"));
+      parts.put("results", ResultsJson.write(results).replace("<", "\\u003c"));
       parts.put("library", loadChartLibrary());
       parts.put("script", readResource("page.js"));
       return PLACEHOLDER
@@ -78,67 +70,56 @@ final class HtmlReport {
     parts.put(
         "against", baselineChanges == null ? "" : BaselineSectionRenderer.render(baselineChanges));
     parts.put("plots", renderPlots());
-    parts.put("overload", OverloadSection.html(root));
-    JsonNode matrix = root.get(FaultMatrixSection.FIELD);
-    parts.put("faults", matrix == null ? "" : new FaultMatrixSection(matrix).html());
+    parts.put("overload", OverloadSection.html(results));
+    FaultMatrixSection matrix = results.faultMatrix();
+    parts.put("faults", matrix == null ? "" : matrix.html());
     HtmlBuilder tables = new HtmlBuilder();
-    new MetricTables(root, tables).renderAll();
+    new MetricTables(results, tables).renderAll();
     parts.put("tables", tables.toString());
     parts.put("costs", renderCosts());
-    parts.put("setting", SetupSectionRenderer.render(root));
+    parts.put("setting", SetupSectionRenderer.render(results));
     parts.put("footer", renderFooter());
   }
 
   /** Summarizes the benchmark setup for the report's introduction. */
   private String renderIntroduction() {
-    JsonNode options = root.get("options");
+    ResultOptions options = results.options();
     List<String> parts = new ArrayList<>();
-    if (options.has("replicas")) {
-      parts.add(options.get("replicas") + " replicas");
+    if (options.replicas() != null) {
+      parts.add(options.replicas() + " replicas");
     }
-    if (options.has("clients")) {
-      parts.add(options.get("clients") + " callers");
+    if (options.clients() != null) {
+      parts.add(options.clients() + " callers");
     }
-    if (options.get("ratePerSecond").intValue() > 0) {
-      parts.add(
-          ReportNumberFormatter.formatNumber(options.get("ratePerSecond").longValue())
-              + " calls per second");
+    if (options.ratePerSecond() > 0) {
+      parts.add(ReportNumberFormatter.formatNumber(options.ratePerSecond()) + " calls per second");
     }
-    if (options.has("payloadBytes")) {
-      parts.add(
-          ReportNumberFormatter.formatNumber(options.get("payloadBytes").longValue())
-              + "-byte commands");
+    if (options.payloadBytes() != null) {
+      parts.add(ReportNumberFormatter.formatNumber(options.payloadBytes()) + "-byte commands");
     }
-    if (options.get("readPercent").intValue() > 0) {
-      parts.add(options.get("readPercent") + "% reads");
+    if (options.readPercent() > 0) {
+      parts.add(options.readPercent() + "% reads");
     }
 
-    parts.add("fault: " + options.get("fault").textValue());
-    JsonNode sweep = root.get("sweep");
-    String swept = "";
-    if (sweep != null) {
-      List<String> points = new ArrayList<>();
-      sweep.get("points").forEach(point -> points.add(point.textValue()));
-      swept =
-          " Sweep: "
-              + ReportNumberFormatter.sweptName(root)
-              + " "
-              + ReportNumberFormatter.joinWithAnd(points)
-              + ".";
-    }
-    int repeat = options.get("repeat").intValue();
+    parts.add("fault: " + options.fault());
+    String swept =
+        results.isSweep()
+            ? " Sweep: %s %s."
+                .formatted(results.sweptName(), ReportNumberFormatter.joinWithAnd(results.points()))
+            : "";
+    int repeat = options.repeat();
     return "%s.%s %s of %s s, %s."
         .formatted(
             String.join(", ", parts),
             swept,
             repeat == 1 ? "One round" : repeat + " rounds",
-            options.get("durationSeconds"),
-            root.get("made").textValue().replace("T", " ").replace("Z", " UTC"));
+            ReportNumberFormatter.formatNumber(options.durationSeconds()),
+            results.made().replace("T", " ").replace("Z", " UTC"));
   }
 
   private String renderNavigation(@Nullable BaselineComparison baselineChanges) {
     HtmlBuilder html = new HtmlBuilder();
-    if (root.has(FaultMatrixSection.FIELD)) {
+    if (results.faultMatrix() != null) {
       html.textElement("a", "Faults", "href", "#faults");
     }
     html.textElement("a", "Findings", "href", "#findings");
@@ -155,9 +136,9 @@ final class HtmlReport {
   /** Renders a red banner for failures, or nothing if all checks passed. */
   private String renderBanner(@Nullable BaselineComparison baselineChanges) {
     List<String> wrong = new ArrayList<>();
-    for (JsonNode finding : root.get("findings")) {
-      if (finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.id)) {
-        wrong.add(finding.get("text").textValue());
+    for (WinnerSelector.Finding finding : results.findings()) {
+      if (finding.need().equals(WinnerSelector.Goal.CORRECTNESS.id)) {
+        wrong.add(finding.text());
       }
     }
     if (baselineChanges != null) {
@@ -176,39 +157,38 @@ final class HtmlReport {
   private String renderFindings() {
     HtmlBuilder html = new HtmlBuilder();
     html.open("ul", "class", "needs");
-    for (JsonNode finding : root.get("findings")) {
-      List<String> best = new ArrayList<>();
-      finding.get("contenders").forEach(each -> best.add(each.textValue()));
-      boolean wrong = finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.id);
+    for (WinnerSelector.Finding finding : results.findings()) {
+      List<String> best = finding.contenders();
+      boolean wrong = finding.need().equals(WinnerSelector.Goal.CORRECTNESS.id);
       html.open("li", "class", wrong ? "wrong" : "need");
-      html.textElement("h3", finding.get("title").textValue());
+      html.textElement("h3", finding.title());
       html.open("p", "class", "answer");
-      boolean more = best.size() > 1 && finding.get("tie").booleanValue();
+      boolean more = best.size() > 1 && finding.tie();
       html.text(
               more
                   ? ReportNumberFormatter.joinWithOr(best)
                   : ReportNumberFormatter.joinWithAnd(best))
           .close();
-      html.textElement("p", finding.get("text").textValue());
-      if (finding.has("caution")) {
-        html.textElement("p", finding.get("caution").textValue(), "class", "caution");
+      html.textElement("p", finding.text());
+      if (!finding.caution().isEmpty()) {
+        html.textElement("p", finding.caution(), "class", "caution");
       }
       html.closeLine();
     }
     html.closeLine().textElement("h2", "Notes").open("ul", "class", "notes");
-    root.get("notes").forEach(note -> html.textElement("li", note.textValue()));
+    results.notes().forEach(note -> html.textElement("li", note));
     return html.close().toString();
   }
 
   private String renderPlots() {
     HtmlBuilder html = new HtmlBuilder();
-    boolean swept = root.has("sweep");
+    boolean swept = results.isSweep();
     if (swept) {
       appendSweepSelector(html);
     }
-    String medianRun = root.at("/options/repeat").intValue() > 1 ? " Shows the median round." : "";
+    String medianRun = results.options().repeat() > 1 ? " Shows the median round." : "";
     html.open("div", "class", "plots");
-    new MetricTables(root, html).renderSummary();
+    new MetricTables(results, html).renderSummary();
     appendPlot(
         html,
         "timeline",
@@ -233,7 +213,7 @@ final class HtmlReport {
           "Cost in dollars per million commands, assuming that the measured throughput is"
               + " sustained.");
     }
-    if (!root.at("/costs/perMonth").isEmpty()) {
+    if (!results.costs().perMonth().isEmpty()) {
       appendPlot(
           html,
           "months",
@@ -252,23 +232,22 @@ final class HtmlReport {
   }
 
   private String describeFault() {
-    String fault = root.at("/options/fault").textValue();
+    String fault = results.options().fault();
     return fault.equals("none") ? "" : " Dashed lines mark the fault (%s).".formatted(fault);
   }
 
   /** Renders the control that selects which value of the swept parameter is plotted. */
   private void appendSweepSelector(HtmlBuilder html) {
-    JsonNode sweep = root.get("sweep");
-    String peakPoint = WinnerSelector.peakPoint(table);
+
+    String peakPoint = WinnerSelector.peakPoint(results.table());
     html.open("p", "class", "choice").open("label", "for", "point");
-    html.text("Throughput and percentiles at " + ReportNumberFormatter.sweptName(root) + " ")
-        .close();
+    html.text("Throughput and percentiles at " + results.sweptName() + " ").close();
     html.open("select", "id", "point");
-    for (JsonNode point : sweep.get("points")) {
-      if (point.textValue().equals(peakPoint)) {
-        html.textElement("option", point.textValue(), "selected", "selected");
+    for (String point : results.points()) {
+      if (point.equals(peakPoint)) {
+        html.textElement("option", point, "selected", "selected");
       } else {
-        html.textElement("option", point.textValue());
+        html.textElement("option", point);
       }
     }
     html.close().closeLine();
@@ -286,14 +265,14 @@ final class HtmlReport {
 
   private String renderCosts() {
     HtmlBuilder html = new HtmlBuilder();
-    JsonNode costs = root.get("costs");
-    if (!costs.get("crossovers").isEmpty()) {
+    CostCurves costs = results.costs();
+    if (!costs.crossovers().isEmpty()) {
       html.open("ul");
-      costs.get("crossovers").forEach(each -> html.textElement("li", each.get("text").textValue()));
+      costs.crossovers().forEach(each -> html.textElement("li", each.text()));
       html.closeLine();
     }
     html.textElement("h3", "Assumptions").open("ul");
-    costs.get("assumptions").forEach(each -> html.textElement("li", each.textValue()));
+    costs.assumptions().forEach(each -> html.textElement("li", each));
     return html.close().toString();
   }
 
@@ -330,9 +309,5 @@ final class HtmlReport {
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
-  }
-
-  private static String name(JsonNode row) {
-    return row.get("contender").textValue();
   }
 }

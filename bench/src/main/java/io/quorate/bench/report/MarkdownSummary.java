@@ -2,10 +2,10 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.Launcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -13,55 +13,52 @@ import java.util.stream.Stream;
 final class MarkdownSummary {
   private MarkdownSummary() {}
 
-  static String render(JsonNode root, String otherTables, List<String> problems) {
+  static String render(Results results, String otherTables, List<String> problems) {
     List<String> blocks = new ArrayList<>(List.of("# Quorate comparison\n"));
-    if (root.has("arguments")) {
+    if (!results.arguments().isEmpty()) {
       String arguments =
-          root.get("arguments")
-              .valueStream()
-              .map(each -> quote(each.asText()))
-              .collect(Collectors.joining(" "));
+          results.arguments().stream().map(MarkdownSummary::quote).collect(Collectors.joining(" "));
       // Unlike a fenced block, an indented one cannot be ended by its content.
       blocks.add((Launcher.command() + " " + arguments).indent(4));
     }
     addList(blocks, "Failures", problems);
-    for (String point : root.get("table").findValuesAsText("point").stream().distinct().toList()) {
-      blocks.add("## Results" + escape(ReportNumberFormatter.atPoint(root, point)) + "\n");
-      blocks.add(table(ComparisonTable.mainMetrics(root, point)));
+    for (String point : results.points()) {
+      blocks.add("## Results" + escape(results.atPoint(point)) + "\n");
+      blocks.add(table(ComparisonTable.mainMetrics(results, point)));
     }
-    blocks.add(ComparisonTable.describeError(root) + "\n");
+    blocks.add(ComparisonTable.describeError(results) + "\n");
     if (!otherTables.isEmpty()) {
       blocks.add(otherTables.strip().indent(4));
     }
-    List<String> warnings = new ArrayList<>(ReportNotes.warnings(root));
-    warnings.addAll(RunWarnings.formatAll(root));
+    List<String> warnings = new ArrayList<>(ReportNotes.warnings(results));
+    warnings.addAll(RunWarnings.formatAll(results));
     addList(blocks, "Warnings", warnings);
-    addList(blocks, "Recommendation", RecommendationGenerator.generate(root));
-    if (root.has(FaultMatrixSection.FIELD)) {
-      var matrix = new FaultMatrixSection(root.get(FaultMatrixSection.FIELD));
+    addList(blocks, "Recommendation", RecommendationGenerator.generate(results));
+    FaultMatrixSection matrix = results.faultMatrix();
+    if (matrix != null) {
       blocks.add("## Faults\n");
       blocks.add(matrix.title() + ". " + FaultMatrixSection.CAVEAT + "\n");
       blocks.add(table(matrix.longPauses(true)));
     }
-    List<String> notes = new ArrayList<>(List.of(describeMachine(root)));
-    notes.addAll(ReportNotes.all(root));
-    root.at("/costs/assumptions").forEach(assumption -> notes.add(assumption.asText()));
+    List<String> notes = new ArrayList<>(List.of(describeMachine(results)));
+    notes.addAll(ReportNotes.all(results));
+    notes.addAll(results.costs().assumptions());
     notes.removeAll(warnings);
     addList(blocks, "Setup and caveats", notes);
     return String.join("\n", blocks);
   }
 
-  private static String describeMachine(JsonNode root) {
-    JsonNode machine = root.path("machine");
+  private static String describeMachine(Results results) {
+    HostInfo machine = results.machine();
     return "Machine: %s cores of %s, %s GiB, %s, %s. Quorate %s, measured at %s."
         .formatted(
-            machine.path("cores").asText(),
-            machine.path("cpu").asText("an unknown CPU"),
-            Math.round(machine.path("memoryBytes").asDouble() / (1 << 30)),
-            machine.path("os").asText(),
-            machine.path("java").asText(),
-            root.at("/versions/Quorate").asText(),
-            root.path("made").asText());
+            machine.cores(),
+            Objects.toString(machine.cpu(), "an unknown CPU"),
+            Math.round((double) machine.memoryBytes() / (1 << 30)),
+            machine.os(),
+            machine.java(),
+            results.versions().getOrDefault("Quorate", ""),
+            results.made());
   }
 
   private static void addList(List<String> blocks, String heading, List<String> items) {

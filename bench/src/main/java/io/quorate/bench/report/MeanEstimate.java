@@ -2,13 +2,12 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Arrays;
 import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The mean of a metric over independent runs.
@@ -35,25 +34,22 @@ public record MeanEstimate(double mean, double error) {
     return new TDistribution(null, degrees).inverseCumulativeProbability(1 - significance / 2);
   }
 
-  static MeanEstimate read(JsonNode value) {
-    return new MeanEstimate(
-        value.get("mean").doubleValue(), value.path("error").asDouble(Double.POSITIVE_INFINITY));
+  /** Creates an estimate from the fields of {@code results.json}. */
+  static MeanEstimate stored(double mean, @Nullable Double error) {
+    return new MeanEstimate(mean, error == null ? Double.POSITIVE_INFINITY : error);
   }
 
-  void write(ObjectNode value) {
-    value.put("mean", Metric.round(mean));
-    if (Double.isFinite(error)) {
-      // Identical samples can produce a tiny nonzero margin of error due to floating-point
-      // rounding.
-      value.put("error", Metric.round(error < mean * 1e-9 ? 0 : error));
-    }
+  /** Returns the error for {@code results.json}, or null if it is unknown. */
+  @Nullable Double storedError() {
+    // Floating-point rounding can give identical samples a tiny margin of error.
+    return Double.isFinite(error) ? Metric.round(error < mean * 1e-9 ? 0 : error) : null;
   }
 
   /** Formats the mean with the digits that its error supports. */
   String formatMean(String unit) {
     BigDecimal rounded;
     if (error == 0) {
-      rounded = Metric.round(mean);
+      rounded = BigDecimal.valueOf(Metric.round(mean)).stripTrailingZeros();
     } else if (Double.isInfinite(error)) {
       rounded = ReportNumberFormatter.round(mean);
     } else {

@@ -2,13 +2,12 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.report.ResultRow.Statistics;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -411,19 +410,15 @@ record Metric(
    * Returns true if two values differ too little to report: their medians differ by at most {@link
    * #tolerance} of the larger one, or there are too few runs for a t-test and their ranges overlap.
    *
-   * @param a an object with median, min and max
-   * @param b the corresponding object of another contender or comparison
+   * @param a the statistics of one contender
+   * @param b those of another contender or comparison
    * @param runs the smaller of the two run counts
    */
-  boolean withinNoise(JsonNode a, JsonNode b, int runs) {
-    if (runs < RUNS_FOR_TEST
-        && a.get("min").decimalValue().compareTo(b.get("max").decimalValue()) <= 0
-        && b.get("min").decimalValue().compareTo(a.get("max").decimalValue()) <= 0) {
+  boolean withinNoise(Statistics a, Statistics b, int runs) {
+    if (runs < RUNS_FOR_TEST && a.min() <= b.max() && b.min() <= a.max()) {
       return true;
     }
-    double one = a.get("median").doubleValue();
-    double two = b.get("median").doubleValue();
-    return Math.abs(one - two) <= tolerance(runs) * Math.max(Math.abs(one), Math.abs(two));
+    return Math.abs(a.median() - b.median()) <= tolerance(runs) * Math.max(a.median(), b.median());
   }
 
   /** Returns the noise tolerance for a number of runs, as a fraction of the larger median. */
@@ -449,10 +444,11 @@ record Metric(
   }
 
   /** Reads this metric's entry in a table row. Counts and computed costs keep their digits. */
-  MeanEstimate estimate(JsonNode entry) {
-    MeanEstimate estimate = MeanEstimate.read(entry);
-    boolean exact = isExact() || (better == Direction.NEITHER && !entry.has("error"));
-    return exact ? new MeanEstimate(estimate.mean(), 0) : estimate;
+  MeanEstimate estimate(Statistics entry) {
+    boolean exact = isExact() || (better == Direction.NEITHER && entry.error() == null);
+    return exact
+        ? new MeanEstimate(entry.mean(), 0)
+        : MeanEstimate.stored(entry.mean(), entry.error());
   }
 
   boolean isLatency() {
@@ -463,21 +459,18 @@ record Metric(
    * Returns the metric with the given key. If a fault was injected, returns the variant that covers
    * only the time before the fault, because the fault would dominate a short run.
    */
-  static Metric steady(JsonNode root, String key) {
-    return of(root.get("table").findValue(key + "BeforeFault") == null ? key : key + "BeforeFault");
-  }
-
-  static Metric throughput(JsonNode root) {
-    return steady(root, "perSecond");
+  static Metric steady(Results results, String key) {
+    return of(results.has(key + "BeforeFault") ? key + "BeforeFault" : key);
   }
 
   /** Returns the metrics that are shown for each value of a parameter sweep. */
-  static List<Metric> ofSweep(JsonNode root) {
-    return List.of(throughput(root), steady(root, "p50Millis"), steady(root, "p99Millis"));
+  static List<Metric> ofSweep(Results results) {
+    return List.of(
+        steady(results, "perSecond"), steady(results, "p50Millis"), steady(results, "p99Millis"));
   }
 
   /** Returns the metrics of the summary table. */
-  static List<Metric> summary(JsonNode root) {
+  static List<Metric> summary(Results results) {
     return Stream.of(
             "perSecond",
             "p50Millis",
@@ -487,8 +480,8 @@ record Metric(
             "cpuSecondsPerMillion",
             "dollarsPerMonthAt1000",
             "dollarsPerIdleMonth")
-        .filter(key -> root.get("table").findValue(key) != null)
-        .map(key -> steady(root, key))
+        .filter(results::has)
+        .map(key -> steady(results, key))
         .toList();
   }
 
@@ -505,12 +498,9 @@ record Metric(
   /**
    * Rounds values of 1,000 or more to an integer, and smaller values to three significant digits.
    */
-  static BigDecimal round(double value) {
-    BigDecimal exact = new BigDecimal(value);
-    if (Math.abs(value) >= 999.5) {
-      return exact.setScale(0, RoundingMode.HALF_EVEN);
-    }
-    BigDecimal rounded = exact.round(new MathContext(DIGITS)).stripTrailingZeros();
-    return rounded.scale() < 0 ? rounded.setScale(0) : rounded;
+  static double round(double value) {
+    return Math.abs(value) >= 999.5
+        ? Math.rint(value)
+        : new BigDecimal(value, new MathContext(DIGITS)).doubleValue();
   }
 }

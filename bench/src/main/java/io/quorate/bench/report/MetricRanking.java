@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,14 +25,14 @@ final class MetricRanking {
    */
   private static final double WINNING_RATIO_MIN = 1.1;
 
-  private final JsonNode root;
+  private final Results results;
   private final Metric metric;
-  private final List<JsonNode> rows;
+  private final List<ResultRow> rows;
 
-  MetricRanking(JsonNode root, List<JsonNode> candidates, Metric metric) {
-    this.root = root;
+  MetricRanking(Results results, List<ResultRow> candidates, Metric metric) {
+    this.results = results;
     this.metric = metric;
-    Comparator<JsonNode> ascending = Comparator.comparingDouble(row -> estimate(row).mean());
+    Comparator<ResultRow> ascending = Comparator.comparingDouble(row -> row.mean(metric.key()));
     rows =
         candidates.stream()
             .filter(this::isEligible)
@@ -48,24 +47,24 @@ final class MetricRanking {
    * because that round reports zeros. A row that ran on its burst allowance is ranked only by
    * calculated metrics.
    */
-  private boolean isEligible(JsonNode row) {
+  private boolean isEligible(ResultRow row) {
     return metric.better() != Metric.Direction.NEITHER
-        && !RunAggregator.isReference(row)
-        && !FailureTolerance.isWeaker(root, row)
-        && row.get("figures").has(metric.key())
-        && row.at("/history/good").booleanValue()
+        && !row.isReference()
+        && !FailureTolerance.isWeaker(results, row)
+        && row.has(metric.key())
+        && row.history().passed()
         && (metric.isExact() || !RunWarnings.usedBurstAllowance(row))
         && !(metric.isLatency() && RunWarnings.missedRate(row))
         && !(metric.better() == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
   }
 
   /** Returns the eligible rows, best first. */
-  List<JsonNode> rows() {
+  List<ResultRow> rows() {
     return rows;
   }
 
   /** Returns the rows that are not significantly worse than any other row, best first. */
-  List<JsonNode> topRanked() {
+  List<ResultRow> topRanked() {
     return IntStream.range(0, rows.size())
         .filter(i -> rows.subList(0, i).stream().noneMatch(better -> beats(better, rows.get(i))))
         .mapToObj(rows::get)
@@ -73,21 +72,20 @@ final class MetricRanking {
   }
 
   /** Returns the best rows, or an empty list if all rows are tied. */
-  List<JsonNode> winners() {
-    List<JsonNode> leaders = topRanked();
+  List<ResultRow> winners() {
+    List<ResultRow> leaders = topRanked();
     return leaders.size() == rows.size() ? List.of() : leaders;
   }
 
-  private boolean beats(JsonNode betterRow, JsonNode worseRow) {
-    MeanEstimate better = estimate(betterRow);
-    MeanEstimate worse = estimate(worseRow);
+  private boolean beats(ResultRow betterRow, ResultRow worseRow) {
+    double better = betterRow.mean(metric.key());
+    double worse = worseRow.mean(metric.key());
     if (metric.isExact()) {
-      return better.mean() != worse.mean();
+      return better != worse;
     }
     boolean mayCatchUp =
         RunWarnings.isCold(worseRow)
-            && Math.max(better.mean(), worse.mean())
-                <= WARM_UP_GAIN_MAX * Math.min(better.mean(), worse.mean());
+            && Math.max(better, worse) <= WARM_UP_GAIN_MAX * Math.min(better, worse);
     RelativeDifference difference = test(worseRow, betterRow);
     return !mayCatchUp
         && difference.isSignificant()
@@ -96,15 +94,9 @@ final class MetricRanking {
   }
 
   /** Tests one pair, with the Bonferroni correction for the number of pairs. */
-  private RelativeDifference test(JsonNode first, JsonNode second) {
+  private RelativeDifference test(ResultRow first, ResultRow second) {
     int pairs = rows.size() * (rows.size() - 1) / 2;
     return RelativeDifference.paired(
-        RunAggregator.samples(root, first, metric),
-        RunAggregator.samples(root, second, metric),
-        FALSE_WINNER_RATE / pairs);
-  }
-
-  private MeanEstimate estimate(JsonNode row) {
-    return MeanEstimate.read(row.get("figures").get(metric.key()));
+        first.samples(results, metric), second.samples(results, metric), FALSE_WINNER_RATE / pairs);
   }
 }

@@ -2,37 +2,35 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Renders the tables of the HTML report, with a column per contender. */
 final class MetricTables {
-  private final JsonNode root;
+  private final Results results;
   private final HtmlBuilder html;
 
-  MetricTables(JsonNode root, HtmlBuilder html) {
-    this.root = root;
+  MetricTables(Results results, HtmlBuilder html) {
+    this.results = results;
     this.html = html;
   }
 
   /** Renders the main metrics, the recommendation and any warnings. */
   void renderSummary() {
-    String point = WinnerSelector.peakPoint(root.get("table"));
-    List<JsonNode> rows = RunAggregator.rowsAt(root, point);
+    String point = WinnerSelector.peakPoint(results.table());
+    List<ResultRow> rows = results.rowsAt(point);
     html.open("div", "id", "summary");
-    openTable("Summary" + ReportNumberFormatter.atPoint(root, point), rows);
+    openTable("Summary" + results.atPoint(point), rows);
     ComparisonTable.ratios(rows).ifPresent(this::appendLine);
-    for (Metric metric : Metric.summary(root)) {
+    for (Metric metric : Metric.summary(results)) {
       appendMetricRow(metric.title(), "", rows, metric);
     }
-    appendLine(ComparisonTable.tolerance(root, rows));
+    appendLine(ComparisonTable.tolerance(results, rows));
     html.open("tr").textElement("th", "history check", "scope", "row");
-    for (JsonNode row : rows) {
-      boolean good = row.at("/history/good").booleanValue();
-      if (RunAggregator.isReference(row)) {
+    for (ResultRow row : rows) {
+      boolean good = row.history().passed();
+      if (row.isReference()) {
         html.textElement("td", ComparisonTable.SKIPPED);
       } else {
         html.textElement("td", good ? "passed" : "FAILED", "class", good ? "passed" : "bad");
@@ -41,11 +39,11 @@ final class MetricTables {
     html.closeLine();
     closeTable();
     html.open("ul", "class", "recommendation");
-    RecommendationGenerator.generate(root).forEach(sentence -> html.textElement("li", sentence));
+    RecommendationGenerator.generate(results).forEach(sentence -> html.textElement("li", sentence));
     html.closeLine();
-    Stream.concat(ReportNotes.warnings(root).stream(), RunWarnings.formatAll(root).stream())
+    Stream.concat(ReportNotes.warnings(results).stream(), RunWarnings.formatAll(results).stream())
         .forEach(warning -> html.textElement("p", warning, "class", "caution"));
-    html.textElement("p", ReportNotes.describeHistoryCheck(root), "class", "note").closeLine();
+    html.textElement("p", ReportNotes.describeHistoryCheck(results), "class", "note").closeLine();
   }
 
   /**
@@ -53,48 +51,34 @@ final class MetricTables {
    * for each parameter value.
    */
   void renderAll() {
-    if (!root.has("sweep")) {
+    if (!results.isSweep()) {
       renderPoint("");
       return;
     }
-    List<String> points = root.at("/sweep/points").valueStream().map(JsonNode::asText).toList();
-    openTable(
-        "By " + ReportNumberFormatter.sweptName(root),
-        RunAggregator.rowsAt(root, points.getFirst()));
-    for (Metric metric : Metric.ofSweep(root)) {
+    List<String> points = results.points();
+    openTable("By " + results.sweptName(), results.rowsAt(points.getFirst()));
+    for (Metric metric : Metric.ofSweep(results)) {
       for (String point : points) {
-        appendMetricRow(
-            point + ": " + metric.title(), "", RunAggregator.rowsAt(root, point), metric);
+        appendMetricRow(point + ": " + metric.title(), "", results.rowsAt(point), metric);
       }
     }
     closeTable();
     for (String point : points) {
-      html.open("details")
-          .textElement("summary", "All metrics" + ReportNumberFormatter.atPoint(root, point));
+      html.open("details").textElement("summary", "All metrics" + results.atPoint(point));
       renderPoint(point);
       html.closeLine();
     }
   }
 
   private void renderPoint(String point) {
-    List<JsonNode> rows = RunAggregator.rowsAt(root, point);
-    openTable("All metrics" + ReportNumberFormatter.atPoint(root, point), rows);
-    appendTextRow("durability", rows, row -> row.get("durability").textValue());
-    appendTextRow(
-        "settings",
-        rows,
-        row -> root.get("runs").get(row.get("shown").intValue()).get("settings").textValue());
-    appendTextRow(
-        "warnings",
-        rows,
-        row ->
-            row.path("remarks")
-                .valueStream()
-                .map(JsonNode::asText)
-                .collect(Collectors.joining("; ")));
+    List<ResultRow> rows = results.rowsAt(point);
+    openTable("All metrics" + results.atPoint(point), rows);
+    appendTextRow("durability", rows, ResultRow::durability);
+    appendTextRow("settings", rows, row -> results.runs().get(row.shown()).settings());
+    appendTextRow("warnings", rows, row -> String.join("; ", row.remarks()));
     ComparisonTable.ratios(rows).ifPresent(this::appendLine);
     for (Metric metric : Metric.ALL) {
-      if (ComparisonTable.anyHas(rows, metric.key())) {
+      if (rows.stream().anyMatch(row -> row.has(metric.key()))) {
         appendMetricRow(metric.title(), metric.meaning(), rows, metric);
       }
     }
@@ -110,17 +94,17 @@ final class MetricTables {
     closeTable();
   }
 
-  private void openTable(String caption, List<JsonNode> rows) {
+  private void openTable(String caption, List<ResultRow> rows) {
     html.open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
     html.open("table").open("caption").text(caption);
     html.textElement(
             "span",
-            ComparisonTable.describeError(root) + " ★ best, or tied for best",
+            ComparisonTable.describeError(results) + " ★ best, or tied for best",
             "class",
             "range")
         .close();
     html.open("thead").open("tr").textElement("th", "", "scope", "col");
-    RunAggregator.names(rows).forEach(name -> html.textElement("th", name, "scope", "col"));
+    ResultRow.names(rows).forEach(name -> html.textElement("th", name, "scope", "col"));
     html.close().close().open("tbody");
   }
 
@@ -134,7 +118,7 @@ final class MetricTables {
     html.closeLine();
   }
 
-  private void appendTextRow(String title, List<JsonNode> rows, Function<JsonNode, String> text) {
+  private void appendTextRow(String title, List<ResultRow> rows, Function<ResultRow, String> text) {
     if (!rows.stream().map(text).allMatch(String::isEmpty)) {
       html.open("tr").textElement("th", title, "scope", "row");
       rows.forEach(row -> html.textElement("td", text.apply(row), "class", "text"));
@@ -143,19 +127,19 @@ final class MetricTables {
   }
 
   private void appendMetricRow(
-      String title, String explanation, List<JsonNode> rows, Metric metric) {
+      String title, String explanation, List<ResultRow> rows, Metric metric) {
     html.open("tr").open("th", "scope", "row").text(title);
     if (!explanation.isEmpty()) {
       html.textElement("span", explanation, "class", "meaning");
     }
     html.close();
-    List<JsonNode> winners = new MetricRanking(root, rows, metric).winners();
+    List<ResultRow> winners = new MetricRanking(results, rows, metric).winners();
     rows.forEach(row -> appendCell(row, metric, winners.contains(row)));
     html.closeLine();
   }
 
-  private void appendCell(JsonNode row, Metric metric, boolean best) {
-    JsonNode value = row.get("figures").get(metric.key());
+  private void appendCell(ResultRow row, Metric metric, boolean best) {
+    ResultRow.Statistics value = row.figures().get(metric.key());
     if (value == null) {
       html.open("td").textElement("span", "–", "aria-hidden", "true");
       html.textElement("span", "does not apply", "class", "hidden").close();
@@ -166,9 +150,9 @@ final class MetricTables {
         "class",
         best ? "best" : "value",
         "data-point",
-        row.get("point").textValue(),
+        row.point(),
         "data-contender",
-        row.get("contender").textValue(),
+        row.contender(),
         "data-figure",
         metric.key());
     MeanEstimate estimate = metric.estimate(value);

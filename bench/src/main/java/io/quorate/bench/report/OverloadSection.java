@@ -3,14 +3,16 @@
 package io.quorate.bench.report;
 
 import static io.quorate.bench.report.Metric.round;
+import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
+import static io.quorate.bench.report.ReportNumberFormatter.withUnit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.BurstResult;
-import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.report.ResultsJson.OmitNull;
 import java.util.ArrayList;
 import java.util.List;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** Stores and renders the results of {@code --overload}. */
 final class OverloadSection {
@@ -18,39 +20,53 @@ final class OverloadSection {
 
   private OverloadSection() {}
 
-  static void write(ObjectNode run, RunResult measured) {
-    double capacity = measured.calls().perSecond();
-    for (BurstResult burst : measured.bursts()) {
-      ObjectNode node = run.withArrayProperty("bursts").addObject();
-      node.put("multiple", round(burst.multiple()));
-      node.put("offered", round(burst.offeredPerSecond() / capacity));
-      node.put("successful", round(burst.successfulPerSecond() / capacity));
-      node.put("refused", burst.refused());
-      node.put("unknown", burst.unknown());
-      if (burst.latencies().getTotalCount() > 0) {
-        node.put("p50Millis", round(burst.latencies().getValueAtPercentile(50) / 1e6));
-        node.put("p99Millis", round(burst.latencies().getValueAtPercentile(99) / 1e6));
-      }
-      burst.recoverySeconds().ifPresent(seconds -> node.put("recoverySeconds", round(seconds)));
+  /** One load in {@code results.json}. Rates are multiples of the capacity. */
+  record Burst(
+      double multiple,
+      double offered,
+      double successful,
+      long refused,
+      long unknown,
+      @OmitNull @Nullable Double p50Millis,
+      @OmitNull @Nullable Double p99Millis,
+      @OmitNull @Nullable Double recoverySeconds) {
+    static Burst of(BurstResult burst, double capacity) {
+      return new Burst(
+          round(burst.multiple()),
+          round(burst.offeredPerSecond() / capacity),
+          round(burst.successfulPerSecond() / capacity),
+          burst.refused(),
+          burst.unknown(),
+          millisAt(burst.latencies(), 50),
+          millisAt(burst.latencies(), 99),
+          burst.recoverySeconds().isPresent()
+              ? round(burst.recoverySeconds().getAsDouble())
+              : null);
     }
   }
 
-  static boolean isPresent(JsonNode root) {
-    return root.get("runs").valueStream().anyMatch(run -> run.has("bursts"));
+  private static @Nullable Double millisAt(Histogram latencies, double percentile) {
+    return latencies.getTotalCount() == 0
+        ? null
+        : round(latencies.getValueAtPercentile(percentile) / 1e6);
   }
 
-  static String text(JsonNode root) {
-    return isPresent(root)
+  static boolean isPresent(Results results) {
+    return results.runs().stream().anyMatch(run -> !run.bursts().isEmpty());
+  }
+
+  static String text(Results results) {
+    return isPresent(results)
         ? "\nOverload\n"
-            + String.join("\n", TextTable.align(rows(root)))
+            + String.join("\n", TextTable.align(rows(results)))
             + "\n"
-            + String.join("\n", notes(root))
+            + String.join("\n", notes(results))
             + "\n"
         : "";
   }
 
-  static String html(JsonNode root) {
-    if (!isPresent(root)) {
+  static String html(Results results) {
+    if (!isPresent(results)) {
       return "";
     }
     HtmlBuilder html = new HtmlBuilder().open("section", "id", "overload");
@@ -65,11 +81,13 @@ final class OverloadSection {
         "offered-latency",
         "Latency by offered load",
         "p99 of the successful commands, including the time in queues.");
-    html.close().table(rows(root)).textElement("p", String.join(" ", notes(root)), "class", "note");
+    html.close()
+        .table(rows(results))
+        .textElement("p", String.join(" ", notes(results)), "class", "note");
     return html.closeLine().toString();
   }
 
-  private static List<List<String>> rows(JsonNode root) {
+  private static List<List<String>> rows(Results results) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
@@ -82,50 +100,38 @@ final class OverloadSection {
             "p50 ms",
             "p99 ms",
             "recovery"));
-    for (JsonNode run : root.get("runs")) {
-      for (JsonNode burst : run.path("bursts")) {
-        List<String> row = new ArrayList<>();
-        row.add(
-            run.get("contender").asText()
-                + " "
-                + ReportNumberFormatter.formatNumber(
-                    ReportNumberFormatter.round(run.at("/figures/perSecond").doubleValue()))
-                + "/s");
-        for (String key :
+    for (ResultRun run : results.runs()) {
+      String capacity = formatNumber(ReportNumberFormatter.round(run.figure("perSecond")));
+      for (Burst burst : run.bursts()) {
+        rows.add(
             List.of(
-                "multiple",
-                "offered",
-                "successful",
-                "refused",
-                "unknown",
-                "p50Millis",
-                "p99Millis")) {
-          row.add(burst.has(key) ? ReportNumberFormatter.withUnit(burst.get(key), "") : "-");
-        }
-        row.add(
-            burst.has("recoverySeconds")
-                ? ReportNumberFormatter.withUnit(burst.get("recoverySeconds"), "s")
-                : "over 60 s");
-        rows.add(row);
+                run.contender() + " " + capacity + "/s",
+                formatNumber(burst.multiple),
+                formatNumber(burst.offered),
+                formatNumber(burst.successful),
+                formatNumber(burst.refused),
+                formatNumber(burst.unknown),
+                burst.p50Millis == null ? "-" : formatNumber(burst.p50Millis),
+                burst.p99Millis == null ? "-" : formatNumber(burst.p99Millis),
+                burst.recoverySeconds == null
+                    ? "over 60 s"
+                    : withUnit(burst.recoverySeconds, "s")));
       }
     }
     return rows;
   }
 
-  private static List<String> notes(JsonNode root) {
+  private static List<String> notes(Results results) {
     List<String> notes = new ArrayList<>();
     notes.add("Target, offered and successful commands are multiples of the capacity.");
     notes.add("Recovery is the time after the burst until latency is normal at half the capacity.");
-    List<JsonNode> bursts =
-        root.get("runs").valueStream().flatMap(run -> run.path("bursts").valueStream()).toList();
+    List<Burst> bursts = results.runs().stream().flatMap(run -> run.bursts().stream()).toList();
     if (bursts.stream()
-        .anyMatch(burst ->
-            burst.get("offered").asDouble()
-                < OFFERED_FRACTION_MIN * burst.get("multiple").asDouble())) {
+        .anyMatch(burst -> burst.offered() < OFFERED_FRACTION_MIN * burst.multiple())) {
       notes.add(
           "Warning: the load generator missed a target. Lower the capacity with --apply-time.");
     }
-    if (bursts.stream().anyMatch(burst -> burst.get("successful").asDouble() > 1.25)) {
+    if (bursts.stream().anyMatch(burst -> burst.successful() > 1.25)) {
       notes.add(
           "Warning: the capacity was underestimated. Increase --clients, --duration or"
               + " --apply-time.");

@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,63 +15,57 @@ final class RecommendationGenerator {
    * Returns the recommendation as a list of sentences. The list is empty if fewer than two
    * contenders passed their checks.
    */
-  static List<String> generate(JsonNode root) {
-    String point = WinnerSelector.peakPoint(root.get("table"));
-    List<JsonNode> rows =
-        RunAggregator.rowsAt(root, point).stream()
-            .filter(row -> row.at("/history/good").booleanValue())
-            .toList();
+  static List<String> generate(Results results) {
+    String point = WinnerSelector.peakPoint(results.table());
+    List<ResultRow> rows =
+        results.rowsAt(point).stream().filter(row -> row.history().passed()).toList();
     if (rows.size() < 2) {
       return List.of();
     }
-    String at = ReportNumberFormatter.atPoint(root, point);
+    String at = results.atPoint(point);
     List<String> sentences = new ArrayList<>();
-    if (rows.getFirst().get("runs").size() == 1) {
+    if (rows.getFirst().runs().size() == 1) {
       sentences.add("A single round is not enough to determine a winner. Pass '--repeat 6'.");
     } else {
-      addWinners(sentences, root, rows, at);
+      addWinners(sentences, results, rows, at);
     }
-    List<JsonNode> buckets = rows.stream().filter(FailureTolerance::usesBucket).toList();
-    List<JsonNode> quorums =
-        rows.stream()
-            .filter(row -> !buckets.contains(row) && !RunAggregator.isReference(row))
-            .toList();
+    List<ResultRow> buckets = rows.stream().filter(ResultRow::usesBucket).toList();
+    List<ResultRow> quorums =
+        rows.stream().filter(row -> !buckets.contains(row) && !row.isReference()).toList();
     if (!quorums.isEmpty()
-        && buckets.stream().anyMatch(row -> FailureTolerance.isWeaker(root, row))) {
+        && buckets.stream().anyMatch(row -> FailureTolerance.isWeaker(results, row))) {
       sentences.addFirst(
           "To survive the loss of a %s, choose %s."
               .formatted(
-                  FailureTolerance.failureDomain(root),
-                  ReportNumberFormatter.joinWithOr(RunAggregator.names(quorums))));
+                  FailureTolerance.failureDomain(results),
+                  ReportNumberFormatter.joinWithOr(ResultRow.names(quorums))));
     }
-    if (root.has(FaultMatrixSection.FIELD)) {
-      sentences.addAll(
-          new FaultMatrixSection(root.get(FaultMatrixSection.FIELD))
-              .recommend(RunAggregator.names(quorums)));
+    if (results.faultMatrix() != null) {
+      sentences.addAll(results.faultMatrix().recommend(ResultRow.names(quorums)));
     }
     if (!buckets.isEmpty()) {
       sentences.add(
           "To run on a single machine or without persistent disks, choose "
-              + ReportNumberFormatter.joinWithOr(RunAggregator.names(buckets))
+              + ReportNumberFormatter.joinWithOr(ResultRow.names(buckets))
               + ".");
     }
-    FailureTolerance.caveat(root, rows).ifPresent(sentences::add);
+    FailureTolerance.caveat(results, rows).ifPresent(sentences::add);
     return sentences;
   }
 
   /** Adds one sentence for all goals that have the same winners. */
   private static void addWinners(
-      List<String> sentences, JsonNode root, List<JsonNode> rows, String at) {
+      List<String> sentences, Results results, List<ResultRow> rows, String at) {
     Map<List<String>, List<String>> goalsByWinners = new LinkedHashMap<>();
     for (var goal :
         List.of(
             Map.entry("throughput", "perSecond"),
             Map.entry("low latency", "p50Millis"),
-            Map.entry("fast failover after " + root.at("/options/fault").asText(), "gapMillis"))) {
-      var ranking = new MetricRanking(root, rows, Metric.steady(root, goal.getValue()));
+            Map.entry("fast failover after " + results.options().fault(), "gapMillis"))) {
+      var ranking = new MetricRanking(results, rows, Metric.steady(results, goal.getValue()));
       if (ranking.rows().size() > 1) {
         List<String> winners =
-            RunAggregator.names(rows.stream().filter(ranking.winners()::contains).toList());
+            ResultRow.names(rows.stream().filter(ranking.winners()::contains).toList());
         goalsByWinners.computeIfAbsent(winners, unused -> new ArrayList<>()).add(goal.getKey());
       }
     }

@@ -2,9 +2,9 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Derives the warnings and notes that apply to a whole comparison. */
 final class ReportNotes {
@@ -16,24 +16,27 @@ final class ReportNotes {
   private ReportNotes() {}
 
   /** Returns warnings about conditions that make the results unreliable. */
-  static List<String> warnings(JsonNode root) {
+  static List<String> warnings(Results results) {
     List<String> warnings = new ArrayList<>();
-    if (root.at("/disk/inMemory").asBoolean()) {
+    Results.Disk disk = results.disk();
+    if (disk != null && disk.inMemory()) {
       warnings.add(
           ("The data directory is in memory (%s), so fsync has no effect. Pass"
                   + " --data-dir with a directory on a disk.")
-              .formatted(root.at("/disk/fileSystem").asText()));
+              .formatted(disk.fileSystem()));
     }
-    if (embeddedLatency(root).equals("none")) {
+    if (embeddedLatency(results).equals("none")) {
       warnings.add(
           "The object store had no latency, unlike a real bucket. Pass '--s3-latency"
               + " standard' or '--s3 URL'.");
     }
     double others = 0;
     boolean compiling = false;
-    for (JsonNode row : root.get("table")) {
-      others = Math.max(others, row.at("/figures/cpuPercentOfOthers/max").asDouble());
-      compiling |= row.at("/figures/compilerPercent/mean").asDouble() > COMPILER_PERCENT_MAX;
+    for (ResultRow row : results.table()) {
+      if (row.has("cpuPercentOfOthers")) {
+        others = Math.max(others, row.figure("cpuPercentOfOthers").max());
+      }
+      compiling |= row.mean("compilerPercent") > COMPILER_PERCENT_MAX;
     }
     if (compiling) {
       warnings.add(
@@ -42,63 +45,63 @@ final class ReportNotes {
     if (others >= BUSY_PERCENT) {
       warnings.add(
           "High background load: other processes used up to %s%% of the CPU."
-              .formatted(ReportNumberFormatter.formatNumber(Metric.round(others))));
+              .formatted(ReportNumberFormatter.formatNumber(others)));
     }
     return warnings;
   }
 
   /** Describes the disk, network, object store and history check. */
-  static List<String> describeSetup(JsonNode root) {
+  static List<String> describeSetup(Results results) {
     List<String> notes = new ArrayList<>();
-    JsonNode disk = root.get("disk");
+    Results.Disk disk = results.disk();
     if (disk != null) {
       notes.add(
           "Disk: %s (%s on %s), fsync p50 %s, p99 %s."
               .formatted(
-                  disk.get("directory").asText(),
-                  disk.get("fileSystem").asText(),
-                  disk.get("device").asText(),
-                  ReportNumberFormatter.withUnit(disk.get("syncMillis"), "ms"),
-                  ReportNumberFormatter.withUnit(disk.get("syncP99Millis"), "ms")));
+                  disk.directory(),
+                  disk.fileSystem(),
+                  disk.device(),
+                  ReportNumberFormatter.withUnit(disk.syncMillis(), "ms"),
+                  ReportNumberFormatter.withUnit(disk.syncP99Millis(), "ms")));
     }
-    JsonNode options = root.get("options");
-    notes.addFirst(describeWorkload(root));
-    if (options.has("rttMillis")) {
+    ResultOptions options = results.options();
+    notes.addFirst(describeWorkload(results));
+    if (options.rttMillis() > 0) {
       notes.add(
           "Network: "
-              + ReportNumberFormatter.withUnit(options.get("rttMillis"), "ms")
+              + ReportNumberFormatter.withUnit(options.rttMillis(), "ms")
               + " round trip added between replicas. The callers and the object store are not"
               + " delayed.");
-      if (FailureTolerance.failureDomain(root).equals("region")) {
+      if (FailureTolerance.failureDomain(results).equals("region")) {
         notes.add("Costs: the prices are those of one region, and omit traffic between regions.");
       }
     }
-    if (List.of("standard", "express").contains(embeddedLatency(root))) {
+    if (List.of("standard", "express").contains(embeddedLatency(results))) {
       notes.add(
           ("Object store: embedded, with modelled S3 latency (%s). A real bucket may be slower; see"
                   + " --s3.")
-              .formatted(embeddedLatency(root)));
+              .formatted(embeddedLatency(results)));
     }
-    if (options.has("otherBuild")) {
-      notes.add("Other build: " + options.get("otherBuild").asText() + ".");
+    if (!options.otherBuild().isEmpty()) {
+      notes.add("Other build: " + options.otherBuild() + ".");
     }
-    notes.add(describeHistoryCheck(root));
+    notes.add(describeHistoryCheck(results));
     return notes;
   }
 
-  private static String describeWorkload(JsonNode root) {
-    JsonNode options = root.get("options");
-    boolean ratis = root.get("table").findValuesAsText("contender").contains("ratis");
-    int rate = options.path("ratePerSecond").asInt();
+  private static String describeWorkload(Results results) {
+    ResultOptions options = results.options();
+    boolean ratis = ResultRow.names(results.table()).contains("ratis");
+    long rate = options.ratePerSecond();
     return "Workload: %s on %s%s, %s, %s B per command%s, %s%% reads."
         .formatted(
-            count(options.path("clients").asText("N"), "caller"),
-            count(options.path("connections").asText("1"), "client"),
-            ratis && !options.has("connections") ? " (more for Ratis)" : "",
+            count(Objects.toString(options.clients(), "N"), "caller"),
+            count(Integer.toString(Math.max(1, options.connections())), "client"),
+            ratis && options.connections() == 0 ? " (more for Ratis)" : "",
             rate == 0 ? "at full speed" : ReportNumberFormatter.formatNumber(rate) + " calls/s",
-            options.path("payloadBytes").asText("N"),
-            options.has("stateMachine") ? " for " + options.get("stateMachine").asText() : "",
-            options.path("readPercent").asInt());
+            Objects.toString(options.payloadBytes(), "N"),
+            options.stateMachine() != null ? " for " + options.stateMachine() : "",
+            options.readPercent());
   }
 
   private static String count(String number, String noun) {
@@ -106,15 +109,15 @@ final class ReportNotes {
   }
 
   /** Describes how much of the history was checked and which checks were skipped. */
-  static String describeHistoryCheck(JsonNode root) {
+  static String describeHistoryCheck(Results results) {
     long checked = 0;
     long total = 0;
-    for (JsonNode run : root.get("runs")) {
-      if (RunAggregator.isReference(run)) {
+    for (ResultRun run : results.runs()) {
+      if (run.isReference()) {
         continue;
       }
-      checked += run.at("/history/checked").asLong();
-      total += run.path("calls").asLong(run.get("answered").asLong());
+      checked += run.history().checked();
+      total += run.calls();
     }
     String calls =
         checked < total
@@ -123,7 +126,7 @@ final class ReportNotes {
                     ReportNumberFormatter.formatNumber(checked),
                     ReportNumberFormatter.formatNumber(total))
             : ReportNumberFormatter.formatNumber(checked) + " calls";
-    if (root.get("options").has("stateMachine")) {
+    if (results.options().stateMachine() != null) {
       return "History: checked the order of writes on "
           + calls
           + ", and that all replicas had the same results. Reads, lost writes and duplicates were"
@@ -135,41 +138,43 @@ final class ReportNotes {
   }
 
   /** Returns all warnings and notes. */
-  static List<String> all(JsonNode root) {
-    List<String> notes = warnings(root);
-    notes.addAll(RunWarnings.formatAll(root));
-    notes.addAll(describeSetup(root));
-    JsonNode options = root.get("options");
-    if (!options.has("runningGroup")) {
+  static List<String> all(Results results) {
+    List<String> notes = warnings(results);
+    notes.addAll(RunWarnings.formatAll(results));
+    notes.addAll(describeSetup(results));
+    ResultOptions options = results.options();
+    if (options.runningGroup() == null) {
       notes.add(
           "Deployment: all replicas and callers shared one %s, with durability %s and fault %s."
               .formatted(
-                  options.path("layout").asText().equals("local") ? "JVM" : "machine",
-                  options.path("durability").asText(),
-                  options.path("fault").asText()));
+                  options.layout().equals("local") ? "JVM" : "machine",
+                  options.durability(),
+                  options.fault()));
     }
     notes.add(
         "Failure tolerance and costs are modelled. Costs use list prices for the zones of one"
             + " region.");
     notes.add(
         "Each round measured "
-            + options.path("durationSeconds").asText()
+            + ReportNumberFormatter.formatNumber(options.durationSeconds())
             + " s per contender. Short rounds can miss snapshots and compactions; see --duration.");
-    if (embeddedLatency(root).equals("standard")) {
+    if (embeddedLatency(results).equals("standard")) {
       notes.add(
           "The modelled S3 latency has a median of 30 ms per PUT. Third-party"
               + " measurements of Amazon S3 report 100 ms.");
-    } else if (embeddedLatency(root).equals("express")) {
+    } else if (embeddedLatency(results).equals("express")) {
       notes.add("S3 Express One Zone stores data in a single availability zone.");
     }
-    JsonNode burst = root.get("table").findValue(SavedResults.PUT_BURST_KEY);
-    if (burst != null) {
-      notes.add(
-          "S3 ran with s3.put-burst="
-              + burst.asText()
-              + ". A larger allowance makes only short bursts faster.");
-    }
-    if (root.at("/options/ratePerSecond").intValue() == 0) {
+    results.table().stream()
+        .map(row -> row.everySetting().get(SavedResults.PUT_BURST_KEY))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .ifPresent(burst ->
+            notes.add(
+                "S3 ran with s3.put-burst="
+                    + burst
+                    + ". A larger allowance makes only short bursts faster."));
+    if (results.options().ratePerSecond() == 0) {
       notes.add(
           "Each caller waits for a response before its next call, so an outage counts"
               + " as only one slow call per caller. Pass '--rate N' to send N calls per"
@@ -181,11 +186,11 @@ final class ReportNotes {
   /**
    * Returns the latency model of the embedded object store, or an empty string if it was not used.
    */
-  static String embeddedLatency(JsonNode root) {
-    return ComparisonTable.anyHas(root.get("table"), "requestsPerThousand")
-            && !root.get("options").has("runningGroup")
-            && root.at("/options/s3").asText().equals("embedded")
-        ? root.at("/options/s3Latency").asText()
+  static String embeddedLatency(Results results) {
+    return results.table().stream().anyMatch(ResultRow::usesBucket)
+            && results.options().runningGroup() == null
+            && results.options().s3().equals("embedded")
+        ? results.options().s3Latency()
         : "";
   }
 }

@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -22,9 +21,9 @@ final class ReportNumberFormatter {
     };
   }
 
-  /** Formats a JSON number with its unit. */
-  static String withUnit(JsonNode value, String unit) {
-    return withUnit(value.decimalValue(), unit);
+  /** Formats a rounded value with its unit, and without trailing zeros. */
+  static String withUnit(double value, String unit) {
+    return withUnit(BigDecimal.valueOf(value).stripTrailingZeros(), unit);
   }
 
   /** Formats a number with thousands separators. */
@@ -36,6 +35,11 @@ final class ReportNumberFormatter {
   /** Formats a number with thousands separators. */
   static String formatNumber(long value) {
     return formatNumber(BigDecimal.valueOf(value));
+  }
+
+  /** Formats a rounded value with thousands separators, and without trailing zeros. */
+  static String formatNumber(double value) {
+    return withUnit(value, "");
   }
 
   /** Joins words as in {@code a, b and c}. */
@@ -63,22 +67,12 @@ final class ReportNumberFormatter {
   }
 
   /** Formats a median as {@code 34,000 (24,000–36,000)}. Omits the range if its ends are equal. */
-  static String formatRange(JsonNode value, String unit) {
-    String median = withUnit(round(value.get("median").doubleValue()), unit);
-    BigDecimal min = round(value.get("min").doubleValue());
-    BigDecimal max = round(value.get("max").doubleValue());
+  static String formatRange(ResultRow.Statistics value, String unit) {
+    String median = withUnit(round(value.median()), unit);
+    BigDecimal min = round(value.min());
+    BigDecimal max = round(value.max());
     return min.compareTo(max) == 0
         ? median
         : "%s (%s–%s)".formatted(median, formatNumber(min), formatNumber(max));
-  }
-
-  /** Returns a suffix such as " at clients 64", or an empty string if there is no sweep. */
-  static String atPoint(JsonNode root, String point) {
-    return point.isEmpty() ? "" : " at " + sweptName(root) + " " + point;
-  }
-
-  /** Returns the name of the swept value. The option {@code clients} counts callers. */
-  static String sweptName(JsonNode root) {
-    return root.at("/sweep/option").textValue().replace("clients", "callers");
   }
 }

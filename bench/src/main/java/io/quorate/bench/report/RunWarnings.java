@@ -2,12 +2,11 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.RunResult;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.apache.commons.math3.stat.StatUtils;
 
 /** Generates warnings about conditions that make a benchmark result unreliable. */
 final class RunWarnings {
@@ -20,30 +19,30 @@ final class RunWarnings {
 
   private RunWarnings() {}
 
-  static boolean isCold(JsonNode row) {
+  static boolean isCold(ResultRow row) {
     return hasWarning(row, COLD);
   }
 
-  static boolean missedRate(JsonNode row) {
+  static boolean missedRate(ResultRow row) {
     return hasWarning(row, RATE_MISSED);
   }
 
-  static boolean usedBurstAllowance(JsonNode row) {
+  static boolean usedBurstAllowance(ResultRow row) {
     return hasWarning(row, BURST);
   }
 
-  static boolean hasEmptyRound(JsonNode row) {
+  static boolean hasEmptyRound(ResultRow row) {
     return hasWarning(row, EMPTY_ROUND);
   }
 
-  private static boolean hasWarning(JsonNode row, String prefix) {
-    return row.path("remarks").valueStream().anyMatch(remark -> remark.asText().startsWith(prefix));
+  private static boolean hasWarning(ResultRow row, String prefix) {
+    return row.remarks().stream().anyMatch(remark -> remark.startsWith(prefix));
   }
 
-  /** Adds the warnings for a table row, if there are any. */
-  static void fill(ObjectNode row, List<JsonNode> runs) {
+  /** Returns the warnings for the rounds of one contender. */
+  static List<String> of(List<ResultRun> runs) {
     List<String> warnings = new ArrayList<>();
-    if (RunAggregator.isReference(row)) {
+    if (runs.getFirst().isReference()) {
       warnings.add(
           "a bare gRPC server without replication or storage; it is neither checked nor ranked");
     }
@@ -52,39 +51,33 @@ final class RunWarnings {
     addRateWarning(warnings, runs);
     addPutLimitWarning(warnings, runs);
     addErrorWarning(warnings, runs);
-    if (row.at("/figures/rejectedPercent/median").asDouble() >= 99) {
+    if (StatUtils.percentile(ResultRun.samples(runs, "rejectedPercent"), 50) >= 99) {
       warnings.add(
           "the state machine rejected nearly all calls; pass --setup if they need an initial"
               + " state");
     }
-    if (runs.stream().anyMatch(run -> run.get("answered").longValue() == 0)) {
+    if (runs.stream().anyMatch(run -> run.answered() == 0)) {
       warnings.add(EMPTY_ROUND + ", so its latency is understated; use a longer --duration");
     }
-    if (!warnings.isEmpty()) {
-      warnings.forEach(row.putArray("remarks")::add);
-    }
+    return warnings;
   }
 
   /**
    * Adds a warning if the warm-up was incomplete. The median run is checked, because the first run
    * is always the least warmed up.
    */
-  private static void addWarmUpWarning(List<String> warnings, List<JsonNode> runs) {
-    if (runs.stream().anyMatch(run -> run.has("warmUpTimedOut"))) {
+  private static void addWarmUpWarning(List<String> warnings, List<ResultRun> runs) {
+    if (runs.stream().anyMatch(ResultRun::warmUpTimedOut)) {
       warnings.add(COLD + ": no steady state within the time limit; use a longer --warmup");
       return;
     }
-    List<BigDecimal> growths = new ArrayList<>();
-    for (JsonNode run : runs) {
-      if (run.has("growthPercent")) {
-        growths.add(run.get("growthPercent").decimalValue());
-      }
-    }
+    List<Double> growths =
+        runs.stream().map(ResultRun::growthPercent).filter(Objects::nonNull).sorted().toList();
     if (growths.isEmpty()) {
       return;
     }
-    growths.sort(BigDecimal::compareTo);
-    double growth = growths.get((growths.size() - 1) / 2).doubleValue();
+
+    double growth = growths.get((growths.size() - 1) / 2);
     if (growth >= WarmUpTrendDetector.PERCENT_MIN) {
       warnings.add(
           COLD
@@ -96,11 +89,11 @@ final class RunWarnings {
   }
 
   /** Reports spurious elections: leader changes in runs without a fault. */
-  private static void addElectionWarning(List<String> warnings, List<JsonNode> runs) {
+  private static void addElectionWarning(List<String> warnings, List<ResultRun> runs) {
     long changes = 0;
     int with = 0;
-    for (JsonNode run : runs) {
-      long own = run.at("/figures/leaderChanges").asLong();
+    for (ResultRun run : runs) {
+      long own = Math.round(run.figure("leaderChanges"));
       changes += own;
       with += own > 0 ? 1 : 0;
     }
@@ -114,10 +107,10 @@ final class RunWarnings {
     }
   }
 
-  private static void addRateWarning(List<String> warnings, List<JsonNode> runs) {
+  private static void addRateWarning(List<String> warnings, List<ResultRun> runs) {
     double percent =
         runs.stream()
-            .mapToDouble(run -> run.path("ratePercent").asDouble(100))
+            .mapToDouble(run -> Objects.requireNonNullElse(run.ratePercent(), 100.0))
             .average()
             .orElseThrow();
     if (percent < RATE_PERCENT_MIN) {
@@ -128,12 +121,8 @@ final class RunWarnings {
     }
   }
 
-  private static void addPutLimitWarning(List<String> warnings, List<JsonNode> runs) {
-    double percent =
-        runs.stream()
-            .mapToDouble(run -> run.path("putLimitPercent").asDouble())
-            .average()
-            .orElse(0);
+  private static void addPutLimitWarning(List<String> warnings, List<ResultRun> runs) {
+    double percent = runs.stream().mapToDouble(ResultRun::putLimitPercent).average().orElse(0);
     if (percent > 100 + PUT_LIMIT_TOLERANCE_PERCENT) {
       warnings.add(
           BURST
@@ -146,26 +135,25 @@ final class RunWarnings {
     }
   }
 
-  private static void addErrorWarning(List<String> warnings, List<JsonNode> runs) {
+  private static void addErrorWarning(List<String> warnings, List<ResultRun> runs) {
     runs.stream()
-        .filter(run -> run.has("firstError"))
+        .filter(run -> !run.firstError().isEmpty())
         .findFirst()
-        .ifPresent(run ->
-            warnings.add(
-                "some calls failed; the first error was: " + run.get("firstError").asText()));
+        .ifPresent(
+            run -> warnings.add("some calls failed; the first error was: " + run.firstError()));
   }
 
-  private static boolean withoutFault(List<JsonNode> runs) {
-    return runs.stream().allMatch(run -> run.get("fault").textValue().equals(RunResult.NO_FAULT));
+  private static boolean withoutFault(List<ResultRun> runs) {
+    return runs.stream().allMatch(run -> run.fault().equals(RunResult.NO_FAULT));
   }
 
   /** Returns all warnings as sentences, each prefixed with its contender and sweep point. */
-  static List<String> formatAll(JsonNode root) {
+  static List<String> formatAll(Results results) {
     List<String> sentences = new ArrayList<>();
-    for (JsonNode row : root.get("table")) {
-      String point = row.get("point").textValue();
-      String label = row.get("contender").textValue() + ReportNumberFormatter.atPoint(root, point);
-      row.path("remarks").forEach(remark -> sentences.add(label + ": " + remark.textValue() + "."));
+    for (ResultRow row : results.table()) {
+      String point = row.point();
+      String label = row.contender() + results.atPoint(point);
+      row.remarks().forEach(remark -> sentences.add(label + ": " + remark + "."));
     }
     return sentences;
   }

@@ -3,34 +3,33 @@
 package io.quorate.bench.report;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.FileErrors;
-import io.quorate.node.config.DataSize;
-import io.quorate.node.config.TextFiles;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A {@code results.json} from an earlier comparison, possibly of an earlier release. */
+/** A {@code results.json} from an earlier comparison. */
 public final class SavedResults {
-  private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
-
   static final String PUT_BURST_KEY = "quorate.s3.put-burst";
 
-  private final Path file;
-  private final ObjectNode root;
+  private static final String HINT = ". Pass a results.json written by 'quorate compare'";
 
-  private SavedResults(Path file, ObjectNode root) {
+  private final Path file;
+  private final Results results;
+
+  private SavedResults(Path file, Results results) {
     this.file = file;
-    this.root = root;
+    this.results = results;
   }
 
   /**
@@ -40,37 +39,23 @@ public final class SavedResults {
    */
   public static SavedResults read(Path path) {
     Path file = Files.isDirectory(path) ? path.resolve("results.json") : path;
-    JsonNode json = parse(file);
-    if (!(json instanceof ObjectNode root) || json.path("format").asInt() != ResultsJson.FORMAT) {
-      throw new IllegalArgumentException(
-          "%s is not a supported results file: expected format %s, but found %s"
-              .formatted(
-                  file,
-                  ResultsJson.FORMAT,
-                  json.has("format") ? "format " + json.get("format") : "no format"));
-    }
-    new ResultsTypeValidator(file).validate(root);
+    Results results = parse(file);
     try {
-      upgrade(root);
-      recordPutBurst(root);
-      // Earlier releases chose their winners by another rule.
-      ResultsJson.addFindingsAndNotes(root);
-      // Validate the results by rendering them, which fails if a required field is missing.
-      var unused = ComparisonReport.render(root, null);
+      // Rendering follows the references between the fields, such as the indexes of runs.
+      var unused = ComparisonReport.render(results, null);
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException(
-          file + " has missing or invalid fields. Pass a results.json written by 'quorate compare'",
-          e);
+      throw new IllegalArgumentException(file + " has inconsistent fields" + HINT, e);
     }
-    return new SavedResults(file, root);
+    return new SavedResults(file, results);
   }
 
-  private static JsonNode parse(Path file) {
-    try (Reader text = TextFiles.open(TextFiles.readBytes(file, FILE_SIZE_MAX), file.toString())) {
-      return ResultsJson.parse(text);
+  private static Results parse(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      JsonNode json = ResultsJson.MAPPER.readTree(in);
+      checkFormat(file, json);
+      return ResultsJson.MAPPER.treeToValue(json, Results.class);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(
-          file + " is not valid JSON. Pass a results.json written by 'quorate compare'", e);
+      throw new IllegalArgumentException(file + describe(e) + HINT, e);
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("results file " + file + " does not exist", e);
     } catch (IOException e) {
@@ -78,72 +63,55 @@ public final class SavedResults {
     }
   }
 
-  /**
-   * Adds the fields that earlier releases did not record. Those releases ran S3 without a PUT
-   * limit.
-   */
-  private static void upgrade(ObjectNode root) {
-    ObjectNode options = root.withObjectProperty("options");
-    if (options.has("callers")) {
-      return;
+  private static void checkFormat(Path file, JsonNode json) {
+    if (json.path("format").asInt() != Results.FORMAT) {
+      throw new IllegalArgumentException(
+          "%s is not a supported results file: expected format %s, but found %s"
+              .formatted(
+                  file,
+                  Results.FORMAT,
+                  json.has("format") ? "format " + json.get("format") : "no format"));
     }
-    options.put("callers", "callback");
-    for (JsonNode row : root.required("table")) {
-      RunAggregator.aggregate(
-          (ObjectNode) row,
-          row.get("runs").valueStream().map(run -> root.get("runs").get(run.intValue())).toList());
-      ObjectNode settings = options.withObjectProperty("settings");
-      if (row.get("contender").asText().equals("s3")
-          && !hasPutLimit(settings.propertyStream().map(Map.Entry::getKey))) {
-        settings.put(CostModel.PUT_LIMIT_KEY, "0");
-      }
+    // Older releases wrote the same format number, but measured by another method.
+    List<String> metrics = json.path("figures").findValuesAsText("key");
+    if (!metrics.isEmpty() && !metrics.contains("compilerPercent")) {
+      throw new IllegalArgumentException(
+          file + " is from a release before b337d15d9. Run 'quorate compare' to measure again");
     }
   }
 
-  /** Earlier releases measured S3 with its burst allowance, so a new run against them must too. */
-  private static void recordPutBurst(ObjectNode root) {
-    JsonNode burst = root.required("table").findValue(PUT_BURST_KEY);
-    ObjectNode settings = root.withObjectProperty("options").withObjectProperty("settings");
-    if (burst != null
-        && predatesTurns(root)
-        && root.at("/options/ratePerSecond").asInt() == 0
-        && !settings.has("s3.put-burst")) {
-      settings.set(PUT_BURST_KEY, burst);
+  private static String describe(JsonProcessingException e) {
+    if (e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()) {
+      return mapping.getPath().stream()
+          .map(step -> Objects.toString(step.getFieldName(), Integer.toString(step.getIndex())))
+          .collect(Collectors.joining("/", ": /", " is missing or has the wrong type"));
     }
-  }
-
-  /** Returns true for the results of a release that measured one contender after another. */
-  static boolean predatesTurns(JsonNode root) {
-    return root.findValue("compilerPercent") == null;
-  }
-
-  private static boolean hasPutLimit(Stream<String> keys) {
-    return keys.anyMatch(key -> key.endsWith("s3.max-puts-per-second"));
+    return " is not valid JSON";
   }
 
   Path file() {
     return file;
   }
 
-  JsonNode root() {
-    return root;
+  Results results() {
+    return results;
   }
 
   /** Returns the warm-up duration of the saved comparison, or null if the warm-up was automatic. */
   public @Nullable Duration warmup() {
-    return root.at("/options/autoWarmup").asBoolean() ? null : seconds("warmupSeconds");
+    return results.options().autoWarmup() ? null : seconds(results.options().warmupSeconds());
   }
 
   public Duration duration() {
-    return seconds("durationSeconds");
+    return seconds(results.options().durationSeconds());
   }
 
   public int repeat() {
-    return root.at("/options/repeat").asInt(1);
+    return results.options().repeat();
   }
 
   public String s3Latency() {
-    return root.at("/options/s3Latency").asText();
+    return results.options().s3Latency();
   }
 
   /**
@@ -152,14 +120,14 @@ public final class SavedResults {
    */
   public void copyPutLimit(Map<String, String> settings) {
     for (String key : List.of(CostModel.PUT_LIMIT_KEY, PUT_BURST_KEY)) {
-      JsonNode saved = root.at("/options/settings").get(key);
+      String saved = results.options().settings().get(key);
       if (saved != null && settings.keySet().stream().noneMatch(key::endsWith)) {
-        settings.put(key, saved.asText());
+        settings.put(key, saved);
       }
     }
   }
 
-  private Duration seconds(String option) {
-    return Duration.ofNanos(Math.round(root.get("options").path(option).asDouble() * 1e9));
+  private static Duration seconds(double seconds) {
+    return Duration.ofNanos(Math.round(seconds * 1e9));
   }
 }

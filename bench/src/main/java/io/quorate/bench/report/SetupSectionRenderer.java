@@ -10,31 +10,31 @@ import java.util.Map;
 
 /** Renders the report section that lists the machine, versions and options. */
 final class SetupSectionRenderer {
-  /** The released option {@code clients} counts callers. */
+  /** The option {@code clients} counts callers. */
   private static final Map<String, String> CALLER_TITLES =
       Map.of("clients", "callers", "callers", "caller mode");
 
   private SetupSectionRenderer() {}
 
-  static String render(JsonNode root) {
+  static String render(Results results) {
     HtmlBuilder html = new HtmlBuilder().open("div", "class", "columns");
     html.open("div").textElement("h3", "Machine");
-    appendList(html, root.get("machine"));
+    appendList(html, results.machine());
     html.textElement("h3", "Versions");
-    appendList(html, root.get("versions"));
+    appendList(html, results.versions());
     html.close().open("div").textElement("h3", "Options");
-    appendList(html, root.get("options"));
+    appendList(html, results.options());
     html.close().close();
     html.textElement(
         "p",
-        root.get("options").has("runningGroup")
+        results.options().runningGroup() != null
             ? "Only the load generator ran on this machine. The replicas use their own"
                 + " configuration."
             : "Replicas use their default settings, except for those listed under Options. All"
                 + " replicas and the load generator share this machine.",
         "class",
         "note");
-    appendEffectiveSettings(html, root);
+    appendEffectiveSettings(html, results);
     return html.toString();
   }
 
@@ -42,15 +42,14 @@ final class SetupSectionRenderer {
    * Renders the effective settings of each contender as a collapsed list. A sweep value gets its
    * own list if its settings differ.
    */
-  private static void appendEffectiveSettings(HtmlBuilder html, JsonNode root) {
-    Map<String, Map<JsonNode, List<String>>> contenders = new LinkedHashMap<>();
-    for (JsonNode row : root.get("table")) {
-      JsonNode settings = row.get("everySetting");
-      if (settings != null) {
+  private static void appendEffectiveSettings(HtmlBuilder html, Results results) {
+    Map<String, Map<Map<String, String>, List<String>>> contenders = new LinkedHashMap<>();
+    for (ResultRow row : results.table()) {
+      if (!row.everySetting().isEmpty()) {
         contenders
-            .computeIfAbsent(row.get("contender").textValue(), name -> new LinkedHashMap<>())
-            .computeIfAbsent(settings, same -> new ArrayList<>())
-            .add(row.get("point").textValue());
+            .computeIfAbsent(row.contender(), name -> new LinkedHashMap<>())
+            .computeIfAbsent(row.everySetting(), same -> new ArrayList<>())
+            .add(row.point());
       }
     }
     if (contenders.isEmpty()) {
@@ -62,10 +61,7 @@ final class SetupSectionRenderer {
           String at =
               all.size() == 1
                   ? ""
-                  : " at "
-                      + ReportNumberFormatter.sweptName(root)
-                      + " "
-                      + ReportNumberFormatter.joinWithAnd(points);
+                  : " at " + results.sweptName() + " " + ReportNumberFormatter.joinWithAnd(points);
           html.open("details")
               .textElement("summary", contender + at + ": " + settings.size() + " settings");
           appendList(html, settings);
@@ -73,9 +69,9 @@ final class SetupSectionRenderer {
         }));
   }
 
-  private static void appendList(HtmlBuilder html, JsonNode object) {
+  private static void appendList(HtmlBuilder html, Object recordOrMap) {
     html.open("dl");
-    appendItems(html, object);
+    appendItems(html, ResultsJson.MAPPER.valueToTree(recordOrMap));
     html.closeLine();
   }
 

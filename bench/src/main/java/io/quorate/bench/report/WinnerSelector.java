@@ -2,15 +2,15 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.compare.HistoryValidationResult;
+import io.quorate.bench.report.ResultsJson.OmitEmpty;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -50,29 +50,36 @@ final class WinnerSelector {
     }
   }
 
-  private final JsonNode root;
-  private final ArrayNode findings;
+  record Finding(
+      String need,
+      String title,
+      List<String> contenders,
+      boolean tie,
+      String text,
+      @OmitEmpty String caution) {}
+
+  private final Results results;
+  private final List<Finding> findings = new ArrayList<>();
   private final String point;
 
-  private WinnerSelector(JsonNode root, ArrayNode findings) {
-    this.root = root;
-    this.findings = findings;
-    this.point = peakPoint(root.get("table"));
+  private WinnerSelector(Results results) {
+    this.results = results;
+
+    this.point = peakPoint(results.table());
   }
 
   /** Returns the value of the swept parameter that had the highest throughput. */
-  static String peakPoint(JsonNode table) {
-    return table
-        .valueStream()
+  static String peakPoint(List<ResultRow> table) {
+    return table.stream()
         .max(
-            Comparator.comparing((JsonNode row) -> !RunAggregator.isReference(row))
-                .thenComparingDouble(row -> row.at("/figures/perSecond/mean").asDouble()))
-        .map(row -> row.get("point").textValue())
+            Comparator.comparing((ResultRow row) -> !row.isReference())
+                .thenComparingDouble(row -> row.mean("perSecond")))
+        .map(ResultRow::point)
         .orElse("");
   }
 
-  static void fill(ArrayNode findings, JsonNode root) {
-    WinnerSelector all = new WinnerSelector(root, findings);
+  static List<Finding> findings(Results results) {
+    WinnerSelector all = new WinnerSelector(results);
     all.addFailures();
     all.addBest(Goal.THROUGHPUT, "perSecond", all.point);
     all.addLatencies();
@@ -81,55 +88,52 @@ final class WinnerSelector {
     all.addBest(Goal.IDLE_COST, "dollarsPerIdleMonth", all.point);
     all.addLowLoadCost();
     all.addSingleMachine();
+    return all.findings;
   }
 
   private void addFailures() {
-    for (JsonNode row : root.get("table")) {
-      if (!row.at("/history/good").booleanValue()) {
-        String name = row.get("contender").textValue();
+    for (ResultRow row : results.table()) {
+      if (!row.history().passed()) {
+        String name = row.contender();
         add(
             Goal.CORRECTNESS,
             List.of(name),
             "%s%s failed the history check: %s. Its results are invalid."
-                .formatted(
-                    name,
-                    ReportNumberFormatter.atPoint(root, row.get("point").textValue()),
-                    describeViolations(row.get("history"))));
+                .formatted(name, results.atPoint(row.point()), describeViolations(row.history())),
+            "");
       }
     }
   }
 
   /** Describes the violations in a history. */
-  static String describeViolations(JsonNode history) {
+  static String describeViolations(HistoryValidationResult history) {
     List<String> violations = new ArrayList<>();
-    if (!history.get("linearizable").booleanValue()) {
+    if (!history.linearizable()) {
       violations.add("responses that are not linearizable");
     }
-    if (history.get("lost").longValue() > 0) {
+    if (history.lost() > 0) {
       violations.add(
-          ReportNumberFormatter.formatNumber(history.get("lost").longValue())
-              + " acknowledged writes lost");
+          ReportNumberFormatter.formatNumber(history.lost()) + " acknowledged writes lost");
     }
-    if (history.get("duplicates").longValue() > 0) {
+    if (history.duplicates() > 0) {
       violations.add(
-          ReportNumberFormatter.formatNumber(history.get("duplicates").longValue())
-              + " writes applied twice");
+          ReportNumberFormatter.formatNumber(history.duplicates()) + " writes applied twice");
     }
-    if (!history.get("statesAgree").booleanValue()) {
+    if (!history.statesAgree()) {
       violations.add("replicas with different states");
     }
     if (violations.isEmpty()) {
-      history.get("problems").forEach(problem -> violations.add(problem.textValue()));
+      violations.addAll(history.problems());
     }
     return ReportNumberFormatter.joinWithAnd(violations);
   }
 
   private void addLatencies() {
-    if (root.at("/options/clients").asInt() == 1) {
+    if (Objects.equals(results.options().clients(), 1)) {
       addBest(Goal.SINGLE_CLIENT, "p50Millis", point);
       return;
     }
-    if (root.at("/sweep/option").asText().equals("clients")) {
+    if (results.options().clients() == null) { // The sweep varies it.
       addBest(Goal.SINGLE_CLIENT, "p50Millis", "1");
     }
     addBest(Goal.P50, "p50Millis", point);
@@ -137,23 +141,16 @@ final class WinnerSelector {
   }
 
   private void addBest(Goal goal, String key, String at) {
-    Metric metric = Metric.steady(root, key);
-    MetricRanking ranking = new MetricRanking(root, RunAggregator.rowsAt(root, at), metric);
+    Metric metric = Metric.steady(results, key);
+    MetricRanking ranking = new MetricRanking(results, results.rowsAt(at), metric);
     if (ranking.rows().size() < 2) {
       return;
     }
-    List<String> leaders = RunAggregator.names(ranking.topRanked());
+    List<String> leaders = ResultRow.names(ranking.topRanked());
     String values =
         ranking.rows().stream()
-            .map(row ->
-                row.get("contender").textValue() + " " + ComparisonTable.formatCell(row, metric))
+            .map(row -> row.contender() + " " + ComparisonTable.formatCell(row, metric))
             .collect(Collectors.joining("; "));
-    ObjectNode finding =
-        add(
-            goal,
-            leaders,
-            metric.title() + ReportNumberFormatter.atPoint(root, at) + ": " + values + ".");
-    finding.put("tie", leaders.size() > 1);
     List<String> warnings = new ArrayList<>();
     if (leaders.size() > 1 && !metric.isExact()) {
       warnings.add(
@@ -161,21 +158,22 @@ final class WinnerSelector {
               + ReportNumberFormatter.joinWithAnd(leaders)
               + ".");
     }
-    FailureTolerance.caveat(root, RunAggregator.rowsAt(root, at)).ifPresent(warnings::add);
-    JsonNode best = ranking.rows().getFirst().get("figures");
-    JsonNode gap = best.at("/gapMillis/mean");
+    FailureTolerance.caveat(results, results.rowsAt(at)).ifPresent(warnings::add);
+    ResultRow best = ranking.rows().getFirst();
+    double gap = best.mean("gapMillis");
     if (metric.isLatency()
         && metric.key().equals(key)
-        && root.at("/options/ratePerSecond").intValue() == 0
-        && gap.asDouble() > HIDDEN_GAP_RATIO * best.get(key).get("mean").asDouble()) {
+        && results.options().ratePerSecond() == 0
+        && gap > HIDDEN_GAP_RATIO * best.mean(key)) {
       warnings.add(
           "This percentile does not reflect the outage of "
               + ReportNumberFormatter.withUnit(gap, "ms")
               + ", because an outage delays only one call per caller.");
     }
-    if (!warnings.isEmpty()) {
-      finding.put("caution", String.join(" ", warnings));
-    }
+    String text = metric.title() + results.atPoint(at) + ": " + values + ".";
+    findings.add(
+        new Finding(
+            goal.id, goal.title, leaders, leaders.size() > 1, text, String.join(" ", warnings)));
   }
 
   /**
@@ -184,44 +182,42 @@ final class WinnerSelector {
    */
   private void addLowLoadCost() {
     Set<String> contenders = new LinkedHashSet<>();
-    Map<JsonNode, String> byBreakEven = new LinkedHashMap<>();
-    for (JsonNode crossover : root.at("/costs/crossovers")) {
-      if (crossover.get("machines").intValue() == 1) {
-        contenders.add(crossover.get("cheaperWhenIdle").textValue());
-        byBreakEven.putIfAbsent(crossover.get("atPerSecond"), crossover.get("text").textValue());
+    Map<List<Double>, String> byBreakEven = new LinkedHashMap<>();
+    for (CostCurves.Crossover crossover : results.costs().crossovers()) {
+      if (crossover.machines() == 1) {
+        contenders.add(crossover.cheaperWhenIdle());
+        byBreakEven.putIfAbsent(crossover.atPerSecond(), crossover.text());
       }
     }
-    List<JsonNode> rows = RunAggregator.rowsAt(root, point);
+    List<ResultRow> rows = results.rowsAt(point);
     if (!contenders.isEmpty()
-        && rows.stream().noneMatch(row -> FailureTolerance.isWeaker(root, row))) {
-      add(Goal.LOW_LOAD_COST, List.copyOf(contenders), String.join(" ", byBreakEven.values()))
-          .put(
-              "caution",
-              "Estimated from list prices within one region; see the Costs section."
-                  + FailureTolerance.caveat(root, rows).map(" "::concat).orElse(""));
+        && rows.stream().noneMatch(row -> FailureTolerance.isWeaker(results, row))) {
+      add(
+          Goal.LOW_LOAD_COST,
+          List.copyOf(contenders),
+          String.join(" ", byBreakEven.values()),
+          "Estimated from list prices within one region; see the Costs section."
+              + FailureTolerance.caveat(results, rows).map(" "::concat).orElse(""));
     }
   }
 
   private void addSingleMachine() {
     List<String> names =
-        RunAggregator.names(
-            RunAggregator.rowsAt(root, point).stream()
-                .filter(row ->
-                    row.get("figures").has("requestsPerThousand")
-                        && row.at("/history/good").booleanValue())
+        ResultRow.names(
+            results.rowsAt(point).stream()
+                .filter(row -> row.usesBucket() && row.history().passed())
                 .toList());
     if (!names.isEmpty()) {
       add(
           Goal.SINGLE_MACHINE,
           names,
           "The log is in the object store, so one replica is enough, and the data survives the loss"
-              + " of all replicas. The other protocols need a majority.");
+              + " of all replicas. The other protocols need a majority.",
+          "");
     }
   }
 
-  private ObjectNode add(Goal goal, List<String> contenders, String text) {
-    ObjectNode finding = findings.addObject().put("need", goal.id).put("title", goal.title);
-    contenders.forEach(finding.putArray("contenders")::add);
-    return finding.put("tie", false).put("text", text);
+  private void add(Goal goal, List<String> contenders, String text, String caution) {
+    findings.add(new Finding(goal.id, goal.title, contenders, false, text, caution));
   }
 }

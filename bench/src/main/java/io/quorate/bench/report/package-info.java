@@ -4,8 +4,8 @@
  * Internal: Reports of a comparison: {@code results.json}, an HTML page, a terminal table, and the
  * changes since a baseline.
  *
- * <p>All outputs are derived from the JSON, so they cannot disagree. Starting points: {@link
- * io.quorate.bench.report.ResultsJson} builds the JSON, {@link io.quorate.bench.report.Metric}
+ * <p>All outputs are derived from the same records, so they cannot disagree. Starting points:
+ * {@link io.quorate.bench.report.Results} is the JSON, {@link io.quorate.bench.report.Metric}
  * defines the metrics, and {@link io.quorate.bench.report.ComparisonReport} is the entry point for
  * callers.
  */

@@ -19,14 +19,14 @@ import io.quorate.bench.faults.FaultMatrix;
 import io.quorate.bench.faults.FaultScenario;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,7 @@ final class ComparisonReportTest {
                     SampleRuns.withoutFault("raft", 1, SampleRuns.growingTimeline(40, 1_000, 50))),
                 null),
             report(clientSweep(), sweptRuns(), null))) {
-      assertThat(schema.validate(ResultsJson.parse(report.json()))).isEmpty();
+      assertThat(schema.validate(ResultsJson.MAPPER.readTree(report.json()))).isEmpty();
     }
   }
 
@@ -112,31 +112,33 @@ final class ComparisonReportTest {
 
   private static void assertHtmlMatchesJson(ComparisonReport report, int cellsMin)
       throws IOException {
-    JsonNode data = ResultsJson.parse(report.json());
+    Results data = ResultsJson.MAPPER.readValue(report.json(), Results.class);
     Matcher cell = CELL.matcher(report.page());
     int cells = 0;
     while (cell.find()) {
       cells++;
-      JsonNode row = RunAggregator.find(data.get("table"), cell.group(1), cell.group(2));
+      ResultRow row = data.row(cell.group(1), cell.group(2));
       assertThat(row).as(cell.group()).isNotNull();
-      JsonNode of = row.get("figures").get(cell.group(3));
-      double mean = of.get("mean").asDouble();
+      ResultRow.Statistics of = row.figure(cell.group(3));
+      double mean = of.mean();
       assertThat(Double.parseDouble(cell.group(4).replaceAll("[^0-9.]", "")))
           .as(cell.group())
-          .isCloseTo(mean, within(Math.max(mean / 20, of.path("error").asDouble())));
+          .isCloseTo(
+              mean, within(Math.max(mean / 20, Objects.requireNonNullElse(of.error(), 0.0))));
       Metric metric = Metric.of(cell.group(3));
       assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit()));
       assertThat(Objects.toString(cell.group(5), ""))
           .isEqualTo(metric.estimate(of).formatInterval());
     }
     assertThat(cells).isGreaterThan(cellsMin);
-    assertThat(extractEmbeddedJson(report.page())).isEqualTo(data);
+    assertThat(extractEmbeddedJson(report.page()))
+        .isEqualTo(ResultsJson.MAPPER.readTree(report.json()));
   }
 
   private static JsonNode extractEmbeddedJson(String page) throws IOException {
     String begin = "<script type=\"application/json\" id=\"results\">";
     int from = page.indexOf(begin) + begin.length();
-    return ResultsJson.parse(page.substring(from, page.indexOf("</script>", from)));
+    return ResultsJson.MAPPER.readTree(page.substring(from, page.indexOf("</script>", from)));
   }
 
   @Test
@@ -149,7 +151,7 @@ final class ComparisonReportTest {
                 SampleRuns.run("peer", 9, SampleRuns.GOOD)),
             null);
 
-    JsonNode table = ResultsJson.parse(report.json()).get("table");
+    JsonNode table = ResultsJson.MAPPER.readTree(report.json()).get("table");
     assertThat(table.get(0).get("everySetting").get("quorate.raft.heartbeat-interval").textValue())
         .isEqualTo("50 ms <each>");
     assertThat(table.get(1).has("everySetting")).isFalse();
@@ -306,7 +308,8 @@ final class ComparisonReportTest {
   /** Writes a baseline in which the given metrics are multiplied by a factor. */
   private Path writeScaledBaseline(double factor, String... keys) throws IOException {
     JsonNode old =
-        ResultsJson.parse(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
+        ResultsJson.MAPPER.readTree(
+            report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
     for (JsonNode row : old.get("table")) {
       for (String key : keys) {
         if (row.get("figures").get(key) instanceof ObjectNode metric) {
@@ -316,7 +319,7 @@ final class ComparisonReportTest {
         }
       }
     }
-    return Files.writeString(directory.resolve("before.json"), ResultsJson.write(old));
+    return Files.writeString(directory.resolve("before.json"), old.toString());
   }
 
   @Test
@@ -440,26 +443,37 @@ final class ComparisonReportTest {
   }
 
   @Test
-  void baselineOfEarlierReleaseHasNoPutLimit() throws IOException {
-    JsonNode old =
-        ResultsJson.parse(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
-    old.withObjectProperty("options").remove("callers");
-    SavedResults saved =
-        SavedResults.read(Files.writeString(directory.resolve("old.json"), ResultsJson.write(old)));
-    Map<String, String> settings = new TreeMap<>();
-    saved.copyPutLimit(settings);
-    assertThat(settings).isEqualTo(Map.of("quorate.s3.max-puts-per-second", "0"));
+  void rejectsResultsOfOlderReleases() throws IOException {
+    String json = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json();
+    Path file =
+        Files.writeString(directory.resolve("old.json"), json.replace("compilerPercent", "other"));
+
+    assertThatThrownBy(() -> SavedResults.read(file))
+        .hasMessageContaining("is from a release before b337d15d9");
   }
 
   @Test
-  void rejectsQuotedNumbersAndBooleans() throws IOException {
+  void readsByteOrderMarks() throws IOException {
+    ComparisonReport original = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      Path file =
+          Files.writeString(directory.resolve("bom.json"), "\uFEFF" + original.json(), charset);
+
+      assertThat(ComparisonReport.of(SavedResults.read(file), null)).isEqualTo(original);
+    }
+  }
+
+  @Test
+  void namesTheFieldThatIsQuotedNullOrMissing() throws IOException {
     String json = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json();
     for (String field : List.of("mean", "lost", "linearizable")) {
-      String quoted = json.replaceFirst("(\"" + field + "\" : )([\\w.]+)", "$1\"$2\"");
-      Path file = Files.writeString(directory.resolve("quoted.json"), quoted);
+      for (String damage : List.of("$1\"$2\"", "$1null", "\"other\" : $2")) {
+        String damaged = json.replaceFirst("(\"" + field + "\" : )([\\w.]+)", damage);
+        Path file = Files.writeString(directory.resolve("damaged.json"), damaged);
 
-      assertThatThrownBy(() -> SavedResults.read(file))
-          .hasMessageContainingAll("/table/0/", field + " must be", "without quotes");
+        assertThatThrownBy(() -> SavedResults.read(file))
+            .hasMessageContainingAll("/table/0/", field + " is missing or has the wrong type");
+      }
     }
   }
 

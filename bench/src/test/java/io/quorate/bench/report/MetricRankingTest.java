@@ -5,10 +5,12 @@ package io.quorate.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.OptionsBuilder;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.ParameterSweepResult;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -182,13 +184,16 @@ final class MetricRankingTest {
     "60, standard, region, false"
   })
   void bucketIsNotRankedAgainstReplicasThatSurviveMore(
-      int rttMillis, String store, String domain, boolean ranked) {
+      int rttMillis, String store, String domain, boolean ranked) throws IOException {
     add("raft", 1_000, 1_000);
     add("s3", 9_000, 9_000);
-    var root = ResultsJson.build(ParameterSweep.none(options), runs, null, Instant.EPOCH);
-    root.withObjectProperty("options").put("rttMillis", rttMillis).put("s3Latency", store);
+    JsonNode json =
+        ResultsJson.MAPPER.valueToTree(
+            Results.of(ParameterSweep.none(options), runs, null, Instant.EPOCH));
+    json.withObjectProperty("options").put("rttMillis", rttMillis).put("s3Latency", store);
 
-    ComparisonReport report = ComparisonReport.render(root, null);
+    ComparisonReport report =
+        ComparisonReport.render(ResultsJson.MAPPER.treeToValue(json, Results.class), null);
 
     for (String text : List.of(report.text(false), report.markdown(), report.page())) {
       assertThat(text)

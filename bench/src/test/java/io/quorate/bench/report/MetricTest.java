@@ -4,8 +4,6 @@ package io.quorate.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,12 +46,8 @@ final class MetricTest {
         .isFalse();
   }
 
-  private static JsonNode summary(int median, int min, int max) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("median", median)
-        .put("min", min)
-        .put("max", max);
+  private static ResultRow.Statistics summary(int median, int min, int max) {
+    return new ResultRow.Statistics(median, min, max, median, null);
   }
 
   @Test

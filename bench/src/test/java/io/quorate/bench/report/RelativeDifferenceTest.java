@@ -4,13 +4,12 @@ package io.quorate.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.compare.ParameterSweep;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -28,6 +27,9 @@ final class RelativeDifferenceTest {
       Math.sqrt(StatUtils.variance(Arrays.stream(REAL).map(Math::log).toArray()));
   private static final int TRIALS = 4_000;
 
+  private static final Results EMPTY =
+      Results.of(ParameterSweep.none(SampleRuns.options(64, 1)), List.of(), null, Instant.EPOCH);
+
   private final SplittableRandom random = new SplittableRandom(1);
 
   private double[] rounds(int count, double factor) {
@@ -37,21 +39,66 @@ final class RelativeDifferenceTest {
   }
 
   private boolean hasWinner(int contenders, int rounds) {
-    ObjectNode root = JsonNodeFactory.instance.objectNode();
-    ArrayNode runs = root.putArray("runs");
-    List<JsonNode> rows = new ArrayList<>();
+    List<ResultRun> runs = new ArrayList<>();
+    List<ResultRow> rows = new ArrayList<>();
     for (int i = 0; i < contenders; i++) {
       double[] samples = rounds(rounds, 1);
-      ObjectNode row = root.objectNode().put("contender", "c" + i);
-      row.putObject("history").put("good", true);
-      row.withObject("/figures/perSecond").put("mean", StatUtils.mean(samples));
-      for (double sample : samples) {
-        row.withArrayProperty("runs").add(runs.size());
-        runs.addObject().putObject("figures").put("perSecond", sample);
-      }
-      rows.add(row);
+      List<Integer> indexes = IntStream.range(runs.size(), runs.size() + rounds).boxed().toList();
+      Arrays.stream(samples).forEach(sample -> runs.add(run(sample)));
+      var figures =
+          Map.of("perSecond", new ResultRow.Statistics(0, 0, 0, StatUtils.mean(samples), null));
+      rows.add(
+          new ResultRow(
+              "", "c" + i, indexes, 0, "", figures, List.of(), SampleRuns.GOOD, Map.of(), null));
     }
-    return !new MetricRanking(root, rows, Metric.of("perSecond")).winners().isEmpty();
+    return !new MetricRanking(results(runs, rows), rows, Metric.of("perSecond"))
+        .winners()
+        .isEmpty();
+  }
+
+  // Results.of would be too slow for thousands of trials.
+  private static Results results(List<ResultRun> runs, List<ResultRow> rows) {
+    return new Results(
+        0,
+        "",
+        true,
+        List.of(),
+        List.of(),
+        EMPTY.options(),
+        null,
+        EMPTY.machine(),
+        null,
+        Map.of(),
+        List.of(),
+        rows,
+        EMPTY.costs(),
+        runs,
+        List.of(),
+        null);
+  }
+
+  private static ResultRun run(double perSecond) {
+    var timeline = new ResultRun.Timeline(1, null, List.of());
+    return new ResultRun(
+        "",
+        "",
+        "",
+        "",
+        "",
+        0,
+        0,
+        0,
+        0,
+        false,
+        null,
+        "",
+        List.of(),
+        Map.of("perSecond", perSecond),
+        List.of(),
+        timeline,
+        null,
+        Map.of(),
+        SampleRuns.GOOD);
   }
 
   private static double rate(BooleanSupplier event) {

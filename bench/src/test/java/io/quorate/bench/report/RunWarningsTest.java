@@ -76,7 +76,7 @@ final class RunWarningsTest {
         .contains("<td class=\"text\">" + warning + "</td>")
         .contains("<li>raft: " + warning + ".</li>")
         .doesNotContain("vsr: still");
-    JsonNode json = ResultsJson.parse(report.json());
+    JsonNode json = ResultsJson.MAPPER.readTree(report.json());
     assertThat(json.at("/table/0/remarks/0").textValue()).isEqualTo(warning);
     assertThat(json.at("/runs/0/growthPercent").intValue()).isEqualTo(38);
     assertThat(json.at("/runs/1/growthPercent").intValue()).isEqualTo(14);

@@ -2,25 +2,33 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.ParameterSweepResult;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes the monthly cost of each system as a function of load, and the loads at which two
- * systems cost the same.
+ * The monthly cost of each system as a function of load, and the loads at which two systems cost
+ * the same.
  */
-final class CostCurveCalculator {
+record CostCurves(
+    List<String> assumptions,
+    String point,
+    List<Double> perSecond,
+    List<Curve> perMonth,
+    List<Crossover> crossovers) {
   /** The loads on the cost curve, in commands per second. */
-  private static final double[] LOADS = {
-    0.1, 0.3, 1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000, 30_000, 100_000
-  };
+  private static final List<Double> LOADS =
+      List.of(0.1, 0.3, 1.0, 3.0, 10.0, 30.0, 100.0, 300.0, 1e3, 3e3, 1e4, 3e4, 1e5);
 
-  private CostCurveCalculator() {}
+  record Curve(String contender, int machines, double idle, List<Double> dollars) {}
+
+  record Crossover(
+      String contender,
+      int machines,
+      String against,
+      List<Double> atPerSecond,
+      String cheaperWhenIdle,
+      String text) {}
 
   /** The cost curve of a contender that runs on a given number of machines. */
   private record Line(String contender, boolean store, CostModel dollars) {
@@ -29,56 +37,50 @@ final class CostCurveCalculator {
           + " on "
           + (dollars.machines() == 1 ? "one machine" : dollars.machines() + " machines");
     }
+
+    Curve curve() {
+      return new Curve(
+          contender,
+          dollars.machines(),
+          Metric.round(dollars.perIdleMonth()),
+          LOADS.stream().map(load -> Metric.round(dollars.perMonth(load))).toList());
+    }
   }
 
   /**
    * Computes the costs of each contender from its median run. For a parameter sweep, uses the
    * parameter value with the highest throughput.
    */
-  static void fill(ObjectNode costs, ArrayNode table, List<ParameterSweepResult> runs) {
-    ArrayNode assumptions = costs.putArray("assumptions");
+  static CostCurves of(List<ResultRow> table, List<ParameterSweepResult> runs) {
+    List<String> assumptions = new ArrayList<>();
     List<Line> lines = new ArrayList<>();
     List<String> unpriced = new ArrayList<>();
     String point = WinnerSelector.peakPoint(table);
-    for (JsonNode row : table) {
-      if (row.get("point").textValue().equals(point) && !RunAggregator.isReference(row)) {
-        ParameterSweepResult run = runs.get(row.get("shown").intValue());
+    for (ResultRow row : table) {
+      if (row.point().equals(point) && !row.isReference()) {
+        ParameterSweepResult run = runs.get(row.shown());
         if (CostModel.isCustomStoreBackend(run)) {
           unpriced.add(
               "The cost of %s is not estimated, because its batching at other loads is unknown."
                   .formatted(run.measured().contender()));
         } else if (assumptions.isEmpty() || run.measured().usesObjectStore()) {
-          assumptions.removeAll();
-          CostModel.assumptions(run).forEach(assumptions::add);
+          assumptions.clear();
+          assumptions.addAll(CostModel.assumptions(run));
         }
         addCurves(run, lines);
       }
     }
-    unpriced.forEach(assumptions::add);
-    costs.put("point", point);
-    ArrayNode loads = costs.putArray("perSecond");
-    for (double load : LOADS) {
-      loads.add(Metric.round(load));
-    }
-    ArrayNode perMonth = costs.putArray("perMonth");
-    for (Line line : lines) {
-      ObjectNode month = perMonth.addObject();
-      month.put("contender", line.contender);
-      month.put("machines", line.dollars.machines());
-      month.put("idle", Metric.round(line.dollars.perIdleMonth()));
-      ArrayNode dollars = month.putArray("dollars");
-      for (double load : LOADS) {
-        dollars.add(Metric.round(line.dollars.perMonth(load)));
-      }
-    }
-    ArrayNode crossovers = costs.putArray("crossovers");
+    assumptions.addAll(unpriced);
+    List<Crossover> crossovers = new ArrayList<>();
     for (Line store : lines) {
       for (Line other : lines) {
         if (store.store && !other.store) {
-          writeCrossover(crossovers.addObject(), store, other);
+          crossovers.add(crossover(store, other));
         }
       }
     }
+    return new CostCurves(
+        assumptions, point, LOADS, lines.stream().map(Line::curve).toList(), crossovers);
   }
 
   /**
@@ -96,23 +98,21 @@ final class CostCurveCalculator {
     }
   }
 
-  private static void writeCrossover(ObjectNode node, Line store, Line other) {
-    node.put("contender", store.contender);
-    node.put("machines", store.dollars.machines());
-    node.put("against", other.contender);
-    ArrayNode at = node.putArray("atPerSecond");
-    List<BigDecimal> loads = new ArrayList<>();
-    for (double load : store.dollars.crossovers(other.dollars)) {
-      loads.add(Metric.round(load));
-    }
-    loads.forEach(at::add);
+  private static Crossover crossover(Line store, Line other) {
+    List<Double> loads =
+        store.dollars.crossovers(other.dollars).stream().map(Metric::round).toList();
     boolean cheaperIdle = store.dollars.perIdleMonth() < other.dollars.perIdleMonth();
-    node.put("cheaperWhenIdle", cheaperIdle ? store.contender : other.contender);
-    node.put("text", describeCrossover(store, other, loads, cheaperIdle));
+    return new Crossover(
+        store.contender,
+        store.dollars.machines(),
+        other.contender,
+        loads,
+        cheaperIdle ? store.contender : other.contender,
+        describeCrossover(store, other, loads, cheaperIdle));
   }
 
   private static String describeCrossover(
-      Line store, Line other, List<BigDecimal> loads, boolean cheaperIdle) {
+      Line store, Line other, List<Double> loads, boolean cheaperIdle) {
     Line first = cheaperIdle ? store : other;
     Line second = cheaperIdle ? other : store;
     String idle =

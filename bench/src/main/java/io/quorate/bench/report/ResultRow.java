@@ -1,0 +1,139 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import static io.quorate.bench.report.Metric.round;
+
+import io.quorate.bench.compare.ContenderRegistry;
+import io.quorate.bench.compare.HistoryValidationResult;
+import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.report.ResultsJson.OmitEmpty;
+import io.quorate.bench.report.ResultsJson.OmitNull;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.commons.math3.stat.StatUtils;
+import org.jspecify.annotations.Nullable;
+
+/** The summary of all rounds of one contender at one sweep point, in {@link Results}. */
+record ResultRow(
+    String point,
+    String contender,
+    List<Integer> runs,
+    int shown,
+    String durability,
+    Map<String, Statistics> figures,
+    @OmitEmpty List<String> remarks,
+    HistoryValidationResult history,
+    @OmitEmpty Map<String, String> everySetting,
+    @OmitNull @Nullable Ratio ratio) {
+
+  record Statistics(
+      double median, double min, double max, double mean, @OmitNull @Nullable Double error) {
+    static Statistics of(double... samples) {
+      MeanEstimate estimate = MeanEstimate.of(samples);
+      return new Statistics(
+          round(StatUtils.percentile(samples, 50)),
+          StatUtils.min(samples),
+          StatUtils.max(samples),
+          round(estimate.mean()),
+          estimate.storedError());
+    }
+  }
+
+  record Ratio(double mean, @OmitNull @Nullable Double error) {}
+
+  /** Returns one row for each sweep point and contender, in order of first appearance. */
+  static List<ResultRow> aggregate(List<ResultRun> all, List<ParameterSweepResult> measured) {
+    Map<List<String>, List<Integer>> groups = new LinkedHashMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      groups
+          .computeIfAbsent(
+              List.of(all.get(i).point(), all.get(i).contender()), key -> new ArrayList<>())
+          .add(i);
+    }
+    Map<String, List<ResultRun>> firstContender = new LinkedHashMap<>();
+    List<ResultRow> table = new ArrayList<>();
+    for (List<Integer> indexes : groups.values()) {
+      List<ResultRun> rounds = indexes.stream().map(all::get).toList();
+      ResultRun first = rounds.getFirst();
+      List<Integer> byThroughput = new ArrayList<>(indexes);
+      byThroughput.sort(Comparator.comparingDouble(i -> all.get(i).figure("perSecond")));
+      table.add(
+          new ResultRow(
+              first.point(),
+              first.contender(),
+              indexes,
+              byThroughput.get((indexes.size() - 1) / 2),
+              first.durability(),
+              statisticsOf(rounds),
+              RunWarnings.of(rounds),
+              HistoryValidationResult.combine(rounds.stream().map(ResultRun::history).toList()),
+              measured.get(indexes.getFirst()).measured().description().effectiveSettings(),
+              throughputRatio(
+                  firstContender.computeIfAbsent(first.point(), key -> rounds), rounds)));
+    }
+    return table;
+  }
+
+  private static Map<String, Statistics> statisticsOf(List<ResultRun> rounds) {
+    Map<String, Statistics> figures = new LinkedHashMap<>();
+    for (Metric metric : Metric.ALL) {
+      double[] samples = ResultRun.samples(rounds, metric.key());
+      if (samples.length > 0) {
+        figures.put(metric.key(), Statistics.of(samples));
+      }
+    }
+    return figures;
+  }
+
+  /** Divides the throughputs within each round. Returns null if one of them is zero. */
+  private static @Nullable Ratio throughputRatio(List<ResultRun> base, List<ResultRun> rounds) {
+    boolean withFault = rounds.getFirst().figures().containsKey("perSecondBeforeFault");
+    String key = withFault ? "perSecondBeforeFault" : "perSecond";
+    double[] first = ResultRun.samples(base, key);
+    double[] own = ResultRun.samples(rounds, key);
+    if (StatUtils.min(first) > 0 && StatUtils.min(own) > 0) {
+      RelativeDifference paired = RelativeDifference.paired(first, own, 0.05);
+      double ratio = Math.exp(paired.logRatio());
+      return new Ratio(
+          round(ratio), new MeanEstimate(ratio, ratio * paired.margin()).storedError());
+    }
+    return null;
+  }
+
+  static List<String> names(List<ResultRow> rows) {
+    return rows.stream().map(ResultRow::contender).toList();
+  }
+
+  boolean has(String key) {
+    return figures.containsKey(key);
+  }
+
+  /** Returns the statistics of a metric that this row {@link #has}. */
+  Statistics figure(String key) {
+    return Objects.requireNonNull(figures.get(key), key);
+  }
+
+  /** Returns the mean of a metric, or 0 if it does not apply. */
+  double mean(String key) {
+    return has(key) ? figure(key).mean() : 0;
+  }
+
+  /** Returns this row's values of a metric, in the order of the rounds. */
+  double[] samples(Results results, Metric metric) {
+    return ResultRun.samples(runs.stream().map(results.runs()::get).toList(), metric.key());
+  }
+
+  /** Returns true for the echo, which is neither checked, priced nor ranked. */
+  boolean isReference() {
+    return contender.equals(ContenderRegistry.ECHO);
+  }
+
+  boolean usesBucket() {
+    return has("requestsPerThousand");
+  }
+}

@@ -1,0 +1,174 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import static io.quorate.bench.report.Metric.round;
+
+import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.report.ResultsJson.OmitEmpty;
+import io.quorate.bench.report.ResultsJson.OmitNull;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of {@code results.json}. The resource {@code results.schema.json} describes each
+ * field.
+ */
+record Results(
+    int format,
+    String made,
+    boolean good,
+    List<WinnerSelector.Finding> findings,
+    List<String> notes,
+    ResultOptions options,
+    @OmitNull @Nullable Sweep sweep,
+    HostInfo machine,
+    @OmitNull @Nullable Disk disk,
+    Map<String, String> versions,
+    List<Figure> figures,
+    List<ResultRow> table,
+    CostCurves costs,
+    List<ResultRun> runs,
+    @OmitEmpty List<String> arguments,
+    @OmitNull @Nullable FaultMatrixSection faultMatrix) {
+
+  /** The format version. Increment it when a field is removed or changes its meaning. */
+  static final int FORMAT = 2;
+
+  record Sweep(String option, List<String> points) {}
+
+  record Disk(
+      String directory,
+      String fileSystem,
+      String device,
+      boolean inMemory,
+      double syncMillis,
+      double syncP99Millis) {
+    static Disk of(DiskProfile disk) {
+      return new Disk(
+          disk.directory().toString(),
+          disk.fileSystem(),
+          disk.device(),
+          disk.inMemory(),
+          round(disk.syncNanos() / 1e6),
+          round(disk.syncP99Nanos() / 1e6));
+    }
+  }
+
+  /** The definition of a {@link Metric}, for other programs. */
+  record Figure(
+      String key,
+      String title,
+      String unit,
+      String better,
+      String meaning,
+      boolean decides,
+      double noise) {
+    static Figure of(Metric metric) {
+      return new Figure(
+          metric.key(),
+          metric.title(),
+          metric.unit(),
+          metric.better().name().toLowerCase(Locale.ROOT),
+          metric.meaning(),
+          metric.gatesRegression(),
+          metric.noise().fraction());
+    }
+  }
+
+  static Results of(
+      ParameterSweep sweep,
+      List<ParameterSweepResult> measured,
+      @Nullable DiskProfile disk,
+      Instant created) {
+    boolean inMemory = disk != null && disk.inMemory();
+    List<ResultRun> runs = measured.stream().map(run -> ResultRun.of(run, inMemory)).toList();
+    List<ResultRow> table = ResultRow.aggregate(runs, measured);
+    List<String> points = sweep.points().stream().map(ParameterSweep.Point::label).toList();
+    Results results =
+        new Results(
+            FORMAT,
+            created.truncatedTo(ChronoUnit.SECONDS).toString(),
+            runs.stream().allMatch(run -> run.history().passed()),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            ResultOptions.of(sweep),
+            sweep.isNone() ? null : new Sweep(sweep.option(), points),
+            HostInfo.current(),
+            disk == null ? null : Disk.of(disk),
+            HostInfo.versions(),
+            Metric.ALL.stream().map(Figure::of).toList(),
+            table,
+            CostCurves.of(table, measured),
+            runs,
+            List.of(),
+            null);
+    // These two are derived from the other fields.
+    results.findings.addAll(WinnerSelector.findings(results));
+    results.notes.addAll(ReportNotes.all(results));
+    return results;
+  }
+
+  Results with(List<String> commandLine, @Nullable FaultMatrixSection matrix) {
+    return new Results(
+        format,
+        made,
+        good,
+        findings,
+        notes,
+        options,
+        sweep,
+        machine,
+        disk,
+        versions,
+        figures,
+        table,
+        costs,
+        runs,
+        commandLine,
+        matrix);
+  }
+
+  boolean isSweep() {
+    return sweep != null;
+  }
+
+  /** Returns the values of the swept option, or one empty string if there is no sweep. */
+  List<String> points() {
+    return sweep == null ? List.of("") : sweep.points();
+  }
+
+  /** Returns the name of the swept option. The option {@code clients} counts callers. */
+  String sweptName() {
+    return sweep == null ? "" : sweep.option().replace("clients", "callers");
+  }
+
+  /** Returns a suffix such as " at callers 64", or an empty string if there is no sweep. */
+  String atPoint(String point) {
+    return point.isEmpty() ? "" : " at " + sweptName() + " " + point;
+  }
+
+  List<ResultRow> rowsAt(String point) {
+    return table.stream().filter(row -> row.point().equals(point)).toList();
+  }
+
+  /** Returns the row of a contender at a sweep point, or null if there is none. */
+  @Nullable ResultRow row(String point, String contender) {
+    return rowsAt(point).stream()
+        .filter(row -> row.contender().equals(contender))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns true if any contender has the given metric. */
+  boolean has(String key) {
+    return table.stream().anyMatch(row -> row.has(key));
+  }
+}
