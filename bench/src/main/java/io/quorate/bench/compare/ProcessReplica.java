@@ -2,7 +2,7 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.bench.Launcher;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -94,7 +94,7 @@ final class ProcessReplica implements Replica {
       inherited.removeIf(flag -> PARENT_ONLY_FLAGS.stream().anyMatch(flag::startsWith));
       inherited.add("-Dquorate.log=WARN");
       ProcessBuilder builder =
-          Launcher.jvm(inherited, ReplicaMain.class, List.of(file.toString(), "" + node))
+          ChildJvm.of(inherited, ReplicaMain.class, List.of(file.toString(), "" + node))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
       return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
     } catch (IOException e) {

@@ -3,8 +3,8 @@
 package io.quorate.bench.faults;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ public final class FaultMatrixProcess implements AutoCloseable {
     }
     // In such a short run, the optimizing compiler costs more time than it saves.
     ProcessBuilder builder =
-        Launcher.jvm(List.of("-XX:TieredStopAtLevel=1"), FaultMatrixProcess.class, backends)
+        ChildJvm.of(List.of("-XX:TieredStopAtLevel=1"), FaultMatrixProcess.class, backends)
             .redirectErrorStream(true);
     try {
       process = builder.start();

@@ -5,8 +5,8 @@ package io.quorate.bench.idle;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.FreePorts;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ public final class IdleGroups implements AutoCloseable {
     arguments.addAll(settings);
     processes.put(
         node,
-        Launcher.jvm(List.of("-Xmx2g"), IdleHost.class, arguments)
+        ChildJvm.of(List.of("-Xmx2g"), IdleHost.class, arguments)
             .redirectError(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
             .start());
   }

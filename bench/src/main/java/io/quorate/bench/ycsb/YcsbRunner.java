@@ -2,10 +2,10 @@
 
 package io.quorate.bench.ycsb;
 
-import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.ShutdownGuard;
 import io.quorate.bench.jmh.GrpcBenchmarkCluster;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ public record YcsbRunner(int records, int operations, int threads, Path director
       throws IOException, InterruptedException {
     Path log = directory.resolve(name + ".txt");
     ProcessBuilder builder =
-        Launcher.jvm(List.of("-Dquorate.log=WARN"), Client.class, arguments)
+        ChildJvm.of(List.of("-Dquorate.log=WARN"), Client.class, arguments)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
     try (ShutdownGuard guard = new ShutdownGuard()) {

@@ -5,13 +5,13 @@ package io.quorate.cli.exercise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.bench.Launcher;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.Main;
 import io.quorate.cli.support.Json;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -248,7 +248,7 @@ final class ExerciseTest {
   void exitingIsNotAPass() throws Exception {
     solveWith(REQUEST_VOTE, "System.exit(0);" + REQUEST_VOTE);
     List<String> arguments = List.of("exercise", "grade", directory.toString());
-    Process grader = Launcher.jvm(List.of(), Main.class, arguments).start();
+    Process grader = ChildJvm.of(List.of(), Main.class, arguments).start();
     assertThat(grader.getErrorStream())
         .asString(Charset.defaultCharset())
         .contains("System.exit at Raft.java:");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -80,16 +81,11 @@ public final class TestProcess implements AutoCloseable {
 
   /** Returns a builder for a JVM that is tuned to start quickly and to print no warnings. */
   public static Builder java(String classPath, String main) {
-    Builder builder =
-        jdkTool("java", "-cp", classPath, main)
-            .name(main)
-            .jvmOptions("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
-            .jvmOptions(
-                "-Xlog:disable", "-Xlog:all=error:stderr", "--enable-native-access=ALL-UNNAMED")
-            .unset("JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS");
-    return Runtime.version().feature() >= 24
-        ? builder.jvmOptions("--sun-misc-unsafe-memory-access=allow")
-        : builder;
+    return new Builder(ChildJvm.command(List.of("-cp", classPath), main, List.of()))
+        .name(main)
+        .jvmOptions("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+        .jvmOptions("-Xlog:disable", "-Xlog:all=error:stderr")
+        .unset("JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS");
   }
 
   /** Writes text to standard input, and then closes it. */

@@ -4,6 +4,7 @@ package io.quorate.sim.machine;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.jvm.ChildJvm;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -118,21 +119,13 @@ final class ReplayProcess implements AutoCloseable {
   }
 
   private int run(int number, boolean requireOrder) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(INHERITED_OPTION.asMatchPredicate())
-        .forEach(command::add);
-    command.addAll(
-        List.of(
-            "-XX:TieredStopAtLevel=1",
-            "@" + directory.resolve("options"),
-            ReplayProcess.class.getName(),
-            directory.toString(),
-            Integer.toString(number),
-            Boolean.toString(requireOrder)));
+    List<String> flags = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    flags.removeIf(INHERITED_OPTION.asMatchPredicate().negate());
+    flags.addAll(List.of("-XX:TieredStopAtLevel=1", "@" + directory.resolve("options")));
+    List<String> arguments =
+        List.of(directory.toString(), Integer.toString(number), Boolean.toString(requireOrder));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        new ProcessBuilder(ChildJvm.command(flags, ReplayProcess.class.getName(), arguments))
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("output").toFile());
     // These variables are part of the input arguments, and may start a debugger or an agent.
