@@ -5,7 +5,7 @@ package io.quorate.cli.bench;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ComparisonRunner;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.cli.support.EscapingWriter;
+import io.quorate.cli.support.ProgressBar;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -15,13 +15,8 @@ import java.util.Map;
 
 /** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per quarter. */
 final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseable {
-  private static final int BAR_WIDTH = 20;
+
   private static final long UPDATE_NANOS_MIN = 900_000_000;
-
-  /** The maximum line width. A line that wraps cannot be redrawn. */
-  private static final int LINE_WIDTH = 79;
-
-  private static final String CLEAR_LINE = "\r\033[K";
 
   private final PrintWriter err;
   private final boolean redraw;
@@ -36,7 +31,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private String label = "";
 
   CompareProgressBar(PrintWriter err, boolean terminal, boolean verbose, ParameterSweep sweep) {
-    this.err = EscapingWriter.raw(err);
+    this.err = err;
     this.redraw = terminal && !verbose;
     this.verbose = verbose;
     options = sweep.points().getFirst().options();
@@ -73,9 +68,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   @Override
   public void onPhase(String contender, String description) {
     if (redraw) {
-      String line = renderBar() + " " + contender + ": " + description;
-      err.print(CLEAR_LINE + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
-      err.flush();
+      ProgressBar.redraw(err, renderBar() + " " + contender + ": " + description);
     } else if (verbose) {
       err.println("  " + contender + ": " + description);
     }
@@ -95,18 +88,14 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   }
 
   private String renderBar() {
-    int filled = BAR_WIDTH * finishedRuns / totalRuns;
-    return String.format(
-        Locale.ROOT,
-        "[%s%s] %2d%% %s",
-        "#".repeat(filled),
-        "-".repeat(BAR_WIDTH - filled),
-        100 * finishedRuns / totalRuns,
-        label);
+    return ProgressBar.render(finishedRuns, totalRuns) + " " + label;
   }
 
   @Override
   public void close() {
-    err.println(redraw ? CLEAR_LINE : "");
+    if (redraw) {
+      ProgressBar.redraw(err, "");
+    }
+    err.println();
   }
 }

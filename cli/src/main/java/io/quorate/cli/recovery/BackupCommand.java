@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.QuorateClient;
@@ -53,7 +54,7 @@ public final class BackupCommand extends Subcommand {
       if (dryRun) {
         print(backups.intend(client, to), out);
       } else {
-        BackupProgressBar bar = new BackupProgressBar(err());
+        ProgressBar bar = ProgressBar.ofBytes(err());
         BackupManifest manifest = backups.take(client, to, bar);
         bar.finish();
         out.println(

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.RestorePlan;
@@ -92,7 +93,7 @@ public final class RestoreCommand extends Subcommand {
     RecoveryClockCheck.warnIfBehind(
         Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", err());
     if (!dryRun) {
-      BackupProgressBar bar = new BackupProgressBar(err());
+      ProgressBar bar = ProgressBar.ofBytes(err());
       plan.carryOut(bar);
       bar.finish();
     }

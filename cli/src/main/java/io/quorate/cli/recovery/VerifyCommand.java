@@ -2,6 +2,7 @@
 
 package io.quorate.cli.recovery;
 
+import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Backups;
 import io.quorate.node.backup.BackupManifest;
@@ -45,7 +46,7 @@ public final class VerifyCommand extends Subcommand {
     if (dryRun) {
       manifest = backups.describe(from);
     } else {
-      BackupProgressBar bar = new BackupProgressBar(err());
+      ProgressBar bar = ProgressBar.ofBytes(err());
       manifest = backups.verify(from, bar);
       bar.finish();
     }

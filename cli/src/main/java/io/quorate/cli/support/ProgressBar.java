@@ -2,6 +2,7 @@
 
 package io.quorate.cli.support;
 
+import io.quorate.node.backup.BackupProgress;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.LongFunction;
@@ -10,71 +11,118 @@ import java.util.function.LongFunction;
  * A progress bar that redraws one line on a terminal, and otherwise prints a line every few
  * seconds.
  */
-public final class ProgressBar {
-  private static final int WIDTH = 30;
+public final class ProgressBar implements BackupProgress {
+  private static final int WIDTH = 20;
   private static final long TERMINAL_NANOS = 100_000_000L;
   private static final long LOG_NANOS = 5_000_000_000L;
+  private static final long UNKNOWN = -1;
+
+  /** The maximum line width. A line that wraps cannot be redrawn. */
+  private static final int LINE_WIDTH = 79;
 
   private final PrintWriter err;
   private final boolean terminal = Terminal.isInteractive();
-  private final long total;
   private final long first;
   private final LongFunction<String> formatter;
-  private final long started = System.nanoTime();
+  private long total;
+  private long done;
+  private long started = System.nanoTime();
   private long lastPrintedNanos = started;
 
+  /** Creates a bar that counts items, of which {@code first} are already done. */
   public ProgressBar(PrintWriter err, long total, long first) {
     this(err, total, first, FormatUtils::formatCount);
   }
 
-  /**
-   * Creates a progress bar with a custom unit, such as bytes.
-   *
-   * @param formatter formats an amount
-   */
-  public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> formatter) {
+  private ProgressBar(PrintWriter err, long total, long first, LongFunction<String> formatter) {
     this.formatter = formatter;
-    this.err = EscapingWriter.raw(err);
+    this.err = err;
     this.total = total;
     this.first = first;
   }
 
+  /** Creates a bar that appears once {@link #at} reports the size of a transfer. */
+  public static ProgressBar ofBytes(PrintWriter err) {
+    return new ProgressBar(err, UNKNOWN, 0, FormatUtils::formatBytes);
+  }
+
+  /** Returns a bar with a percentage, such as {@code [#####---------------] 25%}. */
+  public static String render(long done, long total) {
+    double fraction = total == 0 ? 1 : (double) done / total;
+    int full = (int) (fraction * WIDTH);
+    return String.format(
+        Locale.ROOT,
+        "[%s%s] %3d%%",
+        "#".repeat(full),
+        "-".repeat(WIDTH - full),
+        (int) (fraction * 100));
+  }
+
+  /** Replaces the current line of a terminal. */
+  public static void redraw(PrintWriter terminal, String line) {
+    PrintWriter raw = EscapingWriter.raw(terminal);
+    raw.print("\r\033[K" + line.substring(0, Math.min(line.length(), LINE_WIDTH)));
+    raw.flush();
+  }
+
+  @Override
+  public void begins(String what) {
+    if (terminal) {
+      err.println(what);
+    }
+  }
+
+  @Override
+  public void at(long doneBytes, long totalBytes) {
+    if (total == UNKNOWN) {
+      total = totalBytes;
+      started = System.nanoTime();
+      lastPrintedNanos = started;
+    }
+    update(doneBytes);
+  }
+
   /** Prints the progress if the refresh interval has elapsed. */
-  public void update(long done) {
+  public void update(long amount) {
+    done = amount;
     long now = System.nanoTime();
     if (now - lastPrintedNanos >= (terminal ? TERMINAL_NANOS : LOG_NANOS)) {
       lastPrintedNanos = now;
-      show(done, now);
+      show();
     }
   }
 
   /** On a terminal, prints the final state and ends the line. */
-  public void finish(long done) {
-    if (terminal) {
-      show(done, System.nanoTime());
+  public void finish() {
+    if (terminal && total != UNKNOWN) {
+      show();
       err.println();
     }
+  }
+
+  public void finish(long amount) {
+    done = amount;
+    finish();
   }
 
   public double elapsedSeconds() {
     return (System.nanoTime() - started) / 1e9;
   }
 
-  private void show(long done, long now) {
-    double fraction = total == 0 ? 1 : (double) done / total;
-    double seconds = Math.max(1e-3, (now - started) / 1e9);
-    int full = (int) (fraction * WIDTH);
+  private void show() {
+    long perSecond = Math.round((done - first) / Math.max(1e-3, elapsedSeconds()));
     String line =
-        String.format(
-            Locale.ROOT,
-            "[%s%s] %3.0f%% %s of %s, %s/s",
-            "#".repeat(full),
-            "-".repeat(WIDTH - full),
-            fraction * 100,
-            formatter.apply(done),
-            formatter.apply(total),
-            formatter.apply(Math.round((done - first) / seconds)));
-    err.print(terminal ? "\r" + line + " " : line + System.lineSeparator());
-    err.flush();
+        "%s %s of %s, %s/s"
+            .formatted(
+                render(done, total),
+                formatter.apply(done),
+                formatter.apply(total),
+                formatter.apply(perSecond));
+    if (terminal) {
+      redraw(err, line);
+    } else {
+      err.println(line);
+      err.flush();
+    }
   }
 }
