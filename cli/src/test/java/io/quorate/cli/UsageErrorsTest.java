@@ -204,15 +204,16 @@ class UsageErrorsTest {
           {"key":"a","value":{"b":1,"b":2}} | line 1 is ambiguous: Duplicate field 'b'
           {"key":"a","value":"1","ttl":5} | line 1 has the unknown field "ttl"
           {"key":"a","value":"\\ud83d"} | line 1 has an unpaired surrogate
-          key,value\\na,1,2 | line 2 has more cells than the header: "2" is an extra value
+          key,value\\na,1,2 | line 2 has "2" in column 3, which has no name. Quote values
           key,value\\na,1\\nb | line 3 has 1 of the 2 expected cells
+          key,value\\na,"1\\n2"\\n\\nb | line 5 has 1 of the 2 expected cells
           key,value\\n,1 | line 2 has a value without a key
-          key,value\\na,"1\\n | line 2 opens a quote that is never closed
-          key,value\\na,"1"2 | line 2 has text after a closing quote
+          key,value\\na,"1\\n | line 2 has an unclosed quote
+          key,value\\na,"1"2 | line 2 has an unclosed quote, or text after a closing quote
           key,value\\na,1\\nkey,value\\nb,2 | line 3 repeats the header
           key,value,note\\na,1,x | line 1 has the unknown column "note"
           key,value,Value\\na,1,2 | line 1 contains the column value twice
-          a,1\\nkey,value\\nb,2 | line 1 precedes the header on line 2 and would not be loaded
+          a,1\\nkey,value\\nb,2 | line 1 is neither an object like {"key":"a","value":"b"} nor a table header: "a,1". Start a table with
           greeting=hello | line 1 is neither an object like {"key":"a","value":"b"} nor a table header
           """)
   void validatesFileBeforeLoading(String content, String message) throws IOException {

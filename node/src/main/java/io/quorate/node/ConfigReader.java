@@ -38,7 +38,6 @@ import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,50 +65,24 @@ final class ConfigReader {
   /** Whether the configuration is read for a client, which needs no backend or storage plugin. */
   private final boolean client;
 
-  /** Warnings about ignored input, which may explain why a required setting is missing. */
-  private final List<String> ignoredInput = new ArrayList<>();
-
   ConfigReader(Config config) {
-    this(warnings -> config, false);
+    this(() -> config);
   }
 
-  /** A configuration source that can be read again to reload settings at run time. */
-  interface Source {
-    Config read(Consumer<String> warnings);
+  /** Creates a reader for a source that can be read again to reload settings at run time. */
+  ConfigReader(Supplier<Config> source) {
+    this(new ConfigDocument(source.get(), source), false);
   }
 
-  ConfigReader(Source source) {
-    this(source, false);
-  }
-
-  private ConfigReader(Source source, boolean client) {
-    this.document =
-        new ConfigDocument(source.read(ignoredInput::add), reloader(source, ignoredInput));
+  private ConfigReader(ConfigDocument document, boolean client) {
+    this.document = document;
     this.root = document.section(ConfigSource.ROOT);
     this.client = client;
   }
 
-  private ConfigReader(ConfigDocument document) {
-    this.document = document;
-    this.root = document.section(ConfigSource.ROOT);
-    this.client = false;
-  }
-
-  /** Returns a supplier that reads the source again, and logs the warnings that are new. */
-  private static Supplier<Config> reloader(Source source, List<String> initialWarnings) {
-    var previous = new AtomicReference<>(initialWarnings);
-    return () -> {
-      List<String> warnings = new ArrayList<>();
-      Config config = source.read(warnings::add);
-      List<String> logged = previous.getAndSet(warnings);
-      warnings.stream().filter(each -> !logged.contains(each)).forEach(ConfigReader::logWarning);
-      return config;
-    };
-  }
-
   /** Reads a document that has only a backend and its section, and returns the backend's module. */
   static Module readBackend(ConfigDocument document) {
-    ConfigReader reader = new ConfigReader(document);
+    ConfigReader reader = new ConfigReader(document, false);
     Module backend = reader.readBackend(reader.root.clusterWide().text("backend", ""));
     if (document.problems().isEmpty()) {
       document.refuseUnknownKeys(ConfigSource.ROOT);
@@ -141,11 +114,11 @@ final class ConfigReader {
 
   /** Reads the configuration for clients of the group. */
   static GroupConfig readGroup(Config config) {
-    return readGroup(warnings -> config, ConfigReader::logWarning);
+    return readGroup(() -> config, ConfigReader::logWarning);
   }
 
-  static GroupConfig readGroup(Source source, Consumer<String> warnings) {
-    QuorateConfig config = new ConfigReader(source, true).read(null, false, null);
+  static GroupConfig readGroup(Supplier<Config> source, Consumer<String> warnings) {
+    QuorateConfig config = new ConfigReader(new ConfigDocument(source.get(), source), true).read(null, false, null);
     config.warnings().forEach(warnings);
     return config.groupConfig();
   }
@@ -164,7 +137,7 @@ final class ConfigReader {
    * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
   static Module readTransport(Map<String, String> settings) {
-    ConfigReader reader = new ConfigReader(warnings -> ConfigSource.fromValues(settings), true);
+    ConfigReader reader = new ConfigReader(new ConfigDocument(ConfigSource.fromValues(settings)), true);
     Module transport = reader.readTransport(reader.readTls());
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
     if (!reader.document.problems().isEmpty()) {
@@ -251,8 +224,7 @@ final class ConfigReader {
         .forEach(this::skip);
     document.refuseUnknownKeys(ConfigSource.ROOT);
 
-    List<String> warnings = new ArrayList<>(ignoredInput);
-    warnings.addAll(document.misplacedSettings(ConfigSource.ROOT));
+    List<String> warnings = new ArrayList<>(document.misplacedSettings(ConfigSource.ROOT));
     if (!document.problems().isEmpty()
         || sessions == null
         || snapshot == null

@@ -51,6 +51,6 @@ public record GroupConfig(
   public static GroupConfig load(
       Path file, Map<String, String> overrides, Consumer<String> warnings) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return ConfigReader.readGroup(found -> ConfigSource.read(file, kept, found), warnings);
+    return ConfigReader.readGroup(() -> ConfigSource.read(file, kept), warnings);
   }
 }

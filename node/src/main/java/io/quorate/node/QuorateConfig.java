@@ -133,7 +133,7 @@ public final class QuorateConfig {
 
   private static ConfigReader reloadableReader(Path file, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return new ConfigReader(warnings -> ConfigSource.read(file, kept, warnings));
+    return new ConfigReader(() -> ConfigSource.read(file, kept));
   }
 
   /**
@@ -151,7 +151,7 @@ public final class QuorateConfig {
    */
   public static QuorateConfig parse(String hocon, NodeId node, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return new ConfigReader(warnings -> ConfigSource.fromText(hocon, kept, warnings))
+    return new ConfigReader(() -> ConfigSource.fromText(hocon, kept))
         .readNode(node);
   }
 

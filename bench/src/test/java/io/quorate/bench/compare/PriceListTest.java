@@ -40,10 +40,9 @@ final class PriceListTest {
   }
 
   @Test
-  void rejectsOtherEncodingsWithLineNumber() {
+  void rejectsOtherEncodings() {
     assertThatThrownBy(() -> read(FILE.getBytes(Charset.forName("windows-1252"))))
-        .hasMessageEndingWith(
-            "line 2 is not UTF-8 (in windows-1252 it reads \"Kölner\"): save the file as UTF-8");
+        .hasMessageEndingWith("is not UTF-8 text. Save it as UTF-8");
   }
 
   @ParameterizedTest

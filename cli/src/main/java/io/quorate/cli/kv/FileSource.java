@@ -9,6 +9,7 @@ import io.quorate.samples.kv.KvResult.Item;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Set;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +41,10 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
    * Options for parsing a file.
    *
    * @param name the file's name in error messages
-   * @param encoding the encoding if the file has no byte-order mark, or null for UTF-8
+   * @param encoding the encoding if the file has no byte-order mark
    * @param ignored the fields or columns to skip
    */
-  record ParseOptions(String name, @Nullable Charset encoding, Set<String> ignored) {}
+  record ParseOptions(String name, Charset encoding, Set<String> ignored) {}
 
   /** Thrown for an invalid item. {@link #getMessage} starts with the line number. */
   static final class InvalidItemException extends RuntimeException {
@@ -58,11 +60,10 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
     /** Returns the line on which the last item read starts. */
     long line();
 
-    /**
-     * Returns true if no line contains more than one item. Earlier releases supported only this
-     * layout.
-     */
-    boolean oneItemPerLine();
+    /** Returns true if no line so far contains more than one item. */
+    default boolean oneItemPerLine() {
+      return true;
+    }
   }
 
   /**
@@ -87,12 +88,15 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
       } catch (InvalidItemException e) {
         throw CommandException.usageError(options.name + ", " + e.getMessage());
       }
-      // Earlier releases recorded the progress of a load as a line count. If a line contains
-      // several items, use a different load ID so that a stored line count is not mistaken for an
-      // item count.
+      // Groups store the progress under this ID. Without the suffix, it may be a count of lines.
       String id =
           HexFormat.of().formatHex(sha256.digest(), 0, 16) + (oneItemPerLine ? "" : " items");
       return new FileSource(file, options, id, count, largest);
+    } catch (CharacterCodingException e) {
+      throw CommandException.usageError(
+          ("%s is not %s text. Save it as CSV or JSON in UTF-8, or pass its encoding, such as"
+                  + " --encoding windows-1252 or --encoding UTF-16LE")
+              .formatted(options.name, options.encoding));
     } catch (IOException e) {
       throw CommandException.usageError(
           "the file "
@@ -113,7 +117,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
       public @Nullable Item next() throws IOException {
         try {
           return items.next();
-        } catch (InvalidItemException e) {
+        } catch (InvalidItemException | CharacterCodingException e) {
           throw CommandException.failed(
               options.name + " changed during the load: " + e.getMessage());
         }
@@ -128,21 +132,16 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
 
   /** Detects the format: JSON starts with a brace or a bracket, and a table header does not. */
   private static ItemParser createParser(InputStream in, ParseOptions options) throws IOException {
-    BufferedReader text =
-        new BufferedReader(
-            TextFiles.open(
-                in,
-                options.name,
-                options.encoding,
-                "save the file as UTF-8, or pass its encoding, such as --encoding windows-1252"),
-            LOOK_AHEAD);
-    text.mark(LOOK_AHEAD);
-    int first = text.read();
-    for (int i = 1; i < LOOK_AHEAD && first >= 0 && Character.isWhitespace(first); i++) {
-      first = text.read();
-    }
+    BufferedReader text = new BufferedReader(TextFiles.open(in, options.encoding));
+    char[] buffer = new char[LOOK_AHEAD];
+    text.mark(LOOK_AHEAD + 1);
+    String start = new String(buffer, 0, IOUtils.read(text, buffer)).stripLeading();
     text.reset();
-    return first < 0 || first == '{' || first == '[' || Character.isWhitespace(first)
+    // UTF-16 without a byte-order mark can be valid UTF-8, with a NUL beside each letter.
+    if (start.indexOf('\0') >= 0) {
+      throw new CharacterCodingException();
+    }
+    return start.isEmpty() || start.startsWith("{") || start.startsWith("[")
         ? new JsonItemParser(text, options.ignored)
         : new CsvItemParser(text, options.ignored);
   }

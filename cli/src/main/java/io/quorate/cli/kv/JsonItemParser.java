@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON objects with a key and a value, either concatenated or in an array. A non-string value
- * is stored as its JSON text, and numbers keep their exact digits.
+ * is stored as its JSON text. This class reads tokens, because data binding would turn {@code 1.10}
+ * into {@code 1.1}, and would ignore anything after the first array.
  */
 final class JsonItemParser implements ItemParser {
   private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"b\"}";

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -102,7 +103,7 @@ final class LoadCommand extends Subcommand {
       paramLabel = "<name>",
       description =
           "File encoding, such as windows-1252; default: UTF-8. A byte order mark overrides it.")
-  private @Nullable Charset encoding;
+  private Charset encoding = StandardCharsets.UTF_8;
 
   @Option(
       names = "--ignore",

@@ -17,6 +17,7 @@ import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -243,7 +244,7 @@ class GroupCommandsTest {
   @Test
   void resumesLoadWithoutDuplicates() throws IOException {
     Path file = writeNdjson("resumed-", 400);
-    FileSource source = FileSource.check(file, new ParseOptions(file.toString(), null, Set.of()));
+    FileSource source = FileSource.check(file, new ParseOptions(file.toString(), StandardCharsets.UTF_8, Set.of()));
     long before = parseJson(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
     String leader = group.awaitLeader();
     try (KvClient store = KvClient.open(group.node(leader).log()).join()) {

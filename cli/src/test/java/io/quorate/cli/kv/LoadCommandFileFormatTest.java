@@ -42,7 +42,8 @@ final class LoadCommandFileFormatTest {
     assertThat(load(text.replace("\n", "\n\n \n"))).isEqualTo(OBJECTS);
     assertThat(load(text.strip())).isEqualTo(OBJECTS);
     assertThat(load(("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE))).isEqualTo(OBJECTS);
-    assertThat(load(text.getBytes(StandardCharsets.UTF_16BE))).isEqualTo(OBJECTS);
+    assertThat(load(write(text.getBytes(StandardCharsets.UTF_16BE)), "--encoding", "UTF-16BE"))
+        .isEqualTo(OBJECTS);
   }
 
   @ParameterizedTest
@@ -50,8 +51,10 @@ final class LoadCommandFileFormatTest {
       strings = {
         "key;value\ngreeting;hello\nKöln;Grüße 👩‍🔬\n",
         "key\tvalue\ngreeting\thello\nKöln\tGrüße 👩‍🔬\n",
-        "sep=;\nkey;value\ngreeting;hello\nKöln;Grüße 👩‍🔬\n",
-        "Formats of the day\n\nKey , VALUE\ngreeting , hello\nKöln, \"Grüße 👩‍🔬\"\n",
+        ";\nkey;value\ngreeting;hello\nKöln;Grüße 👩‍🔬\n",
+        "\tkey\t value\n\tgreeting\t hello\n\tKöln\t Grüße 👩‍🔬\n",
+        "\"key\";\"value\"\ngreeting;hello\nKöln;Grüße 👩‍🔬\n",
+        "\nKey , VALUE\ngreeting , hello\nKöln, \"Grüße 👩‍🔬\"\n",
         "\"value\",\"key\"\n\"hello\",\"greeting\"\n\"Grüße 👩‍🔬\",\"Köln\"\n",
         "key,value,\ngreeting,hello,\nKöln,Grüße 👩‍🔬,\n,,\n",
         "key,value,revision\ngreeting,hello,5\nKöln,Grüße 👩‍🔬,6\n"
@@ -120,11 +123,34 @@ final class LoadCommandFileFormatTest {
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
-        .isEqualTo(
-            "quorate: "
-                + file
-                + ", line 2 is not UTF-8 (in windows-1252 it reads \"Grüße\"): save the file as"
-                + " UTF-8, or pass its encoding, such as --encoding windows-1252\n");
+        .startsWith("quorate: " + file + " is not UTF-8 text")
+        .contains("--encoding windows-1252");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key,value\na,1", "{\"key\":\"a\",\"value\":1}"})
+  void rejectsUtf16WithoutByteOrderMark(String text) throws IOException {
+    assertThat(run(write(text.getBytes(StandardCharsets.UTF_16LE))).err())
+        .contains("is not UTF-8 text", "--encoding UTF-16LE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'b,Köln', is not UTF-8 text", "'b,K\0ln', line 20002 contains a NUL character"})
+  void findsInvalidBytesFarIntoTheFile(String row, String message) throws IOException {
+    String text = "key,value\n" + "a,hello\n".repeat(20_000) + row;
+
+    CommandResult run = run(write(text.getBytes(StandardCharsets.ISO_8859_1)));
+
+    assertThat(run.out()).isEmpty();
+    assertThat(run.err()).contains(message);
+  }
+
+  @Test
+  void limitsTheLengthOfARow() throws IOException {
+    String text = "key,value\na,\"1\n" + "b,hello\n".repeat(5 << 20);
+
+    assertThat(run(write(text.getBytes(StandardCharsets.UTF_8))).err())
+        .contains("line 2 is too long. Check for a missing closing quote");
   }
 
   @Test
@@ -149,7 +175,7 @@ final class LoadCommandFileFormatTest {
   }
 
   private static FileSource.ParseOptions parseOptions(Path file) {
-    return new FileSource.ParseOptions(file.toString(), null, Set.of());
+    return new FileSource.ParseOptions(file.toString(), StandardCharsets.UTF_8, Set.of());
   }
 
   private String load(String text) throws IOException {

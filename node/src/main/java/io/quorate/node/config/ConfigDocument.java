@@ -258,12 +258,14 @@ public final class ConfigDocument {
 
   /** Formats a location as {@code " (line 3 of quorate.conf)"}, or as empty if it is unknown. */
   static String location(ConfigOrigin origin) {
-    String file = origin.filename();
-    if (file == null) {
-      return origin.lineNumber() > 0 ? " (line " + origin.lineNumber() + ")" : "";
+    if (origin.lineNumber() < 1) {
+      return "";
     }
-    String name = file.substring(file.lastIndexOf('/') + 1);
-    return " (line " + origin.lineNumber() + " of " + name + ")";
+    // The description is the path of a file, or "String" for other text.
+    String source = origin.withLineNumber(-1).description();
+    String file =
+        source.equals("String") ? "" : " of " + source.substring(source.lastIndexOf('/') + 1);
+    return " (line " + origin.lineNumber() + file + ")";
   }
 
   /** Returns false for system properties and the environment, which may contain unrelated keys. */

@@ -6,34 +6,26 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
-import com.typesafe.config.ConfigSyntax;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Loads settings from files, the environment, system properties and overrides. */
 public final class ConfigSource {
   public static final String ROOT = "quorate";
-  static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(1);
+  private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(1);
 
-  private static final ConfigParseOptions OPTIONS =
-      ConfigParseOptions.defaults().setAllowMissing(false).setSyntax(ConfigSyntax.CONF);
-
-  private static final Pattern INCLUDE =
-      Pattern.compile("\\binclude\\s*(\"|required|file|url|classpath)");
+  /** Separates the problem from the advice in a syntax error of Typesafe Config. */
+  private static final String QUOTING_ADVICE = " (if you intended";
 
   private ConfigSource() {}
 
@@ -42,29 +34,12 @@ public final class ConfigSource {
    * ConfigurationException} if any is invalid.
    */
   public static Config read(Path file, Map<String, String> overrides) {
-    return read(file, overrides, warning -> {});
+    return withinStack(file.toString(), () -> merge(file, overrides));
   }
 
-  /** Like {@link #read(Path, Map)}, but also reports repeated keys and missing includes. */
-  public static Config read(Path file, Map<String, String> overrides, Consumer<String> warnings) {
+  private static Config merge(Path file, Map<String, String> overrides) {
     String name = file.toString();
-    if (Files.isDirectory(file)) {
-      throw new ConfigurationException(name + " is a directory, not a configuration file");
-    }
-    if (!Files.exists(file)) {
-      throw new ConfigurationException("the configuration file " + name + " does not exist");
-    }
-    if (!Files.isReadable(file)) {
-      throw new ConfigurationException("the configuration file " + name + " cannot be read");
-    }
-    List<String> found = new ArrayList<>();
-    Config parsed = parse(file, found::add);
-    found.forEach(warnings);
-    if (!parsed.root().containsKey(ROOT) && !found.isEmpty()) {
-      // Report the warnings as errors, because the quorate section is probably in an included file
-      // that was not found.
-      throw new ConfigurationException(found);
-    }
+    Config parsed = parse(file, RequiredIncluder.options(file, 0));
     if (parsed.isEmpty()) {
       throw new ConfigurationException(
           name
@@ -84,14 +59,13 @@ public final class ConfigSource {
   }
 
   /** Parses HOCON text and applies overrides. Throws {@link ConfigurationException} if invalid. */
-  public static Config fromText(
-      String hocon, Map<String, String> overrides, Consumer<String> warnings) {
-    new ConfigTextValidator(warnings).validate(hocon, null);
-    try {
-      return resolve(parseOverrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
-    } catch (ConfigException e) {
-      throw syntaxError("the configuration", hocon, e);
-    }
+  public static Config fromText(String hocon, Map<String, String> overrides) {
+    return withinStack(
+        "the configuration",
+        () -> {
+          Config parsed = parse("the configuration", hocon, RequiredIncluder.options(null, 0));
+          return resolve(parseOverrides(overrides).withFallback(parsed));
+        });
   }
 
   /**
@@ -113,75 +87,44 @@ public final class ConfigSource {
         : settings.withFallback(fromValues(Map.of("backend", backend)));
   }
 
-  private static Config parse(Path file, Consumer<String> warnings) {
+  /** Parses the main file or an included one. */
+  static Config parse(Path file, ConfigParseOptions options) {
+    String name = file.toString();
+    if (Files.isDirectory(file)) {
+      throw new ConfigurationException(name + " is a directory, not a configuration file");
+    }
     try {
-      return parse(
-          file, TextFiles.readBytes(file, FILE_SIZE_MAX), new ConfigTextValidator(warnings));
+      return parse(name, TextFiles.read(file, FILE_SIZE_MAX), options.setOriginDescription(name));
+    } catch (NoSuchFileException e) {
+      throw new ConfigurationException("the configuration file " + name + " does not exist");
     } catch (IOException e) {
-      throw new ConfigurationException("the configuration file " + file + " cannot be read: " + e);
+      throw new ConfigurationException("the configuration file " + name + " cannot be read: " + e);
     }
   }
 
-  private static Config parse(Path file, byte[] content, ConfigTextValidator validator)
-      throws IOException {
-    String utf8 = new String(content, StandardCharsets.UTF_8);
-    String text;
+  private static Config parse(String name, String text, ConfigParseOptions options) {
     try {
-      text = TextFiles.decode(content, file.toString());
-    } catch (ConfigurationException e) {
-      if (!Files.isRegularFile(file)) {
-        throw e;
-      }
-      validator.validate(utf8, file.toFile());
-      return parseNonUtf8(file, e);
-    }
-    validator.validate(text, file.toFile());
-    try {
-      if (Files.isRegularFile(file)
-          && utf8.replace("\uFEFF", "").replace("\r\n", "\n").equals(text)) {
-        return parseFile(file);
-      }
-      if (INCLUDE.matcher(text).find()) {
-        throw new ConfigurationException(
-            file + " includes other files, so it must be UTF-8 with LF or CRLF line endings");
-      }
-      return ConfigFactory.parseString(text, OPTIONS.setOriginDescription(file.toString()));
+      return ConfigFactory.parseString(text, options);
     } catch (ConfigException e) {
-      String source = e.origin() == null ? null : e.origin().filename();
-      boolean inInclude = source != null && !source.equals(file.toAbsolutePath().toString());
-      throw inInclude
-          ? syntaxError(String.valueOf(source), "", e)
-          : syntaxError(file.toString(), text, e);
+      throw syntaxError(name, e);
     }
   }
 
-  /**
-   * Parses a file that is not valid UTF-8. For compatibility, invalid bytes are accepted in
-   * comments, but not in values.
-   */
-  private static Config parseNonUtf8(Path file, ConfigurationException encodingError) {
+  /** Typesafe Config is recursive, and does not limit the nesting of sections and lists. */
+  private static Config withinStack(String name, Supplier<Config> reader) {
     try {
-      Config parsed = parseFile(file);
-      if (parsed.root().render(ConfigRenderOptions.concise()).indexOf('\uFFFD') < 0) {
-        return parsed;
-      }
-    } catch (ConfigException e) {
-      throw encodingError;
+      return reader.get();
+    } catch (StackOverflowError e) {
+      throw new ConfigurationException(
+          name + " is nested too deeply. Check that it is the right file");
     }
-    throw encodingError;
-  }
-
-  private static Config parseFile(Path file) {
-    // Use an absolute path, because Typesafe Config resolves relative includes only if the path has
-    // a parent directory.
-    return ConfigFactory.parseFile(file.toAbsolutePath().toFile(), OPTIONS);
   }
 
   private static Config resolve(Config config) {
     try {
       return config.resolve(ConfigResolveOptions.defaults());
     } catch (ConfigException e) {
-      throw syntaxError("the configuration", "", e);
+      throw syntaxError("the configuration", e);
     }
   }
 
@@ -211,15 +154,16 @@ public final class ConfigSource {
         .withOnlyPath(ROOT);
   }
 
-  private static ConfigurationException syntaxError(String name, String text, ConfigException e) {
+  private static ConfigurationException syntaxError(String name, ConfigException e) {
     int line = e.origin() == null ? -1 : e.origin().lineNumber();
-    HoconSyntaxHints.SyntaxHint hint = HoconSyntaxHints.find(text, line);
-    if (hint != null) {
-      return new ConfigurationException(
-          name + ", line " + hint.line() + " is not valid HOCON: " + hint.message());
-    }
+    String advice =
+        String.valueOf(e.getMessage()).contains(QUOTING_ADVICE)
+            ? ". Put addresses, URLs and other values with special characters in straight double"
+                + " quotes"
+            : "";
     return new ConfigurationException(
-        name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e));
+        name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e)
+            + advice);
   }
 
   /** Strips the leading location and the trailing advice from a Typesafe Config error message. */
@@ -231,7 +175,7 @@ public final class ConfigSource {
         message = message.substring(place.length());
       }
     }
-    int advice = message.indexOf(" (if you intended");
+    int advice = message.indexOf(QUOTING_ADVICE);
     return (advice > 0 ? message.substring(0, advice) : message).replace('\n', ' ').strip();
   }
 }

@@ -8,16 +8,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.StringWriter;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import org.apache.commons.io.IOUtils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TextFilesTest {
   private static final Charset LEGACY = Charset.forName("windows-1252");
+
+  @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
@@ -32,36 +36,18 @@ final class TextFilesTest {
     assertThat(read("Grüße".getBytes(LEGACY), LEGACY)).isEqualTo("Grüße");
   }
 
-  @Test
-  void reportsLineOfInvalidCharacter() {
-    byte[] text = ("ok\n".repeat(100_000) + "to Grüße\n").getBytes(LEGACY);
+  @ParameterizedTest
+  @ValueSource(strings = {"4bf66c6e", "61c3", "fffe6100d8", "61006200", "1f8b0800"})
+  void rejectsInvalidAndTruncatedCharactersAndBinaryData(String hex) throws IOException {
+    Path file = Files.write(directory.resolve("input"), HexFormat.of().parseHex(hex));
 
-    assertThatThrownBy(() -> read(text, null))
-        .hasMessage("F, line 100001 is not UTF-8 (in windows-1252 it reads \"Grüße\"): fix it");
+    assertThatThrownBy(() -> TextFiles.read(file, DataSize.ofKibibytes(1)))
+        .hasMessage(file + " is not UTF-8 text. Save it as UTF-8");
   }
 
-  @Test
-  void rejectsTruncatedCharacter() {
-    byte[] text = {'a', '\r', '\n', 'b', '\r', (byte) 0xC3};
-
-    assertThatThrownBy(() -> read(text, null)).hasMessageStartingWith("F, line 3 is not UTF-8");
-  }
-
-  @Test
-  void rejectsBinaryFiles() {
-    assertThatThrownBy(() -> read(new byte[] {0x1F, (byte) 0x8B, 8, 0}, null))
-        .hasMessage("F is compressed with gzip. Decompress it first");
-    assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4}, null))
-        .hasMessageStartingWith("F is a zip archive or a spreadsheet");
-    assertThatThrownBy(() -> read("ab\nc\0".getBytes(StandardCharsets.UTF_8), null))
-        .hasMessageStartingWith("F, line 2 contains a NUL byte");
-  }
-
-  private static String read(byte[] bytes, @Nullable Charset encoding) throws IOException {
-    try (Reader reader = TextFiles.open(new ByteArrayInputStream(bytes), "F", encoding, "fix it")) {
-      StringWriter text = new StringWriter();
-      reader.transferTo(text);
-      return text.toString();
+  private static String read(byte[] bytes, Charset encoding) throws IOException {
+    try (Reader reader = TextFiles.open(new ByteArrayInputStream(bytes), encoding)) {
+      return IOUtils.toString(reader);
     }
   }
 }

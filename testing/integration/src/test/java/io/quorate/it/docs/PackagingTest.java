@@ -34,7 +34,7 @@ final class PackagingTest {
   /** Selects the program's third-party dependencies from the class path of the tests. */
   private static final Pattern LIBRARY =
       Pattern.compile(
-          "/(io/grpc|io/perfmark|com/google|com/typesafe|jakarta/inject|aopalliance|org/jctools|slf4j-api)/");
+          "/(io/grpc|io/perfmark|com/google|com/typesafe|commons-io|jakarta/inject|aopalliance|org/jctools|slf4j-api)/");
 
   @TempDir private Path directory;
   private final List<String> jars = new ArrayList<>();
