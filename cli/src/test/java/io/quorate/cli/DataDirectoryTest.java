@@ -117,7 +117,7 @@ class DataDirectoryTest {
           backend = raft
           members { n1 = "127.0.0.1:%d" }
           data-dir = "%s"
-          rocksdb.log = %s
+          disk.log = %s
         }
         """
             .formatted(group, port, tempDir.resolve("data"), kind));

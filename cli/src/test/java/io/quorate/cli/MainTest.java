@@ -60,8 +60,7 @@ class MainTest {
     "--config a sim, Unknown option",
     "--config, must be followed by a file and a command",
     "--config status, must be followed by a file and a command",
-    "status --config a --over 1s --sample-time 2s, should be specified only once",
-    "kv watch --config a --every 1s --poll-interval 2s, should be specified only once",
+    "kv watch --config a --poll-interval 1s --poll-interval 2s, should be specified only once",
     "help admin missing, unknown command"
   })
   void reportsUsageErrors(String line, String message) {

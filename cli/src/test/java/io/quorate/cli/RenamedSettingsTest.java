@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
+import io.quorate.node.BackendSwitchOptions;
+import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateConfig;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that the former names of settings work as aliases. */
+/**
+ * Tests that a configuration rejects the former names of settings, and suggests the current ones.
+ */
 class RenamedSettingsTest {
   private static QuorateConfig parse(String backend, String settings) {
     return QuorateConfig.parse(
@@ -38,35 +41,14 @@ class RenamedSettingsTest {
     "s3, tail-quiet, log-idle-timeout, 7 s",
     "s3, forget-after, member-timeout, 7 min"
   })
-  void bothNamesHaveTheSameEffect(String backend, String former, String current, String value) {
-    QuorateConfig config = parse(backend, former + " = " + value);
+  void suggestsTheCurrentName(String backend, String former, String current, String value) {
+    String advice = "is not a known key; did you mean quorate." + backend + "." + current + "?";
+    ConfigBuilder target = QuorateConfig.builder().set(backend + "." + former, value);
 
-    assertThat(config.effective())
-        .contains(backend + "." + current + " = " + value)
-        .isEqualTo(parse(backend, current + " = " + value).effective());
-    assertThat(config.agreement()).isEqualTo(parse(backend, "").agreement());
-  }
-
-  @Test
-  void acceptsEqualValuesInDifferentUnits() {
-    assertThat(parse("raft", "rest = 2000 ms, idle-heartbeat-delay = 2 s").effective())
-        .contains("raft.idle-heartbeat-delay = 2 s");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1 s", "soon"})
-  void differentValuesGiveOneError(String value) {
-    assertThatThrownBy(() -> parse("raft", "idle-heartbeat-delay = 2 s, rest = " + value))
-        .hasMessage(
-            "quorate.raft.idle-heartbeat-delay (line 3) is 2 s, but its former name"
-                + " quorate.raft.rest (line 3) is %s. Remove one of them",
-            value);
-  }
-
-  @Test
-  void invalidValueIsReportedUnderTheNameInTheFile() {
-    assertThatThrownBy(() -> parse("raft", "rest = 1 h"))
-        .hasMessageStartingWith("quorate.raft.rest (line 3) must be between");
+    assertThatThrownBy(() -> parse(backend, former + " = " + value)).hasMessageEndingWith(advice);
+    assertThatThrownBy(() -> BackendSwitchOptions.to(backend, target)).hasMessageEndingWith(advice);
+    assertThat(parse(backend, current + " = " + value).effective())
+        .contains(backend + "." + current + " = " + value);
   }
 
   @ParameterizedTest

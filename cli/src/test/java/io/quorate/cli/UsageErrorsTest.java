@@ -34,9 +34,9 @@ class UsageErrorsTest {
           serve --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'
           recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, restore them to the data directory instead
-          recover --amnesia --config x.conf ¦ Missing required option: '--node=<name>'
-          recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'
-          recover --amnesia --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
+          recover --lost-disk --config x.conf ¦ Missing required option: '--node=<name>'
+          recover --lost-disk --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and must not begin with '.'
+          recover --lost-disk --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           kv get a ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
           kv get --config a.conf --connect h:1 a ¦ --config=<file>, --connect=<host:port,...> are mutually exclusive (specify only one)
           kv get --connect localhost a ¦ --connect: "localhost" has no port; use host:port
@@ -66,7 +66,7 @@ class UsageErrorsTest {
           compare --against no/such ¦ results file no/such does not exist
           compare --against pom.xml ¦ pom.xml is not valid JSON. Pass a results.json written by 'quorate compare'
           compare --peers zab ¦ unknown peer "zab". Use one of: ratis, jraft, aeron, etcd, echo
-          compare --set quorate.rocksdb.log=paper ¦ quorate.rocksdb.log must be one of auto, segments, rocksdb, was "paper"
+          compare --set quorate.disk.log=paper ¦ quorate.disk.log must be one of auto, segments, rocksdb, was "paper"
           compare --set raft.pre-vot=false ¦ quorate.raft.pre-vot is not a known key; did you mean quorate.raft.pre-vote?
           compare --backends raft,s3 --set quorate.s3.linger=5 ¦ quorate.s3.linger has no unit: must be a duration with a unit, such as 150 ms, was "5"
           compare --sweep linger=5ms --backends s3 --set s3.puts-in-flight=none ¦ quorate.s3.puts-in-flight must be a whole number between 1 and 16, was "none"

@@ -17,6 +17,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.config.RenamedKeys;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
@@ -64,6 +65,24 @@ final class BackendSpecs {
       }
     }
     return new BackendSpec(backend, String.join("", lines.values()));
+  }
+
+  /**
+   * Returns the target of a new switch. Replicas validate its settings, but cannot tell a former
+   * key in it from one in a stored switch.
+   *
+   * @throws ConfigurationException if a key has its former name
+   */
+  static BackendSpec target(String backend, Config source) {
+    for (String name : section(source, backend).root().keySet()) {
+      String key = path(backend) + "." + name;
+      String current = RenamedKeys.current(key);
+      if (!current.equals(key)) {
+        throw new ConfigurationException(
+            key + " is not a known key; did you mean " + current + "?");
+      }
+    }
+    return of(backend, source);
   }
 
   private static String render(ConfigValue value) {
@@ -190,7 +209,9 @@ final class BackendSpecs {
               "expected a backend setting in the form key = \"value\", but got: " + line);
         }
         Config value = ConfigFactory.parseString("{\"value\": " + parts[1] + "}", json);
-        values.put(path(spec.name()) + "." + parts[0], value.getAnyRef("value"));
+        // A stored switch has the keys as they were named at that time.
+        values.put(
+            RenamedKeys.current(path(spec.name()) + "." + parts[0]), value.getAnyRef("value"));
       }
       return ConfigFactory.parseMap(values, "the backend switch");
     } catch (ConfigException e) {

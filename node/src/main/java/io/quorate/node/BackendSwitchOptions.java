@@ -47,7 +47,7 @@ public final class BackendSwitchOptions {
    */
   public static BackendSwitchOptions to(String backend, Path file) {
     return new BackendSwitchOptions(
-        BackendSpecs.of(backend, ConfigSource.read(file, Map.of())), true, false, false);
+        BackendSpecs.target(backend, ConfigSource.read(file, Map.of())), true, false, false);
   }
 
   /**
@@ -55,7 +55,7 @@ public final class BackendSwitchOptions {
    */
   public static BackendSwitchOptions to(String backend, ConfigBuilder settings) {
     return new BackendSwitchOptions(
-        BackendSpecs.of(backend, settings.values()), true, false, false);
+        BackendSpecs.target(backend, settings.values()), true, false, false);
   }
 
   /** Returns a copy that only runs the checks, without taking trial snapshots. */

@@ -53,9 +53,6 @@ final class ConfigReader {
    */
   private static final List<String> BACKENDS = List.of("raft", "vsr", "s3", "paxos");
 
-  /** The current and former section names of the built-in storage engine. */
-  private static final List<String> STORAGES = List.of("disk", "rocksdb");
-
   /** The plugins by type. Searching the class path again for every group would be slow. */
   private static final Map<Class<?>, List<Supplier<?>>> PROVIDERS = new ConcurrentHashMap<>();
 
@@ -118,7 +115,8 @@ final class ConfigReader {
   }
 
   static GroupConfig readGroup(Supplier<Config> source, Consumer<String> warnings) {
-    QuorateConfig config = new ConfigReader(new ConfigDocument(source.get(), source), true).read(null, false, null);
+    QuorateConfig config =
+        new ConfigReader(new ConfigDocument(source.get(), source), true).read(null, false, null);
     config.warnings().forEach(warnings);
     return config.groupConfig();
   }
@@ -137,7 +135,8 @@ final class ConfigReader {
    * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
   static Module readTransport(Map<String, String> settings) {
-    ConfigReader reader = new ConfigReader(new ConfigDocument(ConfigSource.fromValues(settings)), true);
+    ConfigReader reader =
+        new ConfigReader(new ConfigDocument(ConfigSource.fromValues(settings)), true);
     Module transport = reader.readTransport(reader.readTls());
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
     if (!reader.document.problems().isEmpty()) {
@@ -503,25 +502,17 @@ final class ConfigReader {
 
   private Module readStorage() {
     List<StoragePlugin> plugins = loadPlugins(StoragePlugin.class).toList();
-    List<String> names =
-        plugins.stream().flatMap(each -> Stream.of(each.name(), each.formerName())).toList();
-    String written =
+    List<String> names = plugins.stream().map(StoragePlugin::name).toList();
+    String name =
         root.name("storage", defaultPluginName(plugins, StoragePlugin::name, "disk"), names);
-    if (skipIfClientLacksPlugin(written, names)) {
-      STORAGES.forEach(this::skip);
+    if (skipIfClientLacksPlugin(name, names)) {
+      skip("disk");
       return Modules.EMPTY_MODULE;
     }
-    String name =
-        plugins.stream()
-            .filter(each -> each.formerName().equals(written))
-            .map(StoragePlugin::name)
-            .findFirst()
-            .orElse(written);
     StoragePlugin plugin = choosePlugin("storage", name, plugins, StoragePlugin::name);
     return plugin == null
         ? Modules.EMPTY_MODULE
-        : module(() ->
-            plugin.configure(root.section(plugin.name()).formerly(root.name(plugin.formerName()))));
+        : module(() -> plugin.configure(root.section(plugin.name())));
   }
 
   private Module module(Supplier<Module> configured) {

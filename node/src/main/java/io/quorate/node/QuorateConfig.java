@@ -151,8 +151,7 @@ public final class QuorateConfig {
    */
   public static QuorateConfig parse(String hocon, NodeId node, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return new ConfigReader(() -> ConfigSource.fromText(hocon, kept))
-        .readNode(node);
+    return new ConfigReader(() -> ConfigSource.fromText(hocon, kept)).readNode(node);
   }
 
   /** Returns an empty builder for configuring Quorate in code. */

@@ -104,8 +104,8 @@ public final class QuorateModule implements Module {
     Objects.requireNonNull(file, "file");
     NodeId id = NodeId.of(node);
     return new Builder(backend ->
-        new ConfigReader(() ->
-            ConfigSource.withDefaultBackend(ConfigSource.read(file, Map.of()), backend))
+        new ConfigReader(
+                () -> ConfigSource.withDefaultBackend(ConfigSource.read(file, Map.of()), backend))
             .readNode(id));
   }
 

@@ -58,6 +58,15 @@ final class BackendSpecsTest {
     assertThat(overlaid.settingsAgreement()).isEqualTo(updated.settingsAgreement());
   }
 
+  @Test
+  void storedSettingsMayUseFormerKeysAndAnySpellingOfUnits() {
+    BackendSpec stored = new BackendSpec("raft", "pre-vote = \"false\"\nrest = \"1.001 SEC\"\n");
+    QuorateConfig renamed = config("pre-vote = false, idle-heartbeat-delay = 1001 ms");
+
+    assertThat(BackendSpecs.overlay(config(""), stored).effective()).isEqualTo(renamed.effective());
+    assertThat(BackendSpecs.isEquivalent(stored, BackendSpecs.of(renamed))).isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -183,6 +183,7 @@ class QuorateConfigTest {
           sessions.mux = 5 | 'quorate.sessions.mux (line 6) is not a known key; did you mean quorate.sessions.max?'
           data = /var/lib/quorate | 'quorate.data (line 6) is not a known key; did you mean quorate.data-dir?'
           raft.election-timout = 1 s | 'quorate.raft.election-timout (line 6) is not a known key; did you mean quorate.raft.election-timeout?'
+          rocksdb.log = auto | 'quorate.rocksdb.log (line 6) is not a known key; did you mean quorate.disk.log?'
           colour = blue | 'quorate.colour (line 6) is not a known key'
           raft.heartbeat-interval = 50 | 'quorate.raft.heartbeat-interval (line 6) has no unit: must be a duration with a unit, such as 150 ms, was "50"'
           raft.heartbeat-interval = 50 beats | 'quorate.raft.heartbeat-interval (line 6) has the unknown unit "beats": must be a duration with a unit, such as 150 ms'
@@ -299,6 +300,20 @@ class QuorateConfigTest {
       System.clearProperty("quorate.sessions.max");
       System.clearProperty("quorate.snapshot.keep");
       System.clearProperty("quorate.something.of.the.jvm");
+    }
+  }
+
+  @Test
+  void rejectsFormerKeyInSystemProperty() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
+    System.setProperty("quorate.raft.rest", "1 s");
+    try {
+      assertThat(loadErrors(file))
+          .containsExactly(
+              "quorate.raft.rest is not a known key; did you mean"
+                  + " quorate.raft.idle-heartbeat-delay?");
+    } finally {
+      System.clearProperty("quorate.raft.rest");
     }
   }
 

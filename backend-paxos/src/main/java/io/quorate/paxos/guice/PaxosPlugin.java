@@ -64,11 +64,7 @@ public final class PaxosPlugin implements BackendPlugin {
             "election-timeout",
             new DurationRange(defaults.electionTimeoutMin(), defaults.electionTimeoutMax())
                 .toString());
-    Duration limit =
-        duration(
-            section.renamedFrom("patience-max"),
-            "election-timeout-max",
-            Timing.patienceMax(timeout.max()));
+    Duration limit = duration(section, "election-timeout-max", Timing.patienceMax(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", defaults.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", defaults.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);
@@ -90,7 +86,7 @@ public final class PaxosPlugin implements BackendPlugin {
         (int) bytes(section, "accept-size-max", defaults.acceptBytesMax(), 64L << 20),
         (int)
             bytes(
-                section.renamedFrom("ahead-bytes-max"),
+                section,
                 "out-of-order-bytes-max",
                 defaults.aheadBytesMax(),
                 defaults.aheadBytesMax()),

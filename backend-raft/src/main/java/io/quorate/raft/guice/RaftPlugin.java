@@ -48,21 +48,15 @@ public final class RaftPlugin implements BackendPlugin {
     DurationRange defaultTimeout =
         new DurationRange(timing.electionTimeoutMin(), timing.electionTimeoutMax());
     DurationRange timeout = shared.range("election-timeout", defaultTimeout.toString());
-    Duration limit =
-        duration(
-            section.renamedFrom("patience-max"),
-            "election-timeout-max",
-            Timing.patienceMax(timeout.max()));
+    Duration limit = duration(section, "election-timeout-max", Timing.patienceMax(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration idleHeartbeatDelay =
-        section
-            .renamedFrom("rest")
-            .duration(
-                "idle-heartbeat-delay",
-                timing.rest(),
-                QuiescenceTracker.NONE,
-                QuiescenceTracker.MAX_PAUSE);
+        section.duration(
+            "idle-heartbeat-delay",
+            timing.rest(),
+            QuiescenceTracker.NONE,
+            QuiescenceTracker.MAX_PAUSE);
     boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
     boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
     double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());

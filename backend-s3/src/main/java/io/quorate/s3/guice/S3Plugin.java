@@ -30,11 +30,8 @@ public final class S3Plugin implements BackendPlugin {
   private static final Duration DURATION_MIN = Duration.ofMillis(1);
   private static final Duration DURATION_MAX = Duration.ofHours(1);
 
-  /**
-   * The default failure timeout of earlier releases. It is still used if the configured heartbeat
-   * interval is too long for the current default.
-   */
-  private static final Duration LEGACY_FAILURE_TIMEOUT = Duration.ofSeconds(3);
+  /** The default failure timeout if the heartbeat interval is too long for the usual default. */
+  private static final Duration LONG_FAILURE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final long GIBIBYTE = 1L << 30;
 
@@ -85,12 +82,10 @@ public final class S3Plugin implements BackendPlugin {
     boolean fits = heartbeat.multipliedBy(3).compareTo(defaults.failureTimeout()) <= 0;
     Duration failure =
         duration(
-            section, "failure-timeout", fits ? defaults.failureTimeout() : LEGACY_FAILURE_TIMEOUT);
-    Duration stagger =
-        duration(section.renamedFrom("rank-stagger"), "takeover-stagger", defaults.rankStagger());
+            section, "failure-timeout", fits ? defaults.failureTimeout() : LONG_FAILURE_TIMEOUT);
+    Duration stagger = duration(section, "takeover-stagger", defaults.rankStagger());
     Duration logIdleTimeout =
-        nonNegativeDuration(
-            section.renamedFrom("tail-quiet"), "log-idle-timeout", defaults.tailQuiet());
+        nonNegativeDuration(section, "log-idle-timeout", defaults.tailQuiet());
     Duration stepDown = duration(section, "step-down-after", defaults.stepDownAfter());
     Duration poll = duration(section, "root-poll-interval", defaults.rootPollInterval());
     return () -> new Timing(heartbeat, failure, stagger, logIdleTimeout, stepDown, poll);
@@ -166,9 +161,8 @@ public final class S3Plugin implements BackendPlugin {
     Members defaults = Members.defaults();
     Duration interval = duration(section, "members-interval", defaults.interval());
     Duration memberTimeout =
-        section
-            .renamedFrom("forget-after")
-            .duration("member-timeout", defaults.forgetAfter(), DURATION_MIN, Duration.ofDays(30));
+        section.duration(
+            "member-timeout", defaults.forgetAfter(), DURATION_MIN, Duration.ofDays(30));
     return () -> new Members(interval, memberTimeout);
   }
 

@@ -64,21 +64,15 @@ public final class VsrPlugin implements BackendPlugin {
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
     Duration timeout = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
-    Duration limit =
-        duration(
-            section.renamedFrom("patience-max"),
-            "view-change-timeout-max",
-            Timing.patienceMax(timeout));
+    Duration limit = duration(section, "view-change-timeout-max", Timing.patienceMax(timeout));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration idleHeartbeatDelay =
-        section
-            .renamedFrom("rest")
-            .duration(
-                "idle-heartbeat-delay",
-                timing.rest(),
-                QuiescenceTracker.NONE,
-                QuiescenceTracker.MAX_PAUSE);
+        section.duration(
+            "idle-heartbeat-delay",
+            timing.rest(),
+            QuiescenceTracker.NONE,
+            QuiescenceTracker.MAX_PAUSE);
     double drift = clockDrift(shared, defaults.clockDriftMax());
     Duration tolerance = duration(section, "clock-tolerance", defaults.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);
@@ -96,11 +90,7 @@ public final class VsrPlugin implements BackendPlugin {
     Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
         (int) bytes(section, "prepare-size-max", defaults.prepareBytesMax(), 64L << 20),
-        bytes(
-            section.renamedFrom("ahead-bytes-max"),
-            "out-of-order-bytes-max",
-            defaults.aheadBytesMax(),
-            4L << 30),
+        bytes(section, "out-of-order-bytes-max", defaults.aheadBytesMax(), 4L << 30),
         section.number("batches-in-flight-max", defaults.batchesInFlightMax(), 1, 65536),
         bytes(section, "uncommitted-bytes-max", defaults.uncommittedBytesMax(), 4L << 30),
         bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));

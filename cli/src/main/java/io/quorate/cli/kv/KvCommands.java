@@ -328,7 +328,7 @@ public final class KvCommands extends CommandGroup {
     private @Nullable Long count;
 
     @Option(
-        names = {"--poll-interval", "--every"},
+        names = "--poll-interval",
         paramLabel = "<time>",
         defaultValue = "200ms",
         description =

@@ -55,7 +55,7 @@ public final class RecoverCommand extends Subcommand {
           + " The longest log may lack acknowledged writes.";
 
   @Option(
-      names = {"--lost-disk", "--amnesia"},
+      names = "--lost-disk",
       description = "Confirm that this replica's data is permanently lost.")
   private boolean lostDisk;
 

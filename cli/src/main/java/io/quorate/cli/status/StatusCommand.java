@@ -74,7 +74,7 @@ public final class StatusCommand extends Subcommand {
   private boolean allGroups;
 
   @Option(
-      names = {"--sample-time", "--over"},
+      names = "--sample-time",
       paramLabel = "<time>",
       defaultValue = "1s",
       description =

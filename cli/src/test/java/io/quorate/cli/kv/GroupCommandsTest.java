@@ -198,7 +198,17 @@ class GroupCommandsTest {
     String since = Long.toString(before);
     CompletableFuture<CommandResult> watch =
         CompletableFuture.supplyAsync(
-            () -> run("kv", "watch", "live-", "--since", since, "--count", "3", "--every", "10m"),
+            () ->
+                run(
+                    "kv",
+                    "watch",
+                    "live-",
+                    "--since",
+                    since,
+                    "--count",
+                    "3",
+                    "--poll-interval",
+                    "10m"),
             Thread.ofPlatform().daemon()::start);
     run("kv", "put", "live-a", "1");
     run("kv", "put", "other", "1");
@@ -244,7 +254,8 @@ class GroupCommandsTest {
   @Test
   void resumesLoadWithoutDuplicates() throws IOException {
     Path file = writeNdjson("resumed-", 400);
-    FileSource source = FileSource.check(file, new ParseOptions(file.toString(), StandardCharsets.UTF_8, Set.of()));
+    FileSource source =
+        FileSource.check(file, new ParseOptions(file.toString(), StandardCharsets.UTF_8, Set.of()));
     long before = parseJson(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
     String leader = group.awaitLeader();
     try (KvClient store = KvClient.open(group.node(leader).log()).join()) {

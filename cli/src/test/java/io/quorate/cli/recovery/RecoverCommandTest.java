@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@code recover --lost-disk} and its alias {@code --amnesia}. */
+/** Tests {@code recover --lost-disk}. */
 class RecoverCommandTest {
   @TempDir private Path tempDir;
 
@@ -89,7 +89,7 @@ class RecoverCommandTest {
     CommandResult run =
         CommandResult.of(
             "recover",
-            "--amnesia",
+            "--lost-disk",
             "--config",
             config("vsr", 3).toString(),
             "--node",
@@ -113,7 +113,7 @@ class RecoverCommandTest {
       }
       group.wipe(lost);
       CommandResult run =
-          CommandResult.of("recover", "--amnesia", "--config", group.config(), "--node", "n3");
+          CommandResult.of("recover", "--lost-disk", "--config", group.config(), "--node", "n3");
       assertThat(run.code()).as(run.err()).isZero();
       QuorateNode back = group.start(lost);
       Await.until(

@@ -45,7 +45,7 @@ class S3StatusTest {
         .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
         .contains(" per hour at this load");
     CommandResult run =
-        CommandResult.of("status", "--config", cluster.config(), "--over", "0s", "--json");
+        CommandResult.of("status", "--config", cluster.config(), "--sample-time", "0s", "--json");
     JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
     assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
     assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();

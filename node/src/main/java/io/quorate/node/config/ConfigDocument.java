@@ -39,7 +39,6 @@ public final class ConfigDocument {
   private final SortedSet<String> clusterWideKeys = new TreeSet<>();
   private final SortedMap<String, String> clusterWideValues = new TreeMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
-  private final SortedSet<String> aliases = new TreeSet<>();
 
   /** Creates a document from a resolved configuration. */
   public ConfigDocument(Config config) {
@@ -152,18 +151,19 @@ public final class ConfigDocument {
     if (!config.hasPath(path) || !(config.getValue(path) instanceof ConfigObject)) {
       return;
     }
-    SortedSet<String> known = new TreeSet<>(reads.keySet());
-    known.addAll(aliases);
+    Set<String> known = reads.keySet();
     for (Map.Entry<String, ConfigValue> entry : config.getConfig(path).entrySet()) {
       ConfigOrigin origin = entry.getValue().origin();
       String key = path + "." + entry.getKey();
       if (known.contains(key) || isSkipped(key)) {
         continue;
       }
-      String nearest = findClosestKey(key, known);
+      String current = RenamedKeys.current(key);
+      boolean renamed = !current.equals(key);
+      String nearest = renamed ? current : findClosestKey(key, known);
       String unknown =
           " is not a known key" + (nearest == null ? "" : "; did you mean " + nearest + "?");
-      if (rejectsUnknownKeys(origin)) {
+      if (renamed || rejectsUnknownKeys(origin)) {
         problem(key + location(origin) + unknown);
       } else if (nearest != null && editDistance(key, nearest) <= 2) {
         warn(key + " (in " + origin.description() + ")" + unknown);
@@ -238,11 +238,6 @@ public final class ConfigDocument {
   /** Returns a single value as it was written, which preserves the digits of a number. */
   String literal(String path) {
     return config.getString(path);
-  }
-
-  /** Registers the former path of a key so that it is not reported as unknown. */
-  void acceptAlias(String path) {
-    aliases.add(path);
   }
 
   void read(String path, String value, boolean clusterWide) {

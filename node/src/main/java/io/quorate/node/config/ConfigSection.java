@@ -19,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -46,44 +45,10 @@ public final class ConfigSection {
   private final String path;
   private final boolean clusterWide;
 
-  /** Maps a key to its full path in earlier releases. Null if the path has not changed. */
-  private final @Nullable UnaryOperator<String> former;
-
   ConfigSection(ConfigDocument document, String path, boolean clusterWide) {
-    this(document, path, clusterWide, null);
-  }
-
-  private ConfigSection(
-      ConfigDocument document,
-      String path,
-      boolean clusterWide,
-      @Nullable UnaryOperator<String> former) {
     this.document = document;
     this.path = path;
     this.clusterWide = clusterWide;
-    this.former = former;
-  }
-
-  /**
-   * Returns a view that also accepts keys under the path used by earlier releases.
-   *
-   * @param other the former full path of this section
-   */
-  public ConfigSection formerly(String other) {
-    return new ConfigSection(
-        document, path, clusterWide, other.equals(path) ? null : key -> other + "." + key);
-  }
-
-  /**
-   * Returns a view for reading one renamed setting, which also accepts its former key. Setting both
-   * keys to different values is an error.
-   *
-   * <p>Do not rename {@link #clusterWide} settings: replicas compare their keys when they connect.
-   *
-   * @param formerKey the key that earlier releases used in this section
-   */
-  public ConfigSection renamedFrom(String formerKey) {
-    return new ConfigSection(document, path, clusterWide, key -> name(formerKey));
   }
 
   /** Returns the full path of a key, as shown in error messages. */
@@ -98,7 +63,7 @@ public final class ConfigSection {
 
   /** Returns a view for reading settings that must be equal on all members of the group. */
   public ConfigSection clusterWide() {
-    return new ConfigSection(document, path, true, former);
+    return new ConfigSection(document, path, true);
   }
 
   /** Returns a subsection. */
@@ -136,22 +101,12 @@ public final class ConfigSection {
 
   /** Returns true if the key is set. */
   public boolean has(String key) {
-    return document.find(resolvePath(key)) != null;
-  }
-
-  /** Returns the key's full path, or its former path if only that is set. */
-  private String resolvePath(String key) {
-    if (former == null) {
-      return name(key);
-    }
-    String old = former.apply(key);
-    document.acceptAlias(old);
-    return document.find(name(key)) == null && document.find(old) != null ? old : name(key);
+    return document.find(name(key)) != null;
   }
 
   /** Records a problem. The message is the key followed by {@code what}, such as "must be odd". */
   public void problem(String key, String what) {
-    ConfigValue value = document.find(resolvePath(key));
+    ConfigValue value = document.find(name(key));
     boolean variable =
         value != null && value.unwrapped() instanceof String text && VARIABLE.matcher(text).find();
     document.problem(describe(key) + " " + what + (variable ? VARIABLE_ADVICE : ""));
@@ -163,9 +118,8 @@ public final class ConfigSection {
   }
 
   private String describe(String key) {
-    String written = resolvePath(key);
-    ConfigValue value = document.find(written);
-    return written + (value == null ? "" : ConfigDocument.location(value.origin()));
+    ConfigValue value = document.find(name(key));
+    return name(key) + (value == null ? "" : ConfigDocument.location(value.origin()));
   }
 
   /** Warns if a string contains an unexpanded variable or bytes that could not be decoded. */
@@ -184,9 +138,9 @@ public final class ConfigSection {
    * it may be part of the path to existing data.
    */
   private void checkDigits(String key, String text) {
-    ConfigValue value = document.find(resolvePath(key));
+    ConfigValue value = document.find(name(key));
     if (value != null && value.valueType() == ConfigValueType.NUMBER) {
-      String literal = document.literal(resolvePath(key));
+      String literal = document.literal(name(key));
       if (!literal.equals(text)) {
         warn(
             key,
@@ -342,7 +296,7 @@ public final class ConfigSection {
 
   /** Reads names from a list or a comma-separated string. A missing key returns an empty list. */
   public List<String> names(String key) {
-    ConfigValue value = document.find(resolvePath(key));
+    ConfigValue value = document.find(name(key));
     List<String> names = new ArrayList<>();
     if (value instanceof ConfigList list) {
       for (ConfigValue each : list) {
@@ -383,7 +337,6 @@ public final class ConfigSection {
     if (text != null) {
       try {
         result = parser.apply(text);
-        checkAlias(key, text, parser);
       } catch (IllegalArgumentException e) {
         problem(key, String.valueOf(e.getMessage()));
       }
@@ -392,39 +345,15 @@ public final class ConfigSection {
     return result;
   }
 
-  /** Records a problem if the key's former name is set to a different value. */
-  private void checkAlias(String key, String text, Function<String, ?> parser) {
-    if (former == null) {
-      return;
-    }
-    String alias = former.apply(key);
-    ConfigValue value = document.find(alias);
-    if (value != null && !isSameValue(text, String.valueOf(value.unwrapped()), parser)) {
-      problem(
-          key,
-          "is %s, but its former name %s%s is %s. Remove one of them"
-              .formatted(text, alias, ConfigDocument.location(value.origin()), value.unwrapped()));
-    }
-  }
-
-  private static boolean isSameValue(String first, String second, Function<String, ?> parser) {
-    try {
-      return parser.apply(first).equals(parser.apply(second));
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
-  }
-
   private @Nullable String rawValue(String key) {
-    String written = resolvePath(key);
-    ConfigValue value = document.find(written);
+    ConfigValue value = document.find(name(key));
     if (value == null) {
       return null;
     }
 
     if (value.valueType() == ConfigValueType.OBJECT || value.valueType() == ConfigValueType.LIST) {
       problem(key, "must be a single value");
-      document.skip(written);
+      document.skip(name(key));
       return null;
     }
     return String.valueOf(value.unwrapped());

@@ -10,7 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and formats durations and sizes. A unit is always required. */
+/**
+ * Parses and formats durations and sizes. A unit is always required.
+ *
+ * <p>Typesafe Config cannot do this. It rejects {@code 1 min} and {@code 64 KB}, and reads {@code
+ * 1.001 s} inexactly. The stored settings of a backend switch may contain any of them.
+ */
 public final class Quantities {
   private static final Pattern QUANTITY =
       Pattern.compile("([+-]?(?:[0-9]+(?:\\.[0-9]+)?|\\.[0-9]+))\\s*(\\S*)");

@@ -16,11 +16,6 @@ public interface StoragePlugin {
    */
   String name();
 
-  /** Returns the name used by earlier releases, still accepted as a value and as a section name. */
-  default String formerName() {
-    return name();
-  }
-
   /**
    * Reads the settings and returns a module that explicitly binds {@link StorageEngine}. The module
    * must not open anything. See {@link BackendPlugin#configure}.

@@ -162,7 +162,10 @@ public final class ConfigSource {
                 + " quotes"
             : "";
     return new ConfigurationException(
-        name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e)
+        name
+            + (line > 0 ? ", line " + line : "")
+            + " is not valid HOCON: "
+            + firstSentence(e)
             + advice);
   }
 

@@ -3,12 +3,12 @@
 package io.quorate.node.settings;
 
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderClasspath;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigIncluderURL;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
@@ -95,8 +95,7 @@ record RequiredIncluder(@Nullable Path from, int depth, @Nullable ConfigIncluder
       throw error(file.toString(), "but the name must end in .conf, .json or .properties");
     }
     if (!Files.exists(file)) {
-      throw error(
-          file.toString(), "which does not exist. Correct the path, or remove the include");
+      throw error(file.toString(), "which does not exist. Correct the path, or remove the include");
     }
     return ConfigSource.parse(file, options).root();
   }

@@ -49,8 +49,8 @@ final class StandaloneClientTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "backend = raft, raft.pre-vote = true, rocksdb { log = segments, segment-size = 1 MiB }",
-        "backend = VSR, vsr.view-change-timeout = 2 s, storage = rocksdb, rocksdb.log = rocksdb",
+        "backend = raft, raft.pre-vote = true, disk { log = segments, segment-size = 1 MiB }",
+        "backend = VSR, vsr.view-change-timeout = 2 s, storage = disk, disk.log = rocksdb",
         "backend = s3, s3.bucket = orders, backup { to = \"s3://copies/orders\", s3.region = eu }",
         "backend = own, own.rounds = 3, storage = tape, tape.length = 90"
       })

@@ -41,11 +41,6 @@ public final class DiskStoragePlugin implements StoragePlugin {
   }
 
   @Override
-  public String formerName() {
-    return "rocksdb";
-  }
-
-  @Override
   public Module configure(ConfigSection section) {
     LogOptions options = read(section);
     return binder -> binder.bind(StorageEngine.class).toInstance(new DiskStorageEngine(options));

@@ -33,7 +33,7 @@ final class DiskStoragePluginTest {
   @TempDir Path tempDir;
 
   private static ConfigSection section(ConfigDocument document) {
-    return document.section("quorate").section("disk").formerly("quorate.rocksdb");
+    return document.section("quorate").section("disk");
   }
 
   private static StorageEngine engine() {
@@ -70,30 +70,6 @@ final class DiskStoragePluginTest {
     assertThat(document.problems()).isEmpty();
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();
-  }
-
-  @Test
-  void acceptsLegacySectionName() {
-    ConfigDocument document =
-        ConfigDocument.parse("quorate { rocksdb { log = segments }, disk.segment-size = 1 MiB }");
-    assertThat(DiskStoragePlugin.read(section(document)))
-        .isEqualTo(LogOptions.DEFAULT.withKind(LogStorageType.SEGMENTS).withSegmentBytes(1 << 20));
-    document.refuseUnknownKeys("quorate");
-    assertThat(document.problems()).isEmpty();
-
-    ConfigDocument wrong =
-        ConfigDocument.parse(
-            "quorate { rocksdb { log = files, segmentsize = 1, memtable = 1M }, disk.memtable = 2M"
-                + " }");
-    DiskStoragePlugin.read(section(wrong));
-    wrong.refuseUnknownKeys("quorate");
-    assertThat(wrong.problems())
-        .containsExactlyInAnyOrder(
-            "quorate.rocksdb.log (line 1) must be one of auto, segments, rocksdb, was \"files\"",
-            "quorate.disk.memtable (line 1) is 2M, but its former name quorate.rocksdb.memtable"
-                + " (line 1) is 1M. Remove one of them",
-            "quorate.rocksdb.segmentsize (line 1) is not a known key; did you mean"
-                + " quorate.rocksdb.segment-size?");
   }
 
   @Test

@@ -46,8 +46,8 @@ final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
         s3 {
           bucket = contract, prefix = "group-%d", endpoint = "%s", credentials = none
           probe = false, max-puts-per-second = 0
-          heartbeat-interval = 100 ms, failure-timeout = 1 s, rank-stagger = 300 ms
-          tail-quiet = 1 s
+          heartbeat-interval = 100 ms, failure-timeout = 1 s, takeover-stagger = 300 ms
+          log-idle-timeout = 1 s
         }
         """
             .formatted(GROUPS.incrementAndGet(), endpoint.uri());

@@ -34,7 +34,7 @@ abstract class AbstractCorruptionTest {
   @BeforeAll
   void start(@TempDir Path tempDir) throws IOException {
     String log = kind.name().toLowerCase(Locale.ROOT);
-    victim = StoppedReplicaFixture.of(tempDir, "backend = raft, rocksdb.log = " + log);
+    victim = StoppedReplicaFixture.of(tempDir, "backend = raft, disk.log = " + log);
   }
 
   @AfterAll

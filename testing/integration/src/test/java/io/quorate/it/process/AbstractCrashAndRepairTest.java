@@ -24,7 +24,7 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
   @Override
   MultiProcessCluster startGroup() throws IOException {
     return MultiProcessCluster.start(
-        workDir, List.of("n1", "n2", "n3"), "backend = " + backend() + ", rocksdb.log = rocksdb");
+        workDir, List.of("n1", "n2", "n3"), "backend = " + backend() + ", disk.log = rocksdb");
   }
 
   @Test

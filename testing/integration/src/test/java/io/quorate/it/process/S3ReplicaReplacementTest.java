@@ -61,7 +61,7 @@ class S3ReplicaReplacementTest {
                 group = orders, backend = s3, data-dir = "%s"
                 s3 {
                   bucket = orders, endpoint = "%s", credentials = none
-                  max-puts-per-second = 0, probe = false, forget-after = 20s
+                  max-puts-per-second = 0, probe = false, member-timeout = 20s
                 }
               }
               """

@@ -67,7 +67,7 @@ class UnusualEnvironmentTest {
    */
   @Test
   void runsWithArabicLocaleAndNoTempDirectory() throws IOException {
-    Path config = config(tempDir.resolve("data").toString(), "rocksdb.log = rocksdb");
+    Path config = config(tempDir.resolve("data").toString(), "disk.log = rocksdb");
     String[] options = {
       "-Duser.language=ar", "-Duser.country=EG", "-Djava.io.tmpdir=" + tempDir.resolve("none")
     };

@@ -35,7 +35,8 @@ final class EmulatedStoresTest {
 
   /** Short failure detection timeouts, which only serve to speed up the tests. */
   private static final String FAST_FAILOVER =
-      "heartbeat-interval = 100 ms, failure-timeout = 1 s, rank-stagger = 300 ms, tail-quiet = 1 s";
+      "heartbeat-interval = 100 ms, failure-timeout = 1 s, takeover-stagger = 300 ms,"
+          + " log-idle-timeout = 1 s";
 
   @TempDir private Path tempDir;
 
