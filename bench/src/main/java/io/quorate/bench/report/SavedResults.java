@@ -6,8 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.FileErrors;
+import io.quorate.node.config.DataSize;
+import io.quorate.node.config.TextFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class SavedResults {
   static final String PUT_BURST_KEY = "quorate.s3.put-burst";
 
+  private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
   private static final String HINT = ". Pass a results.json written by 'quorate compare'";
 
   private final Path file;
@@ -50,8 +52,8 @@ public final class SavedResults {
   }
 
   private static Results parse(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      JsonNode json = ResultsJson.MAPPER.readTree(in);
+    try {
+      JsonNode json = ResultsJson.MAPPER.readTree(TextFiles.read(file, FILE_SIZE_MAX));
       checkFormat(file, json);
       return ResultsJson.MAPPER.treeToValue(json, Results.class);
     } catch (JsonProcessingException e) {
