@@ -83,20 +83,6 @@ final class MultiProcessCluster implements AutoCloseable {
     }
   }
 
-  /** Starts all replicas with the jars of another release, and waits until each is ready. */
-  static MultiProcessCluster start(
-      Path directory, List<String> nodes, String backend, String classPath) throws IOException {
-    MultiProcessCluster group = new MultiProcessCluster(directory, nodes, backend);
-    try {
-      nodes.forEach(node -> group.startOnly(node, classPath));
-      nodes.forEach(node -> group.process(node).awaitLine(node + QuorateJvm.READY));
-      return group;
-    } catch (AssertionError e) {
-      group.close();
-      throw e;
-    }
-  }
-
   private Path write(String name, List<String> members) throws IOException {
     StringBuilder list = new StringBuilder();
     for (String node : members) {
@@ -179,16 +165,6 @@ final class MultiProcessCluster implements AutoCloseable {
   /** Starts a replica without waiting until it is ready. */
   TestProcess startOnly(String node) {
     TestProcess process = QuorateJvm.serve(config, node).start();
-    processes.put(node, process);
-    return process;
-  }
-
-  /** Starts a replica with the jars of another release, without waiting until it is ready. */
-  TestProcess startOnly(String node, String classPath, String... options) {
-    List<String> arguments =
-        new ArrayList<>(List.of("serve", "--config", config(), "--node", node));
-    arguments.addAll(List.of(options));
-    TestProcess process = QuorateJvm.release(classPath, directory).arguments(arguments).start();
     processes.put(node, process);
     return process;
   }

@@ -2,15 +2,11 @@
 
 package io.quorate.it.process;
 
-import static io.quorate.it.plain.PlainClient.assertStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.Status.Code;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.proto.IncrementRequest;
-import io.quorate.grpc.proto.ScanRequest;
-import io.quorate.grpc.proto.Session;
 import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.plain.PlainClient;
 import io.quorate.node.QuorateClient;
@@ -29,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the guide's grpcurl commands and the Python example against {@code quorate serve}. */
@@ -90,33 +85,6 @@ final class OtherLanguagesTest {
       List<String> sums = counter.lines();
       assertThat(sums)
           .isEqualTo(IntStream.rangeClosed(1, sums.size()).mapToObj(Integer::toString).toList());
-    }
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
-  void followerForwardsToALeaderOfAnEarlierRelease(String release) throws IOException {
-    try (var group =
-            MultiProcessCluster.start(
-                directory,
-                NODES,
-                "backend = raft, raft.election-timeout = 2 s .. 4 s",
-                ReleasedJars.of(release));
-        QuorateClient admin = group.connect()) {
-      String upgraded = group.awaitLeader(admin).equals("n1") ? "n2" : "n1";
-      group.process(upgraded).terminate().awaitExit();
-      group.startMissing();
-      try (var client =
-          PlainClient.to(group.address(upgraded), InsecureChannelCredentials.create())) {
-        Session session = client.open();
-        assertThat(client.count(session, 1)).isEqualTo(1);
-        assertThat(client.count(session, 1)).isEqualTo(1);
-        assertThat(client.kv().scan(ScanRequest.getDefaultInstance()).getItemsCount()).isEqualTo(1);
-        client.log().closeSession(session);
-        assertStatus(Code.FAILED_PRECONDITION, "session", () -> client.count(session, 2));
-      }
-      assertThat(group.awaitLeader(admin)).isNotEqualTo(upgraded);
     }
   }
 

@@ -182,7 +182,7 @@ final class ProcessProceduresTest {
         stopAll();
         startAll();
       }
-      // RollingUpgradeTest repeats this with the jars of the releases.
+      // UpgradeTest repeats this with the jars of the latest release.
       case ROLLING_UPGRADE -> restartInTurn();
       case TRANSFER_LEADERSHIP -> run("admin", "transfer");
       case FULL_DISK -> freeFullDisk(first);

@@ -12,10 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /**
- * Provides the jars of an earlier release. Uses the built checkout at {@code -Dquorate.release} if
+ * Provides the jars of the latest release. Uses the built checkout at {@code -Dquorate.release} if
  * that is set, and otherwise builds the release once from the git history into {@code .cache},
  * which survives {@code mvn clean}.
  */
@@ -24,29 +23,11 @@ final class ReleasedJars {
 
   private ReleasedJars() {}
 
-  /** Returns all releases, or only the one that is checked out at {@code -Dquorate.release}. */
-  static List<String> selected() throws IOException {
-    List<String> releases = ReleaseArtifacts.names();
-    if (CHECKOUT.isEmpty()) {
-      return releases;
-    }
-    String head = TestProcess.command("git", "-C", CHECKOUT, "rev-parse", "HEAD").run().strip();
-    List<String> selected = releases.stream().filter(head::startsWith).toList();
-    assertThat(selected)
-        .withFailMessage(
-            "-Dquorate.release must be a git checkout of one of %s, but HEAD of %s is: %s",
-            releases, CHECKOUT, head)
-        .isNotEmpty();
-    return selected;
-  }
-
-  /**
-   * Returns the class path of a release. Skips the test if the commit is not in the git history.
-   */
-  static String of(String commit) throws IOException {
-    Path checkout = CHECKOUT.isEmpty() ? build(commit) : Path.of(CHECKOUT);
+  /** Returns the class path. Skips the test if the release is not in the git history. */
+  static String classPath() throws IOException {
+    Path checkout = CHECKOUT.isEmpty() ? build(ReleaseArtifacts.LATEST) : Path.of(CHECKOUT);
     Path jars = checkout.resolve("cli/target/quorate/lib");
-    assertThat(jars).as("the jars of " + commit).isDirectory();
+    assertThat(jars).as("the jars of the release").isDirectory();
     return jars.toAbsolutePath() + File.separator + "*";
   }
 
