@@ -101,6 +101,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jctools.version>4.0.7</jctools.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jmh.version>1.37</jmh.version>

@@ -23,12 +23,20 @@ final class ReleasedJars {
 
   private ReleasedJars() {}
 
-  /** Returns the class path. Skips the test if the release is not in the git history. */
-  static String classPath() throws IOException {
-    Path checkout = CHECKOUT.isEmpty() ? build(ReleaseArtifacts.LATEST) : Path.of(CHECKOUT);
-    Path jars = checkout.resolve("cli/target/quorate/lib");
+  /** Returns the built checkout. Skips the test if the release is not in the git history. */
+  static Path checkout() throws IOException {
+    return CHECKOUT.isEmpty() ? build(ReleaseArtifacts.LATEST) : Path.of(CHECKOUT);
+  }
+
+  /** Returns the directory with the jars of the distribution. */
+  static Path directory() throws IOException {
+    Path jars = checkout().resolve("cli/target/quorate/lib");
     assertThat(jars).as("the jars of the release").isDirectory();
-    return jars.toAbsolutePath() + File.separator + "*";
+    return jars.toAbsolutePath();
+  }
+
+  static String classPath() throws IOException {
+    return directory() + File.separator + "*";
   }
 
   private static synchronized Path build(String commit) throws IOException {
