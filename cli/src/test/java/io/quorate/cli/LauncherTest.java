@@ -64,6 +64,7 @@ final class LauncherTest {
     Files.copy(root.resolve("quorate"), tree.resolve("quorate"));
     Files.createDirectories(tree.resolve("build"));
     Path search = Files.copy(root.resolve("build/jdk.sh"), tree.resolve("build/jdk.sh"));
+    Files.copy(root.resolve("build/rebuild.sh"), tree.resolve("build/rebuild.sh"));
     // Hide the JDKs that are installed on this machine.
     Files.writeString(
         search, "\nusual_folders() { folders=(\"$HOME\"/.jdks/*); }\n", StandardOpenOption.APPEND);
