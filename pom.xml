@@ -167,10 +167,6 @@
     <!-- The profile "checks" replaces these options, which have no effect, with Error Prone. -->
     <javac.checks>-g</javac.checks>
     <javac.checks.tests>-g</javac.checks.tests>
-
-    <!-- check | apply -->
-    <format>check</format>
-    <format.skip>false</format.skip>
   </properties>
 
   <dependencyManagement>
@@ -713,26 +709,6 @@
               </rules>
             </configuration>
           </execution>
-          <execution>
-            <id>format</id>
-            <!-- Fails the build if the formatter wrote this file. Failing in the exec plugin instead
-                 would print a stack trace. -->
-            <phase>initialize</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireFilesDontExist>
-                  <message>Files are not formatted. Fix them with: mvn -q -N validate -Dformat=apply</message>
-                  <files>
-                    <file>${project.build.directory}/formatter/bad-files</file>
-                  </files>
-                </requireFilesDontExist>
-              </rules>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <!-- Replaces the version placeholder in the POM that is installed. -->
@@ -754,53 +730,35 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Formatting runs once, from the root, in the JDK of the toolchain: the formatter reads Java
-           with the compiler of the JVM it runs in, and Maven's own may be too old for our syntax.
-           (Spotless can only run it inside Maven, hence this small driver instead.) -->
+      <!-- Run by build/format, for all modules at once. It is not part of the build, because the
+           formatter needs JDK 21 and Maven may run on 17. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>formatter</id>
-            <phase>validate</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${format.skip}</skip>
-              <outputDirectory>${project.build.directory}/formatter</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${google-java-format.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.guava</groupId>
-                  <artifactId>guava</artifactId>
-                  <version>${guava.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.guava</groupId>
-                  <artifactId>failureaccess</artifactId>
-                  <version>1.0.3</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.commonmark</groupId>
-                  <artifactId>commonmark</artifactId>
-                  <version>0.29.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.commonmark</groupId>
-                  <artifactId>commonmark-ext-gfm-tables</artifactId>
-                  <version>0.29.0</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <inherited>false</inherited>
+        <configuration>
+          <java>
+            <includes>
+              <include>build/*.java</include>
+              <include>**/src/**/*.java</include>
+            </includes>
+            <excludes>
+              <exclude>.cache/**</exclude>
+            </excludes>
+            <googleJavaFormat>
+              <version>${google-java-format.version}</version>
+              <reorderImports>true</reorderImports>
+              <reflowLongStrings>true</reflowLongStrings>
+            </googleJavaFormat>
+            <!-- The step licenseHeader would skip package-info.java. -->
+            <replaceRegex>
+              <name>licence header</name>
+              <searchRegex>\A(?:// Copyright.*\n|\n)*(.)</searchRegex>
+              <replacement>// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0&#10;&#10;$1</replacement>
+            </replaceRegex>
+          </java>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -837,27 +795,6 @@
                 <classpath/>
                 <argument>build/CompileServer.java</argument>
                 <argument>${root.dir}/target/compile-server</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>format</id>
-            <phase>validate</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${format.skip}</skip>
-              <executable>java</executable>
-              <workingDirectory>${project.basedir}</workingDirectory>
-              <arguments>
-                <argument>-XX:VMOptionsFile=build/javac.options</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>-cp</argument>
-                <argument>${project.build.directory}/formatter/*</argument>
-                <argument>build/Format.java</argument>
-                <argument>${format}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -1042,12 +979,11 @@
       </modules>
     </profile>
 
-    <!-- Quick iteration: no formatter, lints or Enforcer; builds into target/fast. -->
+    <!-- Quick iteration: no lints or Enforcer; builds into target/fast. -->
     <profile>
       <id>fast</id>
       <properties>
         <build.dir>${project.basedir}/target/fast</build.dir>
-        <format.skip>true</format.skip>
         <enforcer.skip>true</enforcer.skip>
         <archive.skip>true</archive.skip>
         <archive.lab>lab/page/target/fast/web</archive.lab>
