@@ -23,15 +23,12 @@ import java.util.stream.Stream;
  * internal.
  *
  * @param spi the names of SPI packages and individual SPI types
- * @param types the names of all top-level types that are not hidden
  */
-public record ApiBoundary(
-    Set<String> apiPackages, Set<String> spi, Set<String> hiddenTypes, Set<String> types) {
+record ApiBoundary(Set<String> apiPackages, Set<String> spi, Set<String> hiddenTypes) {
   static final Pattern MARK = Pattern.compile("/\\*\\*[\\s*]*(API|SPI|Internal): ");
 
   static ApiBoundary read(List<Path> sourceRoots) throws IOException {
-    ApiBoundary boundary =
-        new ApiBoundary(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
+    ApiBoundary boundary = new ApiBoundary(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
     for (Path root : sourceRoots) {
       try (Stream<Path> files = Files.walk(root)) {
         for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
@@ -44,7 +41,7 @@ public record ApiBoundary(
   }
 
   /** Reads the labels in the checkout that the system property {@code quorate.root} names. */
-  public static ApiBoundary ofProduct() throws IOException {
+  static ApiBoundary ofProduct() throws IOException {
     return read(
         SourceTree.modules().stream()
             .map(module -> module.resolve("src/main/java"))
@@ -58,27 +55,7 @@ public record ApiBoundary(
       (mark.group(1).equals("API") ? apiPackages : spi).add(name.replace(".package-info", ""));
     } else if (source.contains("\n * @hidden")) {
       hiddenTypes.add(name);
-      return;
     }
-    if (!name.endsWith("-info")) {
-      types.add(name);
-    }
-  }
-
-  /** Returns the names of the top-level API types, including those that are not public. */
-  public List<String> apiTypes() {
-    return types.stream().filter(name -> apiPackages.contains(packageOf(name))).toList();
-  }
-
-  /** Returns the names of the top-level SPI types, including those that are not public. */
-  public List<String> spiTypes() {
-    return types.stream()
-        .filter(name -> spi.contains(packageOf(name)) || spi.contains(name))
-        .toList();
-  }
-
-  private static String packageOf(String type) {
-    return type.substring(0, Math.max(0, type.lastIndexOf('.')));
   }
 
   boolean isApi(JavaClass type) {

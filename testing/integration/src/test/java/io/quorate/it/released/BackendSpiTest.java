@@ -31,6 +31,13 @@ final class BackendSpiTest {
   }
 
   @Test
+  void everyPromisedTypeIsComparedWithTheLatestRelease() {
+    String documented =
+        DocumentationFiles.read("testing/integration/src/test/documented-types.txt");
+    assertThat(promisedTypes()).isNotEmpty().isSubsetOf(documented.lines().toList());
+  }
+
+  @Test
   void theTeachingBackendsUseExactlyThePromisedTypesAndTheApi() throws IOException {
     Set<String> used = new TreeSet<>();
     for (String sources : List.of("samples/teaching-raft/src", "samples/teaching/src")) {

@@ -12,7 +12,7 @@ import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests released test kit methods that are called only by user-written scenarios. */
+/** Tests the methods of the test kit that are called only by user-written scenarios. */
 final class ScenarioApiTest {
   private final Scenario scenario = Scenario.of(Backends.RAFT.simulated().ordinarily()).start();
 
