@@ -65,10 +65,6 @@
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The JDK that compiles and tests; Maven itself may run on 17. -->
     <toolchain.jdk.range>[21,)</toolchain.jdk.range>
-    <!-- The profile "compile-server" overrides these three properties. -->
-    <compile-server.skip>true</compile-server.skip>
-    <javac.executable/>
-    <toolchain.phase>validate</toolchain.phase>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <!-- Whether to skip the tar archive of the command-line distribution. -->
     <archive.skip>false</archive.skip>
@@ -562,7 +558,6 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
-            <executable>${javac.executable}</executable>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <annotationProcessorPaths>
@@ -673,15 +668,7 @@
         <executions>
           <execution>
             <id>jdk</id>
-            <phase>${toolchain.phase}</phase>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>jdk-for-root</id>
             <phase>validate</phase>
-            <inherited>false</inherited>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -740,7 +727,6 @@
         <configuration>
           <java>
             <includes>
-              <include>build/*.java</include>
               <include>**/src/**/*.java</include>
             </includes>
             <excludes>
@@ -760,66 +746,10 @@
           </java>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <!-- On the server's class path, these are loaded once and not for each compilation. -->
-        <dependencies>
-          <dependency>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_core</artifactId>
-            <version>${errorprone.version}</version>
-          </dependency>
-          <dependency>
-            <groupId>com.uber.nullaway</groupId>
-            <artifactId>nullaway</artifactId>
-            <version>${nullaway.version}</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <id>compile-server</id>
-            <phase>validate</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${compile-server.skip}</skip>
-              <async>true</async>
-              <executable>java</executable>
-              <includePluginDependencies>true</includePluginDependencies>
-              <arguments>
-                <argument>-XX:VMOptionsFile=build/javac.options</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>build/CompileServer.java</argument>
-                <argument>${root.dir}/target/compile-server</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- One warm JVM compiles all modules, see build/CompileServer.java. Its client needs
-         bash. Turn it off with -P'!compile-server'. -->
-    <profile>
-      <id>compile-server</id>
-      <activation>
-        <os>
-          <family>unix</family>
-        </os>
-      </activation>
-      <properties>
-        <compile-server.skip>false</compile-server.skip>
-        <javac.executable>${root.dir}/build/javac</javac.executable>
-        <!-- Runs after the compiler, which warns if it has both a toolchain and an executable. -->
-        <toolchain.phase>process-test-classes</toolchain.phase>
-      </properties>
-    </profile>
     <!-- Generated code runs on protobuf-java 3 and 4 only if it is compiled against 3. This profile
          is never active in an installed POM, so applications still get the current version. -->
     <profile>

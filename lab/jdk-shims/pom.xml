@@ -16,9 +16,6 @@
   <description>Replacements for JDK and library classes in the browser build of the lab.</description>
 
   <properties>
-    <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
-    <javac.executable/>
-    <toolchain.phase>validate</toolchain.phase>
     <module.name>io.quorate.browser.shims</module.name>
     <!-- Two of these classes are TeaVM plugins, which run in Maven's own JVM. -->
     <maven.compiler.release>17</maven.compiler.release>

@@ -16,9 +16,6 @@
   <description>The browser lab: the simulator and the protocols, compiled to WebAssembly.</description>
 
   <properties>
-    <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
-    <javac.executable/>
-    <toolchain.phase>validate</toolchain.phase>
     <module.name>io.quorate.browser</module.name>
     <!-- The page is part of the distribution; nothing to install or deploy. -->
     <maven.install.skip>true</maven.install.skip>
