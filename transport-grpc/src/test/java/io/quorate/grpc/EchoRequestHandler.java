@@ -17,6 +17,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.session.Nonce;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -112,6 +113,8 @@ public final class EchoRequestHandler implements ReplicaDoor {
 
   @Override
   public synchronized void submit(
+      GroupIdentity openedIn,
+      Nonce nonce,
       CommandKind kind,
       long session,
       long sequence,

@@ -106,11 +106,6 @@ public final class PaxosBackend implements Backend {
   }
 
   @Override
-  public List<NodeId> members(byte[] configuration) {
-    return configuration.length == 0 ? List.of() : Configuration.decode(configuration).voters();
-  }
-
-  @Override
   public MessageCodec codec() {
     return codec;
   }

@@ -87,11 +87,6 @@ public final class RaftBackend implements Backend {
   }
 
   @Override
-  public List<NodeId> members(byte[] configuration) {
-    return configuration.length == 0 ? List.of() : Configuration.decode(configuration).voters();
-  }
-
-  @Override
   public MessageCodec codec() {
     return codec;
   }

@@ -8,7 +8,6 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
-import java.util.List;
 
 /**
  * A consensus protocol implementation. It creates the protocol state machine of each replica and
@@ -156,16 +155,6 @@ public interface Backend {
    */
   default long logEpoch(DurableState found) {
     return found.head().epoch();
-  }
-
-  /**
-   * Returns the members that a configuration entry lists, in ascending order.
-   *
-   * @param configuration the body of the last configuration entry, or empty if there is none
-   * @return an empty list if the body does not specify the members
-   */
-  default List<NodeId> members(byte[] configuration) {
-    return List.of();
   }
 
   /** Creates the protocol state machine for one replica. */

@@ -49,44 +49,12 @@ public interface Gateway {
 
   /**
    * Submits one command and copies its payload. See {@link io.quorate.core.log.Slab} for the
-   * fields.
-   */
-  void submit(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag);
-
-  /**
-   * Submits a session command. If the session was opened in a different group, the replica rejects
-   * it as expired. The default implementation does not check the group.
-   */
-  default void submit(
-      GroupIdentity openedIn,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
-    submit(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
-  }
-
-  /**
-   * Submits a session command. If the session with this id has another nonce, the replica rejects
-   * it as expired. The default implementation does not check the nonce.
+   * fields. The replica rejects the command as expired if its session was opened in a different
+   * group, or with another nonce.
    *
    * @param nonce the nonce with which the session was opened, or null if it is unknown
    */
-  default void submit(
+  void submit(
       GroupIdentity openedIn,
       @Nullable Nonce nonce,
       CommandKind kind,
@@ -97,9 +65,22 @@ public interface Gateway {
       int offset,
       int payloadBytes,
       ReplySink sink,
+      long tag);
+
+  /** Submits a command without checking the group or the nonce of its session. */
+  default void submit(
+      CommandKind kind,
+      long session,
+      long sequence,
+      long acknowledgedBelow,
+      byte[] payload,
+      int offset,
+      int payloadBytes,
+      ReplySink sink,
       long tag) {
     submit(
-        openedIn,
+        GroupIdentity.UNKNOWN,
+        null,
         kind,
         session,
         sequence,

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Owns the pools, timers, connections and budgets that groups share. Thread-safe.
  *
- * <p>The released plugin interfaces have no parameter for an owner, so code finds it through its
- * thread: a replica or client is created within {@link #call}, and the threads of an owner belong
- * to it. An object that application threads call must keep the owner that created it.
+ * <p>The plugin interfaces have no parameter for an owner, so code finds it through its thread: a
+ * replica or client is created within {@link #call}, and the threads of an owner belong to it. An
+ * object that application threads call must keep the owner that created it.
  */
 public final class ProcessResources {
   /** The owner for all threads that have no other. It is never closed. */

@@ -6,11 +6,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,6 +68,8 @@ final class FakeReplicas implements GatewayDirectory {
 
     @Override
     public void submit(
+        GroupIdentity openedIn,
+        Nonce nonce,
         CommandKind kind,
         long session,
         long sequence,

@@ -21,6 +21,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.session.Nonce;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -631,6 +632,8 @@ final class MemberLocatorTest {
 
     @Override
     public void submit(
+        GroupIdentity openedIn,
+        Nonce nonce,
         CommandKind kind,
         long session,
         long sequence,

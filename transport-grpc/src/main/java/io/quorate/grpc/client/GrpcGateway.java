@@ -8,9 +8,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ExpectedHistory;
-import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * exceeds {@link ClientConfig.Limits} is not sent. It fails with {@link RefusalCode#OVERLOADED}, or
  * with {@code TOO_LARGE} if its payload is too large.
  */
-public final class GrpcGateway implements SessionGateway, AutoCloseable {
+public final class GrpcGateway implements Gateway, AutoCloseable {
   private static final byte[] EMPTY = {};
   private static final int DOUBLINGS_MAX = 2;
 

@@ -6,7 +6,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LogSealTracker;
-import io.quorate.core.client.SessionGateway;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupHistory;
@@ -39,7 +38,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests. It routes each request to the thread that handles it. */
-final class RequestHandler implements ReplicaDoor, SessionGateway, OutboxRunner.Replica {
+final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   private static final byte[] EMPTY = {};
 
   private final CommandHandler commands;

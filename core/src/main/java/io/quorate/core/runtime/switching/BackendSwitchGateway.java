@@ -10,7 +10,6 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.client.ProxyClient;
-import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
@@ -50,7 +49,7 @@ record BackendSwitchGateway(
     BackendSwitchValidator validator,
     BackendSwitchWorker worker,
     AtomicLong memberChanges)
-    implements ReplicaDoor, SessionGateway, ProxyClient.Source {
+    implements ReplicaDoor, ProxyClient.Source {
   private static final Refusal OVERTAKEN =
       Refusal.of(RefusalCode.OVERLOADED, "another membership change came first; try again");
 

@@ -4,7 +4,6 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.client.SessionGateway;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -15,7 +14,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the calls of a client into requests for the simulated network. */
-abstract class SimGateway implements SessionGateway {
+abstract class SimGateway implements Gateway {
   /** A call to a replica. The response is sent to the given sink with the given tag. */
   interface RemoteCall {
     void invoke(Gateway handler, ReplySink sink, long tag);
