@@ -43,6 +43,11 @@ public final class SimRequest {
     return node;
   }
 
+  /** Returns the number of the sender's run, which starts at 1 and increases with each restart. */
+  public int incarnation() {
+    return runNumber;
+  }
+
   /** Returns the underlying request. */
   public ObjectRequest request() {
     return request;
