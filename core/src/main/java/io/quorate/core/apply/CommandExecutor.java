@@ -202,7 +202,7 @@ final class CommandExecutor {
   private void applyOutbox() {
     byte[] result;
     try {
-      result = outbox.applyWithTrigger(cursor.kind(), cursor.payload(), timeNanos, this::execute);
+      result = outbox.apply(cursor.kind(), cursor.payload(), timeNanos, this::execute);
     } catch (IllegalArgumentException e) {
       rejectMalformed(e);
       return;

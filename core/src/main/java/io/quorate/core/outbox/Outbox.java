@@ -20,18 +20,6 @@ public final class Outbox {
   private final WaitingEffects effects = new WaitingEffects();
   private long effectChanges;
 
-  /**
-   * Executes the state machine command that is attached to a timer or to the result of a side
-   * effect.
-   */
-  public interface Commands {
-    /**
-     * Executes the command and discards its result. A failure is counted like any other command
-     * failure.
-     */
-    void execute(byte[] command);
-  }
-
   /** Returns the pending timers. */
   public Timers timers() {
     return timers;
@@ -74,16 +62,12 @@ public final class Outbox {
    * Applies a {@code TIMER} or {@code EFFECT} record.
    *
    * @param timeNanos the consensus time of the record
+   * @param commands executes a command, given a description of its timer or effect, and discards
+   *     its result. A failure is counted like any other command failure
    * @return the result for the proposer
    * @throws IllegalArgumentException if the payload is malformed
    */
-  public byte[] apply(CommandKind kind, byte[] payload, long timeNanos, Commands commands) {
-    return applyWithTrigger(
-        kind, payload, timeNanos, (command, trigger) -> commands.execute(command));
-  }
-
-  /** Like {@link #apply}, but passes each command with a description of its timer or effect. */
-  public byte[] applyWithTrigger(
+  public byte[] apply(
       CommandKind kind, byte[] payload, long timeNanos, BiConsumer<byte[], String> commands) {
     return kind == CommandKind.TIMER
         ? fire(Firing.decode(payload), timeNanos, commands)

@@ -324,24 +324,11 @@ public final class SessionTable {
 
   /**
    * Returns a lower bound for the time at which the next session expires, or {@link Long#MAX_VALUE}
-   * if there are no sessions. Keep-alives do not update the bound; only {@link #expire} and {@link
-   * #expiryCommandIfDue} recompute it.
+   * if there are no sessions. Keep-alives do not update the bound; only {@link #expire} recomputes
+   * it.
    */
   public long earliestExpiryNanos() {
     return earliestExpiryNanos;
-  }
-
-  /**
-   * Returns the payload of an {@link ExpireSessionsCommand} for this consensus time, or null if no
-   * session is due. Scans the table only if {@link #earliestExpiryNanos} has passed, and then
-   * updates that bound.
-   */
-  public byte @Nullable [] expiryCommandIfDue(long timeNanos) {
-    if (timeNanos < earliestExpiryNanos) {
-      return null;
-    }
-    recomputeEarliestExpiry();
-    return timeNanos < earliestExpiryNanos ? null : ExpireSessionsCommand.encode(timeNanos);
   }
 
   /**

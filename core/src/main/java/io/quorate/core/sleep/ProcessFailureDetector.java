@@ -40,12 +40,11 @@ public final class ProcessFailureDetector {
     return resumed;
   }
 
-  /** Returns true if the process has become overdue since the last call. */
-  public boolean check(long nowNanos) {
-    return check(nowNanos, 0);
-  }
-
-  /** Like {@link #check(long)}, with a lower bound for the timeout. */
+  /**
+   * Returns true if the process has become overdue since the last call.
+   *
+   * @param timeoutMinNanos a lower bound for the timeout
+   */
   public boolean check(long nowNanos, long timeoutMinNanos) {
     // If this process was paused, heartbeats may be unread. Count only the silence up to the
     // previous check.

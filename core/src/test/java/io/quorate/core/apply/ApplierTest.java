@@ -260,8 +260,6 @@ class ApplierTest {
     apply();
     assertThat(replies.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
     log.timeNanos += TTL;
-    byte[] due = applier.sessions().expiryCommandIfDue(log.timeNanos);
-    assertThat(due).isNotNull();
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
     log.command(session, 1, 1, "a");
     apply();

@@ -170,7 +170,7 @@ class OutboxRunnerTest {
   }
 
   private void settle(Settlement settlement) {
-    outbox.apply(CommandKind.EFFECT, settlement.encode(), timeNanos, command -> {});
+    outbox.apply(CommandKind.EFFECT, settlement.encode(), timeNanos, (command, trigger) -> {});
     advance(Duration.ZERO);
   }
 
@@ -217,7 +217,7 @@ class OutboxRunnerTest {
 
     @Override
     public void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag) {
-      sink.done(tag, 0, epoch, outbox.apply(kind, payload, timeNanos, command -> {}));
+      sink.done(tag, 0, epoch, outbox.apply(kind, payload, timeNanos, (command, trigger) -> {}));
     }
   }
 }

@@ -268,16 +268,14 @@ class SessionTableTest {
   }
 
   @Test
-  void expiryCheckRecomputesEarliestExpiry() {
+  void expiryRecomputesEarliestExpiry() {
     assertThat(table.earliestExpiryNanos()).isEqualTo(Long.MAX_VALUE);
     long session = open(1, Order.SUBMISSION);
     assertThat(table.earliestExpiryNanos()).isEqualTo(now + TTL);
     now += TTL / 2;
     execute(session, 1, 1, 0);
-    assertThat(table.expiryCommandIfDue(now + TTL - 1)).isNull();
+    table.expire(now + TTL - 1, now + TTL - 1);
     assertThat(table.earliestExpiryNanos()).isEqualTo(now + TTL);
-    byte[] due = table.expiryCommandIfDue(now + TTL);
-    assertThat(due).isEqualTo(ExpireSessionsCommand.encode(now + TTL));
     table.expire(now + TTL, now + TTL);
     assertThat(table.earliestExpiryNanos()).isEqualTo(Long.MAX_VALUE);
   }

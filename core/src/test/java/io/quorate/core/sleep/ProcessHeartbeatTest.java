@@ -12,9 +12,9 @@ final class ProcessHeartbeatTest {
   @Test
   void aLocalPauseDelaysTheVerdictByOneCheck() {
     var detector = new ProcessFailureDetector(0);
-    assertThat(detector.check(SECOND)).isFalse();
-    assertThat(detector.check(2 * SECOND)).isTrue();
-    assertThat(detector.check(3 * SECOND)).as("a second report").isFalse();
+    assertThat(detector.check(SECOND, 0)).isFalse();
+    assertThat(detector.check(2 * SECOND, 0)).isTrue();
+    assertThat(detector.check(3 * SECOND, 0)).as("a second report").isFalse();
     assertThat(detector.onHeartbeat(3 * SECOND)).isTrue();
     assertThat(detector.isOverdue()).isFalse();
   }

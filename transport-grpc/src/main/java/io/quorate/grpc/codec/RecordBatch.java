@@ -83,7 +83,6 @@ public final class RecordBatch {
 
   private byte[] bytes;
   private int length;
-  private int count;
   private int at;
   private int next = PREFIX_BYTES;
 
@@ -134,7 +133,6 @@ public final class RecordBatch {
     System.arraycopy(payload, offset, bytes, length + HEADER_BYTES, payloadBytes);
     at = length;
     length = needed;
-    count++;
   }
 
   /**
@@ -149,13 +147,7 @@ public final class RecordBatch {
   /** Empties the frame for reuse. */
   public void clear() {
     length = PREFIX_BYTES;
-    count = 0;
     rewind();
-  }
-
-  /** Returns the number of records appended. */
-  public int count() {
-    return count;
   }
 
   /** Returns the length of the frame in bytes. */

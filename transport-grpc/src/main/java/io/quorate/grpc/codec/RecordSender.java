@@ -209,16 +209,6 @@ public final class RecordSender {
     writer.schedule(loop);
   }
 
-  /** Returns the number of queued bytes. */
-  public long queuedBytes() {
-    lock.lock();
-    try {
-      return bytes;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Sends all queued records, ignoring flow control, and then closes the stream. */
   public void close(Status status, Metadata trailers) {
     if (closeStatus == null) {

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * numeric code. For a whole stream or a unary call, it is a gRPC status with that number in the
  * trailers.
  *
- * <p>A status without the number comes from the transport rather than a replica. The call's outcome
- * is then unknown, so it maps to {@link RefusalCode#INDETERMINATE}.
+ * <p>A status without the number comes from the transport rather than a replica.
  */
 public final class RefusalCodec {
   private static final Metadata.Key<String> NUMBER =
@@ -113,15 +112,6 @@ public final class RefusalCodec {
     String leader = trailers.get(LEADER);
     String text = status.getDescription() == null ? code.toString() : status.getDescription();
     return new Refusal(code, leader == null ? null : parseNodeId(leader), text);
-  }
-
-  /**
-   * Converts a gRPC status to a refusal. A status that did not come from a replica maps to {@code
-   * INDETERMINATE}, because the call may have been executed.
-   */
-  public static Refusal of(Status status, @Nullable Metadata trailers) {
-    Refusal written = fromTrailers(status, trailers);
-    return written != null ? written : Refusal.of(RefusalCode.INDETERMINATE, describe(status));
   }
 
   /** Returns a human-readable description of a status. */

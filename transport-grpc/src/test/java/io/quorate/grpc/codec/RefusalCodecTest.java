@@ -40,7 +40,8 @@ final class RefusalCodecTest {
     Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
     StatusRuntimeException status = RefusalCodec.toStatus(refusal);
     assertThat(status.getStatus().isOk()).isFalse();
-    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers())).isEqualTo(refusal);
+    assertThat(RefusalCodec.fromTrailers(status.getStatus(), status.getTrailers()))
+        .isEqualTo(refusal);
   }
 
   @Test
@@ -58,11 +59,8 @@ final class RefusalCodecTest {
   }
 
   @Test
-  void unknownCodeIsIndeterminate() {
-
-    Refusal foreign = RefusalCodec.of(Status.DEADLINE_EXCEEDED, new Metadata());
-    assertThat(foreign.code()).isEqualTo(RefusalCode.INDETERMINATE);
-    assertThat(foreign.text()).contains("DEADLINE_EXCEEDED");
+  void statusOfTheTransportIsNoRefusal() {
+    assertThat(RefusalCodec.fromTrailers(Status.DEADLINE_EXCEEDED, new Metadata())).isNull();
     assertThat(RefusalCodec.fromTrailers(Status.UNAVAILABLE, null)).isNull();
   }
 

@@ -5,7 +5,6 @@ package io.quorate.sim.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class Models {
   private static final String NO_VALUE = "absent";
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
-  private static final Pattern TOKEN = Pattern.compile("[0-9]{1,18}");
 
   private Models() {}
 
@@ -35,14 +33,6 @@ public final class Models {
   }
 
   /**
-   * Returns a model of a register with the given initial value. It supports {@code read}, {@code
-   * write v} and {@code cas expected v}.
-   */
-  public static Model<String> register(String value) {
-    return new RegisterModel(value);
-  }
-
-  /**
    * Returns a model of a counter that starts at 0. The operation {@code add n} returns the new
    * value or nothing, and {@code read} returns the value.
    */
@@ -59,19 +49,6 @@ public final class Models {
   }
 
   /**
-   * Returns a model of a lock with fencing tokens. Its operations and responses are:
-   *
-   * <ul>
-   *   <li>{@code acquire owner}: a token higher than all earlier ones, or "held"
-   *   <li>{@code release owner}: "true", or "false" if the owner does not hold the lock
-   *   <li>{@code holder}: the owner, or none
-   * </ul>
-   */
-  public static Model<LockState> lock() {
-    return LockModel.INSTANCE;
-  }
-
-  /**
    * State of a key.
    *
    * @param text the value, or null if the key is absent
@@ -80,14 +57,6 @@ public final class Models {
     /** The state of a key that does not exist. */
     public static final Value ABSENT = new Value(null);
   }
-
-  /**
-   * State of a lock.
-   *
-   * @param holder the current holder, or empty if the lock is free
-   * @param token the highest fencing token known to have been issued
-   */
-  public record LockState(Optional<String> holder, long token) {}
 
   private static boolean responseMatches(@Nullable Answer answer, @Nullable String value) {
     return answer == null || Objects.equals(answer.value(), value);
@@ -213,54 +182,6 @@ public final class Models {
     }
   }
 
-  private record RegisterModel(String initial) implements Model<String> {
-    @Override
-    public String title() {
-      return "register";
-    }
-
-    @Override
-    public boolean isRead(Call call, @Nullable Answer answer) {
-      return call.function().equals("read")
-          || call.function().equals("cas") && isAnswer(answer, "false");
-    }
-
-    @Override
-    public @Nullable String step(String state, Call call, @Nullable Answer answer) {
-      return switch (call.function()) {
-        case "read" -> responseMatches(answer, state) ? state : null;
-        case "write" -> call.argument(0);
-        case "cas" -> {
-          boolean matches = state.equals(call.argument(0));
-          if (!responseMatches(answer, String.valueOf(matches))) {
-            yield null;
-          }
-          yield matches ? call.argument(1) : state;
-        }
-        default -> throw unknown(title(), call);
-      };
-    }
-
-    @Override
-    public String initialValue() {
-      return initial;
-    }
-
-    @Override
-    public @Nullable Touch touch(Call call, @Nullable Answer answer) {
-      return switch (call.function()) {
-        case "read" -> new Touch(answer == null ? null : answer.value(), null);
-        case "write" -> new Touch(null, call.argument(0));
-        case "cas" -> {
-          boolean refused = isAnswer(answer, "false");
-          String sees = answer == null || refused ? null : call.argument(0);
-          yield new Touch(sees, refused ? null : call.argument(1));
-        }
-        default -> null;
-      };
-    }
-  }
-
   private enum CounterModel implements Model<Long> {
     INSTANCE;
 
@@ -341,63 +262,6 @@ public final class Models {
         }
         default -> throw unknown(title(), call);
       };
-    }
-  }
-
-  private enum LockModel implements Model<LockState> {
-    INSTANCE;
-
-    @Override
-    public String title() {
-      return "lock";
-    }
-
-    @Override
-    public LockState initial() {
-      return new LockState(Optional.empty(), 0);
-    }
-
-    @Override
-    public boolean isRead(Call call, @Nullable Answer answer) {
-      return switch (call.function()) {
-        case "holder" -> true;
-        case "acquire" -> isAnswer(answer, "held");
-        case "release" -> isAnswer(answer, "false");
-        default -> false;
-      };
-    }
-
-    @Override
-    public @Nullable LockState step(LockState state, Call call, @Nullable Answer answer) {
-      return switch (call.function()) {
-        case "holder" -> responseMatches(answer, state.holder().orElse(null)) ? state : null;
-        case "acquire" -> acquire(state, call.argument(0), answer);
-        case "release" -> {
-          boolean holds = state.holder().equals(Optional.of(call.argument(0)));
-          if (!responseMatches(answer, String.valueOf(holds))) {
-            yield null;
-          }
-          yield holds ? new LockState(Optional.empty(), state.token()) : state;
-        }
-        default -> throw unknown(title(), call);
-      };
-    }
-
-    private static @Nullable LockState acquire(
-        LockState state, String owner, @Nullable Answer answer) {
-      if (state.holder().isPresent()) {
-        return responseMatches(answer, "held") ? state : null;
-      }
-      if (answer == null) {
-        // The new token is unknown. Keep the last known token as a lower bound for later tokens.
-        return new LockState(Optional.of(owner), state.token());
-      }
-      String value = answer.value();
-      if (value == null || !TOKEN.matcher(value).matches()) {
-        return null;
-      }
-      long token = Long.parseLong(value);
-      return token > state.token() ? new LockState(Optional.of(owner), token) : null;
     }
   }
 }

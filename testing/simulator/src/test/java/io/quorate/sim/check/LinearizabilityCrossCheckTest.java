@@ -27,18 +27,6 @@ final class LinearizabilityCrossCheckTest {
   }
 
   @Test
-  void register() {
-    compare(
-        Models.register("0"),
-        (random, client) ->
-            switch (random.nextInt(4)) {
-              case 0 -> Call.of("write", "k", value(random));
-              case 1 -> Call.of("cas", "k", value(random), value(random));
-              default -> Call.of("read", "k");
-            });
-  }
-
-  @Test
   void counter() {
     compare(
         Models.counter(),
@@ -54,18 +42,6 @@ final class LinearizabilityCrossCheckTest {
         Models.listAppend(),
         (random, client) ->
             random.nextBoolean() ? Call.of("append", "k", value(random)) : Call.of("read", "k"));
-  }
-
-  @Test
-  void lock() {
-    compare(
-        Models.lock(),
-        (random, client) ->
-            switch (random.nextInt(3)) {
-              case 0 -> Call.of("acquire", "k", "c" + client);
-              case 1 -> Call.of("release", "k", "c" + client);
-              default -> Call.of("holder", "k");
-            });
   }
 
   private static <S> void compare(Model<S> model, RandomHistoryGenerator.CallGenerator calls) {

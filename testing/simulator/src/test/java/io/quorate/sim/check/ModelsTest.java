@@ -41,20 +41,6 @@ final class ModelsTest {
   }
 
   @Test
-  void registerSemantics() {
-    Model<String> model = Models.register("0");
-    assertPassed(
-        new HistoryBuilder()
-            .completed(1, "read", "r", "0")
-            .completed(1, "cas", "r", "true", "0", "5")
-            .completed(1, "cas", "r", "false", "0", "6")
-            .completed(1, "write", "r", null, "7")
-            .completed(1, "read", "r", "7"),
-        model);
-    assertViolated(new HistoryBuilder().completed(1, "read", "r", "1"), model);
-  }
-
-  @Test
   void counterSemantics() {
     assertPassed(
         new HistoryBuilder()
@@ -78,47 +64,6 @@ final class ModelsTest {
             .completed(3, "read", "l", "b a");
     assertPassed(begin, Models.listAppend());
     assertViolated(begin.completed(3, "read", "l", "a b"), Models.listAppend());
-  }
-
-  @Test
-  void detectsTwoLockHolders() {
-    var h =
-        new HistoryBuilder()
-            .completed(1, "acquire", "l", "5", "me")
-            .completed(2, "acquire", "l", "6", "you");
-    assertViolated(h, Models.lock());
-    assertPassed(
-        new HistoryBuilder()
-            .completed(1, "acquire", "l", "5", "me")
-            .completed(2, "acquire", "l", "held", "you")
-            .completed(2, "release", "l", "false", "you")
-            .completed(1, "holder", "l", "me")
-            .completed(1, "release", "l", "true", "me")
-            .completed(1, "holder", "l", null)
-            .completed(2, "acquire", "l", "9", "you"),
-        Models.lock());
-  }
-
-  @Test
-  void detectsDecreasingFencingToken() {
-    var h =
-        new HistoryBuilder()
-            .completed(1, "acquire", "l", "5", "me")
-            .completed(1, "release", "l", "true", "me")
-            .completed(2, "acquire", "l", "4", "you");
-    assertViolated(h, Models.lock());
-  }
-
-  @Test
-  void indeterminateAcquireMayHoldTheLock() {
-    var h =
-        new HistoryBuilder()
-            .call(1, "acquire", "l", "me")
-            .info(1)
-            .completed(2, "acquire", "l", "held", "you")
-            .completed(1, "release", "l", "true", "me")
-            .completed(2, "acquire", "l", "3", "you");
-    assertPassed(h, Models.lock());
   }
 
   @Test

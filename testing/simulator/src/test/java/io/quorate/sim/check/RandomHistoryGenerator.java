@@ -101,18 +101,12 @@ final class RandomHistoryGenerator {
 
   /** Finds a response that the model accepts by trying all candidates. */
   private static <S> @Nullable String findValidResponse(Model<S> model, S state, Call call) {
-    for (String value : new String[] {"true", "false", "held", "error"}) {
+    for (String value : new String[] {"true", "false", "error"}) {
       if (canReturn(call, value) && model.step(state, call, Answer.of(value)) != null) {
         return value;
       }
     }
     String described = model.describe(state);
-    for (int client = 0; client < 10; client++) {
-      if (call.function().equals("holder")
-          && model.step(state, call, Answer.of("c" + client)) != null) {
-        return "c" + client;
-      }
-    }
     String list = described.replaceAll("[\\[\\],]", "");
     for (String value : new String[] {described, list}) {
       if (model.isRead(call, null) && model.step(state, call, Answer.of(value)) != null) {
@@ -120,8 +114,8 @@ final class RandomHistoryGenerator {
       }
     }
     for (long number = -1; number < 100; number++) {
-      boolean numeric = call.function().equals("incr") || call.function().equals("acquire");
-      if (numeric && model.step(state, call, Answer.of("" + number)) != null) {
+      if (call.function().equals("incr")
+          && model.step(state, call, Answer.of("" + number)) != null) {
         return "" + number;
       }
     }
@@ -130,8 +124,7 @@ final class RandomHistoryGenerator {
 
   private static boolean canReturn(Call call, String value) {
     return switch (call.function()) {
-      case "cas", "delete", "release", "create" -> value.equals("true") || value.equals("false");
-      case "acquire" -> value.equals("held");
+      case "cas", "delete", "create" -> value.equals("true") || value.equals("false");
       case "incr" -> value.equals("error");
       default -> false;
     };
