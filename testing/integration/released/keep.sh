@@ -32,7 +32,7 @@ store() {
 
 data() {
   store raft 'backend = raft'
-  store raft-rocksdb 'backend = raft, rocksdb.log = rocksdb'
+  store raft-rocksdb 'backend = raft, disk.log = rocksdb'
   store vsr 'backend = vsr'
   store paxos 'backend = paxos'
   store s3-folder 'backend = s3, s3 { store = folder, folder = objects }'
