@@ -44,7 +44,7 @@ final class Store {
     String config =
         "quorate { group = orders, data-dir = data\n members {\n"
             + members
-            + "}\n rocksdb { segment-size = 64 KiB, memtable = 64 KiB, recycled-logs = 0 }\n"
+            + "}\n disk { segment-size = 64 KiB, memtable = 64 KiB, recycled-logs = 0 }\n"
             + args[0]
             + "\n}\n";
     List<QuorateNode> nodes = new ArrayList<>();
