@@ -2,10 +2,12 @@
 
 package io.quorate.raft.mutant;
 
+import static io.quorate.sim.mutant.MutantCase.story;
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.raft.scenario.DamagedLogScenariosTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.sim.Simulation;
-import io.quorate.sim.mutant.ClientMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
@@ -20,119 +22,149 @@ import org.jspecify.annotations.Nullable;
  * because all backends share the same client.
  */
 final class ClientMutantsTest implements MutantSuite {
+  private static final String FAILURES = "io.quorate.core.client.SessionFailureHandler";
+  private static final String NONCES = "io.quorate.core.runtime.replica.SessionNonceChecker";
+  private static final String DETECTOR = "io.quorate.core.quorum.BlockedLeaderDetector";
+  private static final String COORDINATOR = "io.quorate.core.quorum.LeaderCoordinator";
   private static final String APPLIED = "was reported as not applied, but took effect";
   private static final String READS = "io.quorate.core.quorum.ForwardedReads";
 
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        swarm(ClientMutants.sessionIgnoresOpenAttempt(), 4, APPLIED),
-        swarm(ClientMutants.oneShotIgnoresOpenAttempt(), 19, APPLIED),
-        swarm(ClientMutants.ticketIgnored(), 3, APPLIED),
-        MutantCase.story(
-            ClientMutants.skippedIsApplied(),
+        // An earlier attempt may have been applied.
+        swarm(
+            named("fail a session command after one rejection")
+                .replace(
+                    FAILURES,
+                    "call.unresolvedSends == 0 || ++call.rejections >= replicas",
+                    "++call.rejections > 0")
+                .replace(
+                    "io.quorate.core.client.PendingSessionCommand",
+                    "ClientErrorMapper.afterUnansweredAttempt(refusal)",
+                    "ClientErrorMapper.ofCommand(refusal)"),
+            4,
+            APPLIED),
+        swarm(
+            named("fail an idempotent command after one rejection")
+                .replace(
+                    "io.quorate.core.client.RetryingCall",
+                    "otherAttemptOpen = maybeApplied;",
+                    "otherAttemptOpen = false;"),
+            19,
+            APPLIED),
+        // Another client can resubmit the command with its retry ticket.
+        swarm(
+            named("report a command with a ticket as not applied")
+                .replace("io.quorate.core.client.ClientSession", "call.hasRetryTicket = true;", ""),
+            3,
+            APPLIED),
+        // A command is skipped when another client resubmits a later command of the same session
+        // with a retry ticket.
+        story(
+            named("report a skipped command as applied")
+                .replace(
+                    FAILURES,
+                    "onResponse(sequence, null, ClientErrorMapper.ofCommand(refusal));",
+                    """
+                    onResponse(sequence, null, ClientErrorMapper.ofCommand(
+                        refusal.code() == RefusalCode.STALE_SEQUENCE
+                            ? Refusal.of(RefusalCode.RESULT_DROPPED, refusal.text())
+                            : refusal));
+                    """),
             SkippedCommandTest.class,
             "aSkippedCommandIsNotReportedAsApplied",
             "ResultDropped"),
+        // A rollback may have given the session id to another client.
         new MutantCase(
-            ClientMutants.nonceIgnored(),
+            named("ignore the nonce of a session")
+                .replace(NONCES, "return Verdict.REUSED;", "return Verdict.SAFE;"),
             new Worlds(Rollbacks.class, 1, 100),
             "was acknowledged with the result of"),
         new MutantCase(
-            ClientMutants.unknownSessionTrusted(),
+            named("log commands of a session that is not applied yet")
+                .replace(NONCES, "applied ? Verdict.SAFE : Verdict.UNKNOWN", "Verdict.SAFE"),
             new Worlds(Rollbacks.class, 21, 300),
             "rolled back"),
-        MutantCase.story(
-            ClientMutants.fullDiskRetried(),
+        // The refused command blocks its session.
+        story(
+            named("retry commands on full disks")
+                .replace(
+                    "io.quorate.core.client.RefusalAction",
+                    "DISK_FULL -> SKIP",
+                    "DISK_FULL -> THROTTLE"),
             RaftScenariosTest.class,
             "deletesPassRefusedCommandsOnFullDisks",
             "deletes behind refused commands"),
-        MutantCase.story(
-            SourceMutant.named("drop the reply to a read index request that was retried")
+        story(
+            named("drop the reply to a read index request that was retried")
                 .replace(READS, "replyId > requestId", "replyId != requestId"),
             RaftScenariosTest.class,
             "distantFollowerServesReads",
             "reads on the distant follower"),
-        MutantCase.story(
-            SourceMutant.named("keep the read timeout below the round trip")
+        story(
+            named("keep the read timeout below the round trip")
                 .replace(READS, "slow |= timedOut;", ""),
             RaftScenariosTest.class,
             "distantFollowerServesReads",
             "reads on the distant follower"),
-        MutantCase.story(
-            SourceMutant.named("keep leading with a quorum that cannot write")
-                .replace(
-                    "io.quorate.core.quorum.LeaderCoordinator", "probe.poll(now, out)", "null"),
+        story(
+            named("keep leading with a quorum that cannot write")
+                .replace(COORDINATOR, "probe.poll(now, out)", "null"),
             RaftScenariosTest.class,
             "leaderThatDependsOnABrokenDiskIsReplaced",
             "a new leader"),
-        MutantCase.story(
-            SourceMutant.named("count the leader's own full disk as working")
-                .replace(
-                    "io.quorate.core.quorum.BlockedLeaderDetector",
-                    "!fullDisks.quorumHasSpace()",
-                    "false")
-                .replace(
-                    "io.quorate.core.quorum.BlockedLeaderDetector",
-                    "fullDisks.isFull(self)",
-                    "false"),
+        story(
+            named("count the leader's own full disk as working")
+                .replace(DETECTOR, "!fullDisks.quorumHasSpace()", "false")
+                .replace(DETECTOR, "fullDisks.isFull(self)", "false"),
             RaftScenariosTest.class,
             "fullLeaderThatIsCutOffFromAFollowerIsReplaced",
             "a new leader"),
-        MutantCase.story(
-            SourceMutant.named("transfer leadership to a successor without a quorum")
-                .replace(
-                    "io.quorate.core.quorum.LeaderCoordinator",
-                    "probe.poll(now, out)",
-                    "followers.bestSuccessor(now)"),
+        story(
+            named("transfer leadership to a successor without a quorum")
+                .replace(COORDINATOR, "probe.poll(now, out)", "followers.bestSuccessor(now)"),
             RaftScenariosTest.class,
             "bareQuorumWithABrokenDiskServesReads",
             "the leader of a bare quorum"),
-        MutantCase.story(
-            SourceMutant.named("blame the leader for full disks that no successor can avoid")
+        story(
+            named("blame the leader for full disks that no successor can avoid")
+                .replace(DETECTOR, "&& !canCommit(now)", "&& (noSpace || !canCommit(now))")
                 .replace(
-                    "io.quorate.core.quorum.BlockedLeaderDetector",
-                    "&& !canCommit(now)",
-                    "&& (noSpace || !canCommit(now))")
-                .replace(
-                    "io.quorate.core.quorum.BlockedLeaderDetector",
+                    DETECTOR,
                     "reached.stream().anyMatch(log.configurations().current()::isVoter)",
                     "true"),
             RaftScenariosTest.class,
             "fullAndRecoveringVotersCauseNoTransfers",
             "all leaders"),
-        MutantCase.story(
-            SourceMutant.named("blame a follower for the leader's damaged entry")
-                .replace(
-                    "io.quorate.core.quorum.BlockedLeaderDetector",
-                    "!needsDamagedEntry(follower)",
-                    "true"),
+        story(
+            named("blame a follower for the leader's damaged entry")
+                .replace(DETECTOR, "!needsDamagedEntry(follower)", "true"),
             RaftScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
-        MutantCase.story(
-            SourceMutant.named("let a damaged leader campaign before the others")
+        story(
+            named("let a damaged leader campaign before the others")
                 .replace(
                     "io.quorate.raft.protocol.RaftReplica", "elections.yieldElection(now);", ""),
             RaftScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
-        MutantCase.story(
-            SourceMutant.named("probe only the best successor of a leader")
+        story(
+            named("probe only the best successor of a leader")
                 .replace(
                     "io.quorate.core.quorum.SuccessorProbe", "(last + 1) % successors.size()", "0"),
             RaftScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
-        MutantCase.story(
-            SourceMutant.named("let a damaged leader yield without a successor")
-                .replace(
-                    "io.quorate.core.quorum.LeaderCoordinator", "probe.hasSucceeded()", "true"),
+        story(
+            named("let a damaged leader yield without a successor")
+                .replace(COORDINATOR, "probe.hasSucceeded()", "true"),
             DamagedLogScenariosTest.class,
             "damagedLeaderWithoutASuccessorCampaignsPromptly",
             "it leads again"),
-        MutantCase.story(
-            SourceMutant.named("keep the backoff after an election")
+        story(
+            named("keep the backoff after an election")
                 .replace(
                     "io.quorate.raft.protocol.election.LeaderElection",
                     "timedOutCampaigns = 0;\n    state.transitionTo",
@@ -140,9 +172,25 @@ final class ClientMutantsTest implements MutantSuite {
             DamagedLogScenariosTest.class,
             "damagedLeaderWithoutASuccessorCampaignsPromptly",
             "it leads again"),
-        swarm(ClientMutants.epochCommandRetried(), 4, ""),
-        swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
-        swarm(ClientMutants.eventsNotSaved(), 148, "events behind (retention limit"));
+        swarm(
+            named("retry submitAs")
+                .replace(
+                    "io.quorate.core.client.LogClient",
+                    "RetryingCall.Kind.COMMAND_ONCE",
+                    "RetryingCall.Kind.COMMAND"),
+            4,
+            ""),
+        swarm(
+            named("do not report missing events after loading a snapshot")
+                .replace(
+                    "io.quorate.core.events.EventRingBuffer", "droppedThrough = lastDropped;", ""),
+            11,
+            "the watch"),
+        swarm(
+            named("omit the events from snapshots")
+                .replace("io.quorate.core.apply.Applier", "events.snapshot()", "null"),
+            148,
+            "events behind (retention limit"));
   }
 
   static final class Rollbacks implements LongFunction<@Nullable String> {

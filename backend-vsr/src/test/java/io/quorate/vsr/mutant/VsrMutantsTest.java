@@ -3,6 +3,7 @@
 package io.quorate.vsr.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
+import static io.quorate.sim.mutant.SourceMutant.named;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
@@ -10,7 +11,10 @@ import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
+import io.quorate.sim.mutant.RuleMutants;
+import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.sim.rule.Rule;
 import io.quorate.vsr.protocol.DiskLossRecoveryTest;
 import io.quorate.vsr.protocol.LostTruncationTest;
 import io.quorate.vsr.protocol.MemberChangeTest;
@@ -32,8 +36,17 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a test or the simulator detects each VSR mutant. */
+/**
+ * Checks that a test or the simulator detects each VSR mutant. The mutants also remove internal
+ * assertions that would catch the bug, so that the simulator must detect the wrong behavior itself.
+ */
 final class VsrMutantsTest implements MutantSuite {
+  private static final String PROTOCOL = "io.quorate.vsr.protocol.";
+  private static final String REPLICA = PROTOCOL + "VsrReplica";
+  private static final String PRIMARY = PROTOCOL + "Primary";
+  private static final String VIEW_CHANGE = PROTOCOL + "viewchange.ViewChange";
+  private static final String COLLECTOR = PROTOCOL + "viewchange.DoViewChangeCollector";
+  private static final String LOG = PROTOCOL + "log.VsrLog";
 
   /** Runs a random configuration under random faults. */
   static final class RandomFaults implements LongFunction<@Nullable String> {
@@ -73,30 +86,39 @@ final class VsrMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         new MutantCase(
-            VsrMutants.commitMarkerBelieved(),
+            commitMarkerBelieved(),
             new Worlds(LongRandomFaults.class, 242, 150),
             "is excluded from the quorum"),
+        // The target is the superblock's list of missing ops.
         story(
-            VsrMutants.oldTargetBelieved(),
+            named(
+                    "keep the target after a lost tail (rule: Ignore stored log metadata after lost"
+                        + " writes)")
+                .replace(
+                    LOG,
+                    "entries.ignoreCommitMarker();",
+                    "entries.ignoreCommitMarker();\n      restoreTarget(found.target());"),
             LostTruncationTest.class,
             "discardsTargetThatConflictsWithLog",
             "conflicts with the stored log"),
         story(
-            VsrMutants.commitMarkerBelieved(),
+            commitMarkerBelieved(),
             DamagedLogScenariosTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "is excluded from the quorum"),
+        // A former primary sends its backups ops that it had truncated, but that reappeared because
+        // its disk lost writes.
         story(
-            VsrMutants.revivedOpsSupplied(),
+            named(
+                    "supply ops as the primary after a lost tail (rule: Ignore stored log metadata"
+                        + " after lost writes)")
+                .replace(REPLICA, "log.isRecovering() && group.isPrimaryOf(log.view())", "false"),
             LostTruncationTest.class,
             "recoveringPrimarySendsNoOpsInItsOwnView",
             "previously truncated ops"),
         story(
-            SourceMutant.named("let a learner wait for the primary of its own view")
-                .replace(
-                    "io.quorate.vsr.protocol.VsrReplica",
-                    "message instanceof Commit && !group.isVoter(self)",
-                    "false"),
+            named("let a learner wait for the primary of its own view")
+                .replace(REPLICA, "message instanceof Commit && !group.isVoter(self)", "false"),
             MemberChangeTest.class,
             "learnerInALaterViewNotifiesThePrimary",
             "the notification of the primary"),
@@ -120,7 +142,10 @@ final class VsrMutantsTest implements MutantSuite {
             "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
         story(
-            VsrMutants.membersUnread(),
+            named(
+                    "start a view with a stale configuration (rule: Repair damaged configuration"
+                        + " ops before starting a view)")
+                .replace(COLLECTOR, "!log.membersUnread()", "true"),
             OpRepairTest.class,
             "doesNotStartViewWithCorruptConfiguration",
             "StartView"),
@@ -132,20 +157,41 @@ final class VsrMutantsTest implements MutantSuite {
             MembershipMutants.removedReplicaKeepsRunning(),
             "whoWasRemovedDisturbsNobody",
             "the removed replica stops"),
+        // Violates VRR §7.
         member(
-            VsrMutants.oldVotersNotAsked(),
+            named(
+                    "do not ask the old voters (rule: Prepare no ops in the old configuration after"
+                        + " a reconfiguration op)")
+                .replace(PRIMARY, "group.quorumValue(peers::match) >= at", "true"),
             "nothingIsDecidedWithoutTheOldVoters",
             "without a quorum of the old voters"),
+        // The new voters may lack committed ops (VRR §7).
         member(
-            VsrMutants.newVotersNotAsked(),
+            named(
+                    "do not ask the new voters (rule: Prepare no ops in the old configuration after"
+                        + " a reconfiguration op)")
+                .replace(PRIMARY, "group.isReplicated(next, at, peers::match)", "true"),
             "primaryStaysInItsViewUntilTheNewVotersHaveTheOp",
             "the primary's view"),
+        // Violates VRR §7.
         member(
-            VsrMutants.preparedBehindOtherVoters(),
+            committedByOldVoters(
+                    "prepare ops after a reconfiguration op (rule: Prepare no ops in the old"
+                        + " configuration after a reconfiguration op)")
+                .replace(
+                    PRIMARY,
+                    "return acceptingProposals && log.nextVoters() == null;",
+                    "return acceptingProposals;")
+                .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,"),
             "oldVotersPrepareNoOpsAfterReconfiguration",
             "without the committed"),
+        // Violates VRR §7.
         story(
-            VsrMutants.changedBeforeInherited(),
+            named(
+                    "reconfigure before inherited ops are committed (rule: Commit ops from earlier"
+                        + " views before serving reads)")
+                .replace(
+                    "io.quorate.core.quorum.LeaderCoordinator", " && rounds.readsEnabled()", ""),
             MemberChangeTest.class,
             "reconfigurationWaitsForInheritedOps",
             "OVERLOADED"),
@@ -155,14 +201,13 @@ final class VsrMutantsTest implements MutantSuite {
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
         story(
-            SourceMutant.named("wait for logs without announcing the view")
-                .replace(
-                    "io.quorate.vsr.protocol.viewchange.ViewChange", "!isProposingView()", "false"),
+            named("wait for logs without announcing the view")
+                .replace(VIEW_CHANGE, "!isProposingView()", "false"),
             VsrScenariosTest.class,
             "leaderThatCannotHearTheIntactCopyIsReplaced",
             "a new leader"),
         story(
-            SourceMutant.named("drop the late replies of a relay")
+            named("drop the late replies of a relay")
                 .replace(
                     "io.quorate.core.quorum.SuccessorProbe",
                     "lastRelay = relay;",
@@ -171,7 +216,7 @@ final class VsrMutantsTest implements MutantSuite {
             "probeForASuccessorAcceptsSlowReplies",
             "the primary hands over"),
         story(
-            VsrMutants.committedByOldVoters("commit a removal before it is stored"),
+            committedByOldVoters("commit a removal before it is stored"),
             CrashAfterRemovalTest.class,
             "committedRemovalSurvivesACrash",
             "the remaining voter leads"),
@@ -179,12 +224,12 @@ final class VsrMutantsTest implements MutantSuite {
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 3),
         story(
-            VsrMutants.clockBeforeQueues(),
+            RuntimeMutants.clockBeforeQueues(),
             VsrScenariosTest.class,
             "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
-            SourceMutant.named("let the only voter wait for a peer")
+            named("let the only voter wait for a peer")
                 .replace(
                     "io.quorate.core.runtime.replica.Replica",
                     "quorumHolds(components.seat().self()::equals)",
@@ -193,99 +238,216 @@ final class VsrMutantsTest implements MutantSuite {
             "onlyVoterDoesNotWaitForAPeerToConnect",
             "the only voter leads"),
         story(
-            VsrMutants.promiseForgotten(),
+            named(
+                    "enter a later view within a lease (rule: Wait for lease expiry before entering"
+                        + " a later view)")
+                .replace(
+                    REPLICA,
+                    "if (viewChange.postponeViewIfLeaseActive(from, message, now)) {",
+                    "if (false) {"),
             ReadTest.class,
             "leaseDelaysEnteringLaterView",
             "expected: 1L"),
         story(
-            SourceMutant.named("yield a view that a restart can still start")
-                .replace(
-                    "io.quorate.vsr.protocol.viewchange.ViewChange",
-                    "leaseReads && log.lastNormalView() < log.view()",
-                    "false"),
+            named("yield a view that a restart can still start")
+                .replace(VIEW_CHANGE, "leaseReads && log.lastNormalView() < log.view()", "false"),
             ReadTest.class,
             "forfeitDoesNotEndALaterLease",
             "yields=true"),
         story(
-            VsrMutants.wallClockTrusted(),
+            RuntimeMutants.wallClockTrusted()
+                .replace(
+                    "io.quorate.vsr.protocol.clock.GroupClock",
+                    "clock.slewTowards(estimateNanos, now.monotonicNanos())",
+                    "estimateNanos"),
             VsrScenariosTest.class,
             "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
         story(
-            VsrMutants.fullPrimaryStays(),
+            RuntimeMutants.fullLeaderStays(),
             VsrScenariosTest.class,
             "aFullLeaderHandsOver",
             "a new leader replaces"),
-        swarm(VsrMutants.commitBeforeQuorum(), 2),
-        swarm(VsrMutants.truncateThenFetch(), 2),
-        swarm(VsrMutants.acknowledgeBeforeSync(), 2),
-        swarm(VsrMutants.noDedupe(), 4),
-        takeover(VsrMutants.viewNotWritten(), 1, ""),
-        takeover(VsrMutants.normalViewNotWritten(), 2, "before persisting that state"),
-        takeover(VsrMutants.joinedRound(), 6, "stale read"),
+        // Violates VRR §4.1 step 5.
+        swarm(
+            named(
+                    "commit before a quorum (rule: Count only acknowledgements from the current"
+                        + " view)")
+                .replace(
+                    PRIMARY,
+                    "long reached = group.quorumValue(peers::match);",
+                    "long reached = log.durable();"),
+            2),
+        swarm(
+            named("truncate, then fetch (rule: Keep the old log until the new one is installed)")
+                .replace(
+                    PROTOCOL + "viewchange.LogInstaller",
+                    "    log.install(selected, lastCommonOp, loadedEntryAt(lastCommonOp));\n",
+                    """
+                        long kept = Math.min(lastCommonOp, Math.max(log.commit(), selected.base()));
+                        log.install(selected, kept, loadedEntryAt(kept));
+                    """),
+            2),
+        swarm(
+            named("acknowledge before sync (rule: Persist before responding)")
+                .replace(
+                    "io.quorate.core.entries.EntryLog",
+                    "out.persist(write, released);",
+                    "out.persist(write, List.of());\n    released.forEach(out::send);"),
+            2),
+        swarm(RuntimeMutants.noDedupe(), 4),
+        takeover(
+            named("forget a view (rule: Persist before responding)")
+                .replace(
+                    LOG,
+                    "    view = newView;\n    superblockChanged = true;",
+                    "    view = newView;"),
+            1,
+            ""),
+        takeover(
+            named("do not persist the last normal view (rule: Persist before responding)")
+                .replace(
+                    LOG,
+                    "    lastNormalView = view;\n"
+                        + "    superblockChanged = true;\n"
+                        + "  }\n\n"
+                        + "  private void truncateAfter",
+                    "    lastNormalView = view;\n  }\n\n  private void truncateAfter"),
+            2,
+            "before persisting that state"),
+        takeover(RuntimeMutants.joinedRound(), 6, "stale read"),
+        // Violates VRR §4.2 step 3.
         story(
-            VsrMutants.longestLog(),
+            RuleMutants.without(Rule.LAST_NORMAL_VIEW),
             ViewChangeScenariosTest.class,
             "shorterLogFromLaterViewWins",
             "was committed, but leader"),
         story(
-            VsrMutants.noCommitNoLog(),
+            named(
+                    "ignore logs with commit-number 0 (rule: Compare logs by last normal view"
+                        + " before length)")
+                .replace(
+                    PROTOCOL + "viewchange.LogSelector",
+                    "LogSummary log = longestLog(candidates);",
+                    """
+                    if (candidates.stream().anyMatch(each -> each.commit() > 0)) {
+                          candidates.removeIf(each -> each.commit() == 0);
+                        }
+                        LogSummary log = longestLog(candidates);\
+                    """),
             RecoveryScenariosTest.class,
             "selectsLogOfBackupWithCommitNumberZero",
             "without the committed"),
+        // Violates VRR §4.1 step 5.
         story(
-            VsrMutants.acknowledgedInAnyView(),
+            named(
+                    "ignore the view of a PrepareOk (rule: Count only acknowledgements from the"
+                        + " current view)")
+                .replace(
+                    REPLICA,
+                    "if (message.view() < log.view()) {",
+                    "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
+                .replace(PRIMARY, "op <= log.last(),", "true,")
+                .replace(PRIMARY, "localHash == null || localHash.equals(hash),", "true,"),
             ViewChangeScenariosTest.class,
             "delayedAckFromEarlierViewDoesNotCommit",
             "is not durable on a quorum of n1, n2, n3"),
         story(
-            VsrMutants.offerBeforePersist(),
+            named("persist the view after sending (rule: Persist before responding)")
+                .replace(
+                    VIEW_CHANGE,
+                    """
+                        if (!log.isRecovering()) {
+                          sendDoViewChange(now);
+                        }
+                      }
+                    """,
+                    """
+                        NodeId next = group.primaryOf(view);
+                        if (!log.isRecovering() && !next.equals(group.self())) {
+                          out.send(new Outgoing(next, collector.buildDoViewChange()));
+                        }
+                      }
+                    """),
             ViewChangeScenariosTest.class,
             "staysInNewViewAfterDoViewChangeAndCrash",
             "before persisting that state"),
         story(
-            VsrMutants.viewEnteredWithoutQuorum(),
+            named(
+                    "enter a view without a quorum (rule: Stay in the current view when voting for"
+                        + " a view change)")
+                .replace(
+                    VIEW_CHANGE,
+                    "proposeView(Math.max(proposedView, log.view() + 1), now, out);",
+                    "enter(log.view() + 1, \"on its own\", now, out);"),
             ViewChangeScenariosTest.class,
             "isolatedReplicaDoesNotDeposePrimary",
             "expected: 1L"),
         story(
-            VsrMutants.recoveringVotes(),
+            named(
+                    "a recovering replica votes (rule: Do not count toward a quorum until log"
+                        + " recovery completes)")
+                .replace(LOG, "    return recovering;\n", "    return false;\n"),
             RecoveryScenariosTest.class,
             "excludesReplicaUntilLostOpsAreRecovered",
             "without the committed"),
+        // Violates VRR §4.3.
         story(
-            VsrMutants.lostDiskVotes(),
+            named("a replica without its disk votes (rule: Recover a lost disk from a quorum)")
+                .replace(LOG, "    return recovering;\n", "    return false;\n")
+                .replace(
+                    REPLICA,
+                    "if (log.recoveryCounts().diskLost()) {\n      viewChange.updateRecoveryStatus",
+                    "if (log.isRecovering()) {\n      viewChange.updateRecoveryStatus"),
             DiskLossRecoveryTest.class,
             "sendsOnlyRecoveryRequests",
             "Recovery"),
         story(
-            VsrMutants.releaseBeforeSync(),
+            RuntimeMutants.releaseBeforeSync(),
             RecoveryScenariosTest.class,
             "backupCrashDuringSyncSendsNoAck",
             "before persisting that state"),
+        // The primary may not have reported its last op yet.
         story(
-            VsrMutants.snapshotEndsRecovery(),
+            named(
+                    "end recovery with a snapshot (rule: Do not count toward a quorum until log"
+                        + " recovery completes)")
+                .replace(
+                    PROTOCOL + "PrimaryMessageHandler",
+                    "log.lastNormalView() == log.view() && (!log.isRecovering() ||"
+                        + " recovery.hasInstalledLog());\n"
+                        + "    SnapshotRef",
+                    "log.lastNormalView() == log.view();\n    SnapshotRef"),
             RestartTest.class,
             "staleSnapshotDoesNotCompleteRecovery",
             "RECOVERING"),
+        // Other replicas may be in a later view (VRR §4.3 step 3).
         story(
-            VsrMutants.anyAnswerSuffices(),
+            named("recover after a single response (rule: Recover a lost disk from a quorum)")
+                .replace(
+                    PROTOCOL + "recovery.DiskLossRecovery",
+                    "responses.size() >= group.quorums().viewChange()",
+                    "!responses.isEmpty()"),
             DiskLossRecoveryTest.class,
             "requiresQuorumOfResponses",
             "RequestStartView"),
+        // The original recovery protocol (VRR §4.3) does not prevent this.
         story(
-            VsrMutants.recoveryCountsForgotten(),
+            named(
+                    "count a DoViewChange from before a disk loss (rule: Assign a new recovery"
+                        + " count to each recovery)")
+                .replace(COLLECTOR, "    dropOutdated(out);\n", ""),
             DiskLossRecoveryTest.class,
             "ignoresDoViewChangeFromBeforeDiskLoss",
             "only one valid log"),
         story(
-            SourceMutant.named("stay primary without a quorum of the proposed voters")
-                .replace("io.quorate.vsr.protocol.Primary", "voters.test(node)", "true"),
+            named("stay primary without a quorum of the proposed voters")
+                .replace(PRIMARY, "voters.test(node)", "true"),
             VsrScenariosTest.class,
             "leaderThatCannotReachTheNewVotersIsReplaced",
             "the other voters commit a write"),
         story(
-            SourceMutant.named("answer only the pings of the proposed voters")
+            named("answer only the pings of the proposed voters")
                 .replace(
                     "io.quorate.core.quorum.RequestRouter",
                     "healthy ? from",
@@ -294,7 +456,7 @@ final class VsrMutantsTest implements MutantSuite {
             "leaderThatCannotReachTheNewVotersIsReplaced",
             "the other voters commit a write"),
         story(
-            SourceMutant.named("multiply the backoff after late heartbeats")
+            named("multiply the backoff after late heartbeats")
                 .replace(
                     "io.quorate.core.quorum.AdaptiveTimeout",
                     "2.0 * limitNanos",
@@ -303,52 +465,92 @@ final class VsrMutantsTest implements MutantSuite {
             "lateHeartbeatsDoNotMultiplyTheBackoff",
             "the vote for the next view"),
         story(
-            VsrMutants.removedPrimaryStays(),
+            named("stay primary after being removed (rule: Step down when removed)")
+                .replace(REPLICA, "primary != null && !group.isMember(self)", "false"),
             RemovedPrimaryTest.class,
             "removedPrimaryServesNoLeaseRead",
             "the removed primary leads"),
         story(
-            VsrMutants.appliedConfigurationForgotten(),
+            committedByOldVoters(
+                    "ignore the members file (rule: Remember an applied configuration across"
+                        + " restarts)")
+                .replace(REPLICA, "log.learnMembers(committed);", ""),
             CrashAfterRemovalTest.class,
             "remainingVoterDoesNotWaitForTheRemovedOne",
             "the remaining voter leads"),
+        // The old voters that respond do not know that the change has been committed.
         story(
-            VsrMutants.recoveredAmongOldVoters(),
+            named(
+                    "recover during a pending reconfiguration (rule: Delay recovery while the"
+                        + " configuration may be obsolete)")
+                .replace(
+                    PRIMARY, "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true"),
             DiskLossDuringReconfigurationTest.class,
             "votersWithStaleConfigurationCannotCompleteRecovery",
             "decreased to"),
         story(
-            VsrMutants.removedVotersAnswerCounted(),
+            named("keep answers of earlier voters (rule: Count only responses from current voters)")
+                .replace(
+                    PROTOCOL + "recovery.DiskLossRecovery",
+                    "recoveryCount = firstView + 1;\n      responses.clear();",
+                    "recoveryCount = firstView + 1;"),
             DiskLossDuringReconfigurationTest.class,
             "recoveryIgnoresResponseFromRemovedVoter",
             "decreased to"),
+        // The voters of a previous configuration may already have granted the count.
         story(
-            VsrMutants.recoveryCountReusedByNewVoters(),
+            named("reuse a recovery count (rule: Count only responses from current voters)")
+                .replace(
+                    PROTOCOL + "recovery.DiskLossRecovery", "recoveryCount = firstView + 1;", ""),
             DiskLossRecoveryTest.class,
             "usesHigherRecoveryCountAfterReconfiguration",
             "greater than"),
+        // After a restart during recovery, a peer may already have recorded a higher count.
         story(
-            VsrMutants.recoveryCountRestartsAtOne(),
+            named(
+                    "forget the requested recovery count (rule: Assign a new recovery count to each"
+                        + " recovery)")
+                .replace(
+                    PROTOCOL + "recovery.DiskLossRecovery",
+                    "recoveryCount = recoveryCounts.numberOf(group.self()) + 1;",
+                    "recoveryCount = 1;"),
             DiskLossRecoveryTest.class,
             "usesHigherRecoveryCountAfterRestart",
             "greater than"),
         story(
-            VsrMutants.corruptNacks(),
+            named("nack a corrupt slot (rule: Never nack a damaged op)")
+                .replace(
+                    "io.quorate.vsr.message.VsrMessage",
+                    """
+                          if (op <= log.base() || faulty.contains(op)) {
+                            return false;
+                          }
+                          return op > log.op() ||\
+                    """,
+                    """
+                          if (op <= log.base()) {
+                            return false;
+                          }
+                          return faulty.contains(op) || op > log.op() ||\
+                    """),
             DamagedLogScenariosTest.class,
             "twoCorruptCopiesBlockViewChange",
             "without the committed"),
         story(
-            VsrMutants.readWithoutRound(),
+            RuntimeMutants.readWithoutRound(),
             ViewChangeScenariosTest.class,
             "deposedPrimaryServesNoStaleRead",
             "stale read"),
         story(
-            VsrMutants.handshakeUnchecked(),
+            RuntimeMutants.handshakeUnchecked(),
             RecoveryScenariosTest.class,
             "excludesReplicaWithStaleDiskUntilRecovered",
             ""),
         story(
-            VsrMutants.servableAtOnce(),
+            named(
+                    "serve a read before inherited ops are committed (rule: Commit ops from earlier"
+                        + " views before serving reads)")
+                .replace(PRIMARY, "if (log.commit() >= lastInheritedOp) {", "if (true) {"),
             ViewChangeScenariosTest.class,
             "newPrimaryCommitsInheritedOpsBeforeServingReads",
             "stale read"));
@@ -364,5 +566,28 @@ final class VsrMutantsTest implements MutantSuite {
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {
     return new MutantCase(mutant, new Worlds(RandomFaults.class, seed, 30), "");
+  }
+
+  /**
+   * Returns a mutant that commits a change of the voters in the old view, as earlier releases do.
+   * Some other bugs show only together with this one.
+   */
+  private static SourceMutant committedByOldVoters(String name) {
+    return named(name)
+        .replace(
+            PRIMARY,
+            "log.nextVoters() == null ? reached",
+            "log.nextVoters() == null || decidedVoters() != null ? reached");
+  }
+
+  /**
+   * Returns a mutant in which truncated ops that reappear because the disk lost later writes are
+   * wrongly treated as committed.
+   */
+  private static SourceMutant commitMarkerBelieved() {
+    return named(
+            "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
+                + " writes)")
+        .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 }
