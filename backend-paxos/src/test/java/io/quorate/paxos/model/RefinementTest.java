@@ -10,15 +10,13 @@ import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Checks that the Paxos specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
   private static final String PROTOCOL = "io.quorate.paxos.protocol.";
 
   RefinementTest() {
-    super("Paxos.tla", 2_000);
+    super("Paxos.tla", 2_000, 1, 500);
   }
 
   @Override
@@ -31,18 +29,6 @@ final class RefinementTest extends RefinementSuite {
             new Traits(false, true, false, true, false),
             List::of);
     return Simulation.of(backend).faults(FAULTS);
-  }
-
-  @Test
-  @Tag("full")
-  void specificationAllowsEveryStep() {
-    assertRefines(1, 3);
-  }
-
-  @Test
-  @Tag("slow")
-  void specificationAllowsEveryStepForManySeeds() {
-    assertRefines(1_000, 500);
   }
 
   @Override

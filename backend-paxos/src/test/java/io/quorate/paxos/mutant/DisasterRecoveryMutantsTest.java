@@ -2,7 +2,7 @@
 
 package io.quorate.paxos.mutant;
 
-import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.scenario.PaxosScenariosTest;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.contract.DisasterRecoverySimulation;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
@@ -22,17 +22,8 @@ final class DisasterRecoveryMutantsTest implements MutantSuite {
     }
   }
 
-  static final class DeposedLeader implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.runFromDeposedLeader(
-              PaxosWorlds.with(PaxosConfig.defaults()), seed)
-          .failure();
-    }
-  }
-
   @Override
   public List<MutantCase> mutants() {
-    return DisasterRecoveryMutants.foundBy(DisasterSeeds.class, DeposedLeader.class);
+    return DisasterRecoveryMutants.foundBy(DisasterSeeds.class, PaxosScenariosTest.class);
   }
 }

@@ -38,6 +38,7 @@ final class PaxosMutantsTest implements MutantSuite {
   private static final String REPLICA = PROTOCOL + "PaxosReplica";
   private static final String PROPOSER = PROTOCOL + "Proposer";
   private static final String LEADER = PROTOCOL + "Leader";
+  private static final String SLEEP = "io.quorate.core.runtime.loop.SleepingCore";
 
   /** Simulates frequent competing elections in a three-node group. */
   static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
@@ -606,8 +607,28 @@ final class PaxosMutantsTest implements MutantSuite {
             fetchedVotesLearned(),
             new Worlds(FiveNodeElectionStorm.class, 1, 100),
             "values were committed without being chosen"),
-        new MutantCase(
-            stalePromiseCounted(), new Worlds(ThreeNodeElectionStorm.class, 1, 150), ""));
+        new MutantCase(stalePromiseCounted(), new Worlds(ThreeNodeElectionStorm.class, 1, 150), ""),
+        // A recovering acceptor answers no heartbeats, which matters for sleep.
+        story(
+            named("ignore an offer to sleep").replace(SLEEP, "recovering.add(from);", ""),
+            PaxosScenariosTest.class,
+            "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
+            "the group sleeps"),
+        story(
+            named("wake for a caller that is not a member")
+                .replace(SLEEP, "isLeader() && !isFollower(peer)", "false"),
+            PaxosScenariosTest.class,
+            "aReplicaWhoseAdditionWasLostDoesNotKeepTheLeaderAwake",
+            "the group sleeps"),
+        story(
+            named("count a recovering acceptor toward the quorum")
+                .replace(
+                    SLEEP,
+                    "!overdue.contains(peer) && !recovering.contains(peer)",
+                    "!overdue.contains(peer)"),
+            PaxosScenariosTest.class,
+            "aRecoveringReplicaDoesNotCompleteTheQuorumOfASleepingLeader",
+            "the leader steps down"));
   }
 
   /**

@@ -11,14 +11,12 @@ import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Checks that the Raft specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
 
   RefinementTest() {
-    super("Raft.tla", 2_000);
+    super("Raft.tla", 2_000, 2, 500);
   }
 
   @Override
@@ -31,18 +29,6 @@ final class RefinementTest extends RefinementSuite {
             Traits.REPAIRED_DISKS, // The simulator requires these traits for membership changes.
             List::of);
     return Simulation.of(backend).faults(FAULTS + ",members");
-  }
-
-  @Test
-  @Tag("full")
-  void specificationAllowsEveryStep() {
-    assertRefines(2, 3);
-  }
-
-  @Test
-  @Tag("slow")
-  void specificationAllowsEveryStepForManySeeds() {
-    assertRefines(1_000, 500);
   }
 
   @Override

@@ -5,6 +5,7 @@ package io.quorate.raft.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 import static io.quorate.sim.mutant.SourceMutant.named;
 
+import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.raft.scenario.DamagedLogScenariosTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.sim.Simulation;
@@ -190,7 +191,19 @@ final class ClientMutantsTest implements MutantSuite {
             named("omit the events from snapshots")
                 .replace("io.quorate.core.apply.Applier", "events.snapshot()", "null"),
             148,
-            "events behind (retention limit"));
+            "events behind (retention limit"),
+        story(
+            named("run reads for a connection that is backed up")
+                .replace(QueryExecutor.class, "slowReaders.mustWait(call.sink())", "false"),
+            RaftScenariosTest.class,
+            "readsWaitForTheirConnection",
+            "backed up"),
+        story(
+            named("run expired reads")
+                .replace(QueryExecutor.class, "if (isExpired(call))", "if (false)"),
+            RaftScenariosTest.class,
+            "expiredReadsDoNotRun",
+            "expired reads"));
   }
 
   static final class Rollbacks implements LongFunction<@Nullable String> {

@@ -3,8 +3,7 @@
 package io.quorate.raft.mutant;
 
 import io.quorate.core.recovery.ForcedRecovery;
-import io.quorate.raft.RaftConfig;
-import io.quorate.raft.scenario.SurvivorChoiceTest;
+import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.contract.DisasterRecoverySimulation;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
@@ -26,24 +25,16 @@ final class DisasterRecoveryMutantsTest implements MutantSuite {
     }
   }
 
-  static final class DeposedLeader implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.runFromDeposedLeader(
-              RaftWorlds.with(RaftConfig.defaults()), seed)
-          .failure();
-    }
-  }
-
   @Override
   public List<MutantCase> mutants() {
     List<MutantCase> all =
-        new ArrayList<>(DisasterRecoveryMutants.foundBy(DisasterSeeds.class, DeposedLeader.class));
+        new ArrayList<>(
+            DisasterRecoveryMutants.foundBy(DisasterSeeds.class, RaftScenariosTest.class));
     all.add(
         MutantCase.story(
             SourceMutant.named("order survivors by the length of their logs")
                 .replace(ForcedRecovery.class, "backend.logEpoch(endingAt(recovered, head))", "0"),
-            SurvivorChoiceTest.class,
+            RaftScenariosTest.class,
             "deposedLeaderWithLongerLogIsNotChosen",
             "lacks the acknowledged write"));
     return all;

@@ -11,14 +11,12 @@ import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Checks that simulated replicas take only steps that the TLA+ specification allows. */
 final class RefinementTest extends RefinementSuite {
 
   RefinementTest() {
-    super("S3.tla", 1_000);
+    super("S3.tla", 1_000, 2, 150);
   }
 
   @Override
@@ -32,18 +30,6 @@ final class RefinementTest extends RefinementSuite {
             Traits.SHARED_STORE,
             () -> List.of(new S3BucketInvariant("")));
     return Simulation.of(backend);
-  }
-
-  @Test
-  @Tag("full")
-  void specificationAllowsEveryStep() {
-    assertRefines(2, 3);
-  }
-
-  @Test
-  @Tag("slow")
-  void specificationAllowsEveryStepForManySeeds() {
-    assertRefines(1_000, 150);
   }
 
   @Override

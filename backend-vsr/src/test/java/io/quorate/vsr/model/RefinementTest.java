@@ -19,7 +19,7 @@ final class RefinementTest extends RefinementSuite {
   private static final String LOG_SELECTOR = "io.quorate.vsr.protocol.viewchange.LogSelector";
 
   RefinementTest() {
-    super("Vsr.tla", 2_000);
+    super("Vsr.tla", 2_000, 2, 150);
   }
 
   @Override
@@ -32,23 +32,11 @@ final class RefinementTest extends RefinementSuite {
     return Simulation.of(backend).faults(FAULTS);
   }
 
-  @Test
-  @Tag("full")
-  void specificationAllowsEveryStep() {
-    assertRefines(2, 3);
-  }
-
   /** A backup restarts during a view change, and sends DoViewChange with a lower commit-number. */
   @Test
   @Tag("full")
   void specificationAllowsCommitNumberOfEarlierDoViewChange() {
     assertThat(apply(1063)).isNull();
-  }
-
-  @Test
-  @Tag("slow")
-  void specificationAllowsEveryStepForManySeeds() {
-    assertRefines(1_000, 150);
   }
 
   @Override

@@ -7,8 +7,8 @@ import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
-import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
+import io.quorate.vsr.scenario.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,19 +25,11 @@ final class DisasterRecoveryMutantsTest implements MutantSuite {
     }
   }
 
-  static final class DeposedLeader implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.runFromDeposedLeader(
-              VsrWorlds.with(VsrConfig.defaults()), seed)
-          .failure();
-    }
-  }
-
   @Override
   public List<MutantCase> mutants() {
     List<MutantCase> all =
-        new ArrayList<>(DisasterRecoveryMutants.foundBy(DisasterSeeds.class, DeposedLeader.class));
+        new ArrayList<>(
+            DisasterRecoveryMutants.foundBy(DisasterSeeds.class, VsrScenariosTest.class));
     all.add(
         new MutantCase(
             SourceMutant.named("keep a restored group in the first configuration term")

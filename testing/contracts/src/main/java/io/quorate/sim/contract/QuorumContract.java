@@ -16,6 +16,7 @@ public interface QuorumContract
     extends BackendContract,
         PreferredLeaderContract.WithQuorum,
         SleepContract.WithQuorum,
+        FullDiskContract,
         MemberStories,
         DisasterRecoveryScenarios {
   /**
@@ -36,12 +37,12 @@ public interface QuorumContract
 
   @Test
   default void resumedFollowerGrantsLeaseFromCurrentTime() {
-    ClockScenarios.pausedFollower(this::withLeases);
+    ClockContract.pausedFollower(this::withLeases);
   }
 
   @Test
   default void commandsWaitForTheNextLeader() {
-    boolean early = LostConnectionStories.commandsWaitForTheNextLeader(group(), failoverMax());
+    boolean early = LostConnectionContract.commandsWaitForTheNextLeader(group(), failoverMax());
     assertThat(early || !redirectsDuringElection())
         .as("the client is redirected during the election")
         .isTrue();
@@ -72,37 +73,6 @@ public interface QuorumContract
   }
 
   @Test
-  default void aFullLeaderHandsOver() {
-    FullDiskStories.aFullLeaderHandsOver(group());
-  }
-
-  @Test
-  default void followerWithFullDiskDoesNotBlockWrites() {
-    FullDiskStories.aFullFollowerSlowsNobody(group());
-  }
-
-  @Test
-  default void replicationResumesAfterFullDiskIsReplaced() {
-    FullDiskStories.aFullDiskThatIsReplacedIsFedAgain(group());
-  }
-
-  @Test
-  default void readsSucceedWhenAllDisksAreFull() {
-    FullDiskStories.allFullServeReads(group());
-  }
-
-  @Test
-  default void writesAreRejectedWhenMajorityOfDisksAreFull() {
-    FullDiskStories.aFullMajorityIsNamed(group());
-  }
-
-  @Test
-  default void deletesPassRefusedCommandsOnFullDisks() {
-    FullDiskDeletesScenario.run(withDefaults(), 3);
-    FullDiskDeletesScenario.run(withDefaults(), 1);
-  }
-
-  @Test
   default void aSecondRestartProvesNothing() {
     restartTwiceAfter("lose-tail");
   }
@@ -117,47 +87,22 @@ public interface QuorumContract
 
   @Test
   @Tag("full")
-  default void leaderThatDependsOnABrokenDiskIsReplaced() {
-    for (boolean full : new boolean[] {false, true}) {
-      FullDiskStories.leaderDependsOnABrokenDisk(
-          Scenario.of(withDefaults()).nodes(5).seed(7).start(), full);
-    }
-  }
-
-  @Test
-  @Tag("full")
-  default void fullLeaderThatIsCutOffFromAFollowerIsReplaced() {
-    FullDiskStories.fullLeaderIsCutOffFromAFollower(Scenario.of(withDefaults()).seed(7).start());
-  }
-
-  @Test
-  @Tag("full")
-  default void fullAndRecoveringVotersCauseNoTransfers() {
-    FullDiskStories.fullAndRecoveringVotersKeepTheLeader(
-        Scenario.of(withDefaults()).nodes(5).seed(7).start());
-  }
-
-  @Test
-  @Tag("full")
-  default void bareQuorumWithABrokenDiskServesReads() {
-    for (boolean full : new boolean[] {false, true}) {
-      FullDiskStories.brokenBareQuorumServesReads(
-          Scenario.of(withDefaults()).nodes(5).seed(7).start(), full);
-    }
-  }
-
-  @Test
-  @Tag("full")
-  default void bareQuorumKeepsItsLeaderAndOutlastsAHungDisk() {
-    FullDiskStories.bareQuorumKeepsItsLeader(Scenario.of(withDefaults()).nodes(5).seed(7).start());
-  }
-
-  @Test
-  @Tag("full")
   default void leaderThatCannotHearTheIntactCopyIsReplaced() {
     for (int seed = 1; seed <= 8; seed++) {
       DamagedLogStories.leaderCannotHearTheIntactCopy(
           Scenario.of(withDefaults()).nodes(seed <= 4 ? 3 : 5).seed(seed).start());
     }
+  }
+
+  @Test
+  default void deposedLeaderWithLongerLogIsNotChosen() {
+    assertThat(SurvivorChoiceSimulation.run(withDefaults(), 1)).isNull();
+  }
+
+  @Test
+  @Tag("full")
+  default void forcedRecoveryFromDeposedLeaderReusesNoSession() {
+    assertThat(DisasterRecoverySimulation.runFromDeposedLeader(withDefaults(), 1).failure())
+        .isNull();
   }
 }

@@ -17,11 +17,10 @@ public final class DisasterRecoveryMutants {
    * Returns the mutants.
    *
    * @param seeds runs random disasters, which must detect a mutant within 40 seeds
-   * @param deposedLeader runs a forced recovery from a deposed leader
+   * @param scenarios the test class that implements {@code QuorumContract}
    */
   public static List<MutantCase> foundBy(
-      Class<? extends LongFunction<@Nullable String>> seeds,
-      Class<? extends LongFunction<@Nullable String>> deposedLeader) {
+      Class<? extends LongFunction<@Nullable String>> seeds, Class<?> scenarios) {
     MutantCase.Worlds worlds = new MutantCase.Worlds(seeds, 1, 40);
     return List.of(
         new MutantCase(
@@ -38,7 +37,7 @@ public final class DisasterRecoveryMutants {
         new MutantCase(
             SourceMutant.named("keep the sessions of entries that may have been replaced")
                 .replace(FORCED, "if (!sessions.isEmpty())", "if (false)"),
-            new MutantCase.Worlds(deposedLeader, 1, 1),
+            new MutantCase.Story(scenarios, "forcedRecoveryFromDeposedLeaderReusesNoSession"),
             "was assigned to both"),
         new MutantCase(
             SourceMutant.named("derive the index floor from the data instead of the clock")

@@ -15,16 +15,20 @@ import io.quorate.sim.workload.SimKvStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Scenarios with slow reads: a client that receives no responses, and a distant follower. */
-final class SlowReaderStories {
-  private static final int READS = 10;
-  private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Duration PAST_DEADLINE = RuntimeLimits.DEFAULT.readTimeout().plus(SECOND);
+public interface SlowReaderContract {
+  int READS = 10;
+  Duration SECOND = Duration.ofSeconds(1);
+  Duration PAST_DEADLINE = RuntimeLimits.DEFAULT.readTimeout().plus(SECOND);
 
-  private SlowReaderStories() {}
+  /** Starts three replicas and waits for a leader. */
+  Scenario group();
 
-  static void readsWaitForTheirConnection(Scenario s) {
+  @Test
+  default void readsWaitForTheirConnection() {
+    Scenario s = group();
     SlowReader reader = startReads(s);
     s.await(s.client(1).put(1, 11));
     s.await(s.client(1).get(1, ReadConsistency.LINEARIZABLE));
@@ -37,7 +41,9 @@ final class SlowReaderStories {
     s.check();
   }
 
-  static void expiredReadsDoNotRun(Scenario s) {
+  @Test
+  default void expiredReadsDoNotRun() {
+    Scenario s = group();
     SlowReader reader = startReads(s);
     SimNode leader = s.leader();
     s.pause(leader);
@@ -50,7 +56,9 @@ final class SlowReaderStories {
   }
 
   /** The round trip is longer than a heartbeat interval, and than Raft's election timeout. */
-  static void distantFollowerServesReads(Scenario s) {
+  @Test
+  default void distantFollowerServesReads() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode follower = s.follower(1);
     s.cluster().network().link(follower.id().value(), s.leader().id().value()).slow(500_000_000);
@@ -83,7 +91,7 @@ final class SlowReaderStories {
     return reader;
   }
 
-  private static final class SlowReader implements ReplySink {
+  final class SlowReader implements ReplySink {
     final List<RefusalCode> refusals = new ArrayList<>();
     int results;
     int resultsMax = 2;

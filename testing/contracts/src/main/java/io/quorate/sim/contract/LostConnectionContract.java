@@ -18,28 +18,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /**
  * Connection loss scenarios. A closed connection suggests that the peer has crashed, but does not
- * prove it. Each scenario takes a group of three replicas that has just elected a leader.
+ * prove it.
  */
-public final class LostConnectionStories {
-  private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
+public interface LostConnectionContract {
+  Duration SETTLE_TIME = Duration.ofSeconds(5);
 
-  private LostConnectionStories() {}
+  /** Starts three replicas and waits for a leader. */
+  Scenario group();
 
-  /**
-   * Checks that followers replace a crashed leader without waiting for the election timeout.
-   *
-   * @param timeout the maximum failover time, well below the election timeout
-   */
-  public static void aDeadLeaderIsMissedAtOnce(Scenario s, Duration timeout) {
+  /** Returns how long a failover may take after the leader's connections have closed. */
+  default Duration failoverMax() {
+    return Duration.ofMillis(60);
+  }
+
+  /** Checks that followers replace a crashed leader without waiting for the election timeout. */
+  @Test
+  default void crashedLeaderIsDetectedImmediately() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     s.run(SETTLE_TIME);
     SimNode old = s.leader();
     s.crash(old);
     disconnectFromAll(s, old);
-    s.untilAnotherLeads(timeout, old);
+    s.untilAnotherLeads(failoverMax(), old);
     s.restart(old);
     s.await(s.client(1).put(1, 11));
     s.check();
@@ -51,7 +56,7 @@ public final class LostConnectionStories {
    *
    * @return true if the redirect was sent before the election ended
    */
-  public static boolean commandsWaitForTheNextLeader(Scenario s, Duration timeout) {
+  static boolean commandsWaitForTheNextLeader(Scenario s, Duration timeout) {
     s.await(s.client(1).put(1, 10));
     s.run(SETTLE_TIME);
     SimNode old = s.leader();
@@ -59,7 +64,7 @@ public final class LostConnectionStories {
     s.crash(old);
     disconnectFromAll(s, old);
     s.until(
-        () -> followers.stream().allMatch(LostConnectionStories::hasNoLeader),
+        () -> followers.stream().allMatch(LostConnectionContract::hasNoLeader),
         timeout,
         "both followers detect the loss of the leader");
     Map<SimNode, RecordingReplySink> replies = new LinkedHashMap<>();
@@ -79,7 +84,7 @@ public final class LostConnectionStories {
         () -> replies.values().stream().anyMatch(RecordingReplySink::hasReply),
         timeout,
         "one command has received a response");
-    boolean early = followers.stream().allMatch(LostConnectionStories::hasNoLeader);
+    boolean early = followers.stream().allMatch(LostConnectionContract::hasNoLeader);
     s.until(
         () -> replies.values().stream().allMatch(RecordingReplySink::hasReply),
         timeout,
@@ -105,7 +110,7 @@ public final class LostConnectionStories {
   }
 
   /** Records the response to one command. */
-  private static final class RecordingReplySink implements ReplySink {
+  final class RecordingReplySink implements ReplySink {
     private boolean done;
     private @Nullable Refusal refusal;
 
@@ -128,7 +133,9 @@ public final class LostConnectionStories {
   }
 
   /** Checks that no election occurs when one follower loses its connection to a healthy leader. */
-  public static void whoIsHeardStays(Scenario s) {
+  @Test
+  default void singleDisconnectCausesNoElection() {
+    Scenario s = group();
     s.run(SETTLE_TIME);
     SimNode leader = s.leader();
     long elections = s.count("leader.elected");
@@ -143,7 +150,9 @@ public final class LostConnectionStories {
   }
 
   /** Checks that writes succeed although the leader keeps losing all of its connections. */
-  public static void breakingConnectionsLeaveALeader(Scenario s) {
+  @Test
+  default void writesSucceedDespiteConnectionResets() {
+    Scenario s = group();
     s.run(SETTLE_TIME);
     for (int i = 0; i < 100; i++) {
       SimNode leader = s.cluster().leader();

@@ -17,22 +17,47 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.assertj.core.data.Offset;
+import org.junit.jupiter.api.Test;
 
 /**
  * Scenarios with process pauses and wall clock steps that every backend must pass. The pause
  * scenarios run with several seeds, because their outcome depends on scheduling. Each run uses a
  * new backend instance.
  */
-public final class ClockScenarios {
-  private static final int SEEDS = 6;
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration EXPIRY = Duration.ofSeconds(10);
+public interface ClockContract {
+  int PAUSE_SEEDS = 6;
+  Duration PAUSE_TIMEOUT = Duration.ofSeconds(20);
+  Duration SESSION_EXPIRY = Duration.ofSeconds(10);
 
-  private ClockScenarios() {}
+  /** Returns the backend with its default settings. */
+  SimBackend withDefaults();
+
+  /** Returns the backend with lease reads enabled. */
+  SimBackend withLeases();
+
+  @Test
+  default void leaderPausedMidTurnServesNoStaleBoundedRead() {
+    pausedLeader(this::withDefaults, ReadConsistency.bounded(Duration.ofMillis(200)));
+  }
+
+  @Test
+  default void leaderPausedMidTurnServesNoStaleLeaseRead() {
+    pausedLeader(this::withLeases, ReadConsistency.LEASE);
+  }
+
+  @Test
+  default void forwardClockStepExpiresNoLiveSession() {
+    steppedClocks(Duration.ofDays(730));
+  }
+
+  @Test
+  default void backwardClockStepExpiresNoLiveSession() {
+    steppedClocks(Duration.ofHours(-2));
+  }
 
   /** Checks that a leader that was replaced during a pause serves no stale read when it resumes. */
-  public static void pausedLeader(Supplier<SimBackend> backend, ReadConsistency consistency) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+  private static void pausedLeader(Supplier<SimBackend> backend, ReadConsistency consistency) {
+    for (int seed = 1; seed <= PAUSE_SEEDS; seed++) {
       Scenario s = Scenario.of(backend.get()).seed(seed).start();
       s.await(s.client(1).put(1, 10));
       s.await(s.client(2).get(1, consistency));
@@ -42,7 +67,7 @@ public final class ClockScenarios {
       s.await(s.client(1).put(2, 5));
       s.isolate(old);
       s.pause(old);
-      s.untilAnotherLeads(TIMEOUT, old);
+      s.untilAnotherLeads(PAUSE_TIMEOUT, old);
       s.await(s.client(3).put(1, 11));
       s.run(Duration.ofMillis(300));
       Pending read = s.client(2).get(1, consistency); // This request is sent to the old leader.
@@ -59,8 +84,8 @@ public final class ClockScenarios {
    * Checks that a follower that was paused starts its lease timer when it resumes, instead of using
    * a clock reading from before the pause.
    */
-  public static void pausedFollower(Supplier<SimBackend> backend) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+  static void pausedFollower(Supplier<SimBackend> backend) {
+    for (int seed = 1; seed <= PAUSE_SEEDS; seed++) {
       Scenario s = Scenario.of(backend.get()).seed(seed).start();
       s.await(s.client(1).put(1, 10));
       s.await(s.client(2).get(1, ReadConsistency.LEASE));
@@ -93,9 +118,9 @@ public final class ClockScenarios {
    * abandoned sessions must expire. The scenario steps all wall clocks, corrects them, and also
    * restarts the group with wrong clocks.
    */
-  public static void steppedClocks(Supplier<SimBackend> backend, Duration by) {
-    Scenario s = Scenario.of(backend.get()).seed(7).start();
-    SessionOptions options = new SessionOptions(Order.SUBMISSION, EXPIRY);
+  private void steppedClocks(Duration by) {
+    Scenario s = Scenario.of(withDefaults()).seed(7).start();
+    SessionOptions options = new SessionOptions(Order.SUBMISSION, SESSION_EXPIRY);
     assertSessionsStayAlive(s, options);
     stepClocks(s, by);
     assertSessionsStayAlive(s, options);
@@ -120,15 +145,16 @@ public final class ClockScenarios {
    * Checks that active sessions survive when the only replica pauses for longer than the session
    * timeout.
    */
-  public static void pausedSingleReplica(Supplier<SimBackend> backend) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
-      Scenario s = Scenario.of(backend.get()).nodes(1).seed(seed).start();
-      SessionOptions options = new SessionOptions(Order.SUBMISSION, EXPIRY);
+  @Test
+  default void pausedSingleReplicaExpiresNoLiveSession() {
+    for (int seed = 1; seed <= PAUSE_SEEDS; seed++) {
+      Scenario s = Scenario.of(withDefaults()).nodes(1).seed(seed).start();
+      SessionOptions options = new SessionOptions(Order.SUBMISSION, SESSION_EXPIRY);
       assertSessionsStayAlive(s, options);
       s.pause(s.node(1));
-      s.run(EXPIRY.multipliedBy(5));
+      s.run(SESSION_EXPIRY.multipliedBy(5));
       s.resume(s.node(1));
-      s.run(EXPIRY.dividedBy(2));
+      s.run(SESSION_EXPIRY.dividedBy(2));
       assertSessionsStayAlive(s, options);
       s.check();
     }
@@ -142,14 +168,15 @@ public final class ClockScenarios {
   private static void assertSessionsStayAlive(Scenario s, SessionOptions options) {
     for (int i = 0; i < 12; i++) {
       s.await(s.client(1 + i % 2, options).add(1, 1));
-      s.run(EXPIRY.dividedBy(8));
+      s.run(SESSION_EXPIRY.dividedBy(8));
     }
   }
 
   private static void assertIdleSessionExpires(Scenario s) {
     long startNanos = s.world().now();
-    IdleSessionClient dead = new IdleSessionClient(s.world(), s.cluster(), EXPIRY);
-    s.until(dead::isExpired, EXPIRY.multipliedBy(2), "the session of a crashed client expires");
-    assertThat(s.world().now() - startNanos).isGreaterThan(EXPIRY.toNanos() * 9 / 10);
+    IdleSessionClient dead = new IdleSessionClient(s.world(), s.cluster(), SESSION_EXPIRY);
+    s.until(
+        dead::isExpired, SESSION_EXPIRY.multipliedBy(2), "the session of a crashed client expires");
+    assertThat(s.world().now() - startNanos).isGreaterThan(SESSION_EXPIRY.toNanos() * 9 / 10);
   }
 }

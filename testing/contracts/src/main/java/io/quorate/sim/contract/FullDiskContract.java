@@ -7,24 +7,53 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
-/** Disk-full scenarios. Each takes a group that has just elected a leader. */
-public final class FullDiskStories {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration LONG = Duration.ofSeconds(30);
+/** Scenarios with full and stalled disks. */
+public interface FullDiskContract {
+  Duration TIMEOUT = Duration.ofSeconds(10);
+  Duration LONG = Duration.ofSeconds(30);
 
   /** The time in which a leader notices that space was freed. */
-  private static final Duration RESUME = Duration.ofSeconds(1);
+  Duration RESUME = Duration.ofSeconds(1);
 
-  private FullDiskStories() {}
+  /** Returns the backend with its default settings. */
+  SimBackend withDefaults();
+
+  /** Starts three replicas and waits for a leader. */
+  Scenario group();
+
+  @Test
+  default void deletesPassRefusedCommandsOnFullDisks() {
+    FullDiskDeletesScenario.run(withDefaults(), 3);
+    FullDiskDeletesScenario.run(withDefaults(), 1);
+  }
+
+  @Test
+  @Tag("full")
+  default void leaderThatDependsOnABrokenDiskIsReplaced() {
+    leaderDependsOnABrokenDisk(groupOf(5), false);
+    leaderDependsOnABrokenDisk(groupOf(5), true);
+  }
+
+  @Test
+  @Tag("full")
+  default void bareQuorumWithABrokenDiskServesReads() {
+    brokenBareQuorumServesReads(groupOf(5), false);
+    brokenBareQuorumServesReads(groupOf(5), true);
+  }
 
   /** Checks that a leader with a full disk transfers leadership, and that writes continue. */
-  public static void aFullLeaderHandsOver(Scenario s) {
+  @Test
+  default void aFullLeaderHandsOver() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
     s.happens("fill-disk " + old.id() + " for 60s");
@@ -43,7 +72,9 @@ public final class FullDiskStories {
    * Checks that a follower with a full disk does not block the group, and catches up once it has
    * free space.
    */
-  public static void aFullFollowerSlowsNobody(Scenario s) {
+  @Test
+  default void followerWithFullDiskDoesNotBlockWrites() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
     SimNode full = s.follower(1);
@@ -61,7 +92,9 @@ public final class FullDiskStories {
   }
 
   /** Checks that replication to a follower resumes after its full disk is replaced. */
-  public static void aFullDiskThatIsReplacedIsFedAgain(Scenario s) {
+  @Test
+  default void replicationResumesAfterFullDiskIsReplaced() {
+    Scenario s = group();
     s.puts(1, 20, 2_000);
     SimNode full = s.follower(1);
     s.happens("fill-disk " + full.id() + " for 60s");
@@ -79,7 +112,9 @@ public final class FullDiskStories {
    * Checks that reads succeed while all disks are full, even after all replicas restart, and that
    * writes resume once space is freed.
    */
-  public static void allFullServeReads(Scenario s) {
+  @Test
+  default void readsSucceedWhenAllDisksAreFull() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     s.happens("fill-disk n1+n2+n3");
     List<Pending> writes =
@@ -105,7 +140,9 @@ public final class FullDiskStories {
   /**
    * Checks that a leader rejects writes and reports the cause when a majority of disks are full.
    */
-  public static void aFullMajorityIsNamed(Scenario s) {
+  @Test
+  default void writesAreRejectedWhenMajorityOfDisksAreFull() {
+    Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
     s.happens("fill-disk " + s.follower(1).id() + "+" + s.follower(2).id());
@@ -123,6 +160,10 @@ public final class FullDiskStories {
     s.check();
   }
 
+  private Scenario groupOf(int nodes) {
+    return Scenario.of(withDefaults()).nodes(nodes).seed(7).start();
+  }
+
   private static void assertReadsSucceed(Scenario s) {
     for (int i = 0; i < 5; i++) {
       s.await(s.client(5).get(1));
@@ -136,7 +177,7 @@ public final class FullDiskStories {
   }
 
   /** Two followers hear the leader, so they start no election, but it does not hear them. */
-  static void leaderDependsOnABrokenDisk(Scenario s, boolean full) {
+  private static void leaderDependsOnABrokenDisk(Scenario s, boolean full) {
     s.await(s.client(1).put(1, 1));
     SimNode old = s.leader();
     s.cutOneWay(s.follower(1), old);
@@ -154,7 +195,10 @@ public final class FullDiskStories {
   }
 
   /** The leader cannot know that its only connected follower could reach a quorum with space. */
-  static void fullLeaderIsCutOffFromAFollower(Scenario s) {
+  @Test
+  @Tag("full")
+  default void fullLeaderThatIsCutOffFromAFollowerIsReplaced() {
+    Scenario s = group();
     for (int i = 10; i < 12; i++) { // Their keep-alives continue to commit.
       s.await(s.client(i, new SessionOptions(Order.NONE, Duration.ofSeconds(1))).put(1, 1));
     }
@@ -168,7 +212,10 @@ public final class FullDiskStories {
   }
 
   /** A replica that lost its disk may wait for the dead voter, whichever replica leads. */
-  static void fullAndRecoveringVotersKeepTheLeader(Scenario s) {
+  @Test
+  @Tag("full")
+  default void fullAndRecoveringVotersCauseNoTransfers() {
+    Scenario s = groupOf(5);
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
     int elections = s.cluster().oracle().leaders().size();
@@ -182,7 +229,7 @@ public final class FullDiskStories {
   }
 
   /** No leader can help here, and an election may not succeed. */
-  static void brokenBareQuorumServesReads(Scenario s, boolean full) {
+  private static void brokenBareQuorumServesReads(Scenario s, boolean full) {
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
     SimNode leader = s.leader();
@@ -201,7 +248,10 @@ public final class FullDiskStories {
     assertReadsSucceed(s);
   }
 
-  static void bareQuorumKeepsItsLeader(Scenario s) {
+  @Test
+  @Tag("full")
+  default void bareQuorumKeepsItsLeaderAndOutlastsAHungDisk() {
+    Scenario s = groupOf(5);
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
     s.crash(s.follower(1));
