@@ -51,15 +51,6 @@ public record PaxosConfig(
     }
 
     /**
-     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
-     * and the given timeout.
-     */
-    public static Duration patienceMax(Duration electionTimeoutMax) {
-      Duration defaultLimit = Duration.ofSeconds(3);
-      return electionTimeoutMax.compareTo(defaultLimit) > 0 ? electionTimeoutMax : defaultLimit;
-    }
-
-    /**
      * Returns the defaults: an election timeout of 150 to 300 ms that can grow to 3 s, a heartbeat
      * every 50 ms, and a disk stall timeout of 2 s.
      */
@@ -155,11 +146,6 @@ public record PaxosConfig(
   public static PaxosConfig defaults() {
     return new PaxosConfig(
         Timing.defaults(), 0, Leases.defaults(), Pipeline.defaults(), Snapshots.defaults());
-  }
-
-  /** Returns a copy with the given timing settings. */
-  public PaxosConfig with(Timing other) {
-    return new PaxosConfig(other, acceptQuorum, leases, pipeline, snapshots);
   }
 
   /** Returns a copy with the given pipeline limits. */

@@ -3,6 +3,7 @@
 package io.quorate.raft;
 
 import io.quorate.core.check.BackendSettingsValidator;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
@@ -71,19 +72,10 @@ public record RaftConfig(
       this(
           electionTimeoutMin,
           electionTimeoutMax,
-          patienceMax(electionTimeoutMax),
+          AdaptiveTimeout.defaultLimit(electionTimeoutMax),
           heartbeatInterval,
           diskStallTimeout,
           QuiescenceTracker.NONE);
-    }
-
-    /**
-     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
-     * and the given timeout.
-     */
-    public static Duration patienceMax(Duration electionTimeoutMax) {
-      Duration defaultLimit = Duration.ofSeconds(3);
-      return electionTimeoutMax.compareTo(defaultLimit) > 0 ? electionTimeoutMax : defaultLimit;
     }
 
     /**

@@ -3,6 +3,7 @@
 package io.quorate.vsr;
 
 import io.quorate.core.check.BackendSettingsValidator;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
@@ -60,19 +61,10 @@ public record VsrConfig(
         Duration viewChangeTimeout, Duration heartbeatInterval, Duration diskStallTimeout) {
       this(
           viewChangeTimeout,
-          patienceMax(viewChangeTimeout),
+          AdaptiveTimeout.defaultLimit(viewChangeTimeout),
           heartbeatInterval,
           diskStallTimeout,
           QuiescenceTracker.NONE);
-    }
-
-    /**
-     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
-     * and the given timeout.
-     */
-    public static Duration patienceMax(Duration viewChangeTimeout) {
-      Duration defaultLimit = Duration.ofSeconds(3);
-      return viewChangeTimeout.compareTo(defaultLimit) > 0 ? viewChangeTimeout : defaultLimit;
     }
 
     /**

@@ -2,7 +2,9 @@
 
 package io.quorate.paxos.codec;
 
+import static io.quorate.core.port.WireValues.chunk;
 import static io.quorate.core.port.WireValues.entry;
+import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
 
 import com.google.protobuf.ByteString;
@@ -64,11 +66,6 @@ import java.util.List;
  * from a later ballot than the message.
  */
 public final class PaxosCodec implements MessageCodec {
-  private static final int SHA256_BYTES = 32;
-
-  /** Creates a codec. */
-  public PaxosCodec() {}
-
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof PaxosMessage paxos)) {
@@ -92,7 +89,7 @@ public final class PaxosCodec implements MessageCodec {
             AcceptHead.newBuilder()
                 .setParentEpoch(accept.parentEpoch())
                 .setCommit(accept.commit()));
-        attachments = toFrames(accept.entries());
+        attachments = frames(accept.entries());
       }
       case Accepted response ->
           head.setAccepted(
@@ -117,7 +114,7 @@ public final class PaxosCodec implements MessageCodec {
               FetchHead.newBuilder().setFrom(request.from()).setThrough(request.through()));
       case FetchResponse response -> {
         head.setFetched(FetchedHead.newBuilder().setCommit(response.commit()));
-        attachments = toFrames(response.entries());
+        attachments = frames(response.entries());
       }
       case SnapshotChunk chunk -> {
         head.setSnapshotChunk(
@@ -150,7 +147,7 @@ public final class PaxosCodec implements MessageCodec {
       }
       case RepairResponse response -> {
         head.setMended(MendedHead.newBuilder().setBase(response.base()));
-        attachments = toFrames(response.entries());
+        attachments = frames(response.entries());
       }
       case RecoveryRequest request ->
           head.setRecall(RecallHead.newBuilder().setNonce(request.nonce()));
@@ -178,10 +175,6 @@ public final class PaxosCodec implements MessageCodec {
               .setDamaged(!vote.whole()));
     }
     return part.build();
-  }
-
-  private static List<byte[]> toFrames(List<Entry> entries) {
-    return entries.stream().map(Entry::frame).toList();
   }
 
   private static SnapshotHead encodeSnapshot(SnapshotRef snapshot) {
@@ -351,29 +344,22 @@ public final class PaxosCodec implements MessageCodec {
 
   private static SnapshotChunk decodeSnapshotChunk(
       long ballot, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    SnapshotHead snapshot = head.getSnapshot();
-    long sizeBytes = notNegative(snapshot.getSizeBytes(), "size");
-    if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage(
-          "a snapshot chunk must have exactly one attachment and a SHA-256 checksum");
-    }
-    long offset = notNegative(head.getOffset(), "offset");
-    if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage(
-          "chunk at offset " + offset + " extends beyond the end of the snapshot");
-    }
-    SnapshotRef ref =
-        new SnapshotRef(
-            snapshot.getId(),
-            notNegative(snapshot.getSlot(), "slot"),
-            notNegative(snapshot.getEpoch(), "ballot"),
-            new ChainHash(snapshot.getHashHigh(), snapshot.getHashLow()),
-            notNegative(snapshot.getLastIndex(), "index"),
-            snapshot.getTimeFloorNanos(),
-            snapshot.getConfiguration().toByteArray(),
-            sizeBytes,
-            snapshot.getSha256().toByteArray());
-    return new SnapshotChunk(ballot, ref, offset, attachments.get(0));
+    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot());
+    long offset = head.getOffset();
+    return new SnapshotChunk(ballot, snapshot, offset, chunk(snapshot, offset, attachments));
+  }
+
+  private static SnapshotRef decodeSnapshot(SnapshotHead head) {
+    return new SnapshotRef(
+        head.getId(),
+        head.getSlot(),
+        head.getEpoch(),
+        new ChainHash(head.getHashHigh(), head.getHashLow()),
+        head.getLastIndex(),
+        head.getTimeFloorNanos(),
+        head.getConfiguration().toByteArray(),
+        head.getSizeBytes(),
+        head.getSha256().toByteArray());
   }
 
   private static List<Entry> decodeEntries(long ballot, List<byte[]> frames, boolean contiguous)

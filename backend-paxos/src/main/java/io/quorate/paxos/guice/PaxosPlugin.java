@@ -9,6 +9,7 @@ import static io.quorate.node.plugin.BackendSettings.leaseTiming;
 
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.plugin.BackendPlugin;
@@ -64,7 +65,8 @@ public final class PaxosPlugin implements BackendPlugin {
             "election-timeout",
             new DurationRange(defaults.electionTimeoutMin(), defaults.electionTimeoutMax())
                 .toString());
-    Duration limit = duration(section, "election-timeout-max", Timing.patienceMax(timeout.max()));
+    Duration limit =
+        duration(section, "election-timeout-max", AdaptiveTimeout.defaultLimit(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", defaults.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", defaults.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);

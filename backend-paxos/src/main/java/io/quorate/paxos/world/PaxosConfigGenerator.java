@@ -2,6 +2,7 @@
 
 package io.quorate.paxos.world;
 
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public final class PaxosConfigGenerator {
         new PaxosConfig.Timing(
             Duration.ofMillis(min),
             Duration.ofMillis(max),
-            PaxosConfig.Timing.patienceMax(Duration.ofMillis(max)),
+            AdaptiveTimeout.defaultLimit(Duration.ofMillis(max)),
             Duration.ofMillis(heartbeat),
             Duration.ofMillis(logUniform(random, 300, 3_000))),
         0,

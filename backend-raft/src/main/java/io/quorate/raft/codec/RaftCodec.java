@@ -2,7 +2,9 @@
 
 package io.quorate.raft.codec;
 
+import static io.quorate.core.port.WireValues.chunk;
 import static io.quorate.core.port.WireValues.entry;
+import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
 
 import com.google.protobuf.ByteString;
@@ -41,7 +43,6 @@ import io.quorate.raft.message.RaftMessage;
 import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
-import io.quorate.raft.message.RaftMessage.ElectionMessage;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
 import io.quorate.raft.message.RaftMessage.InstallSnapshot;
@@ -69,8 +70,6 @@ import org.jspecify.annotations.Nullable;
  * than the sender's.
  */
 public final class RaftCodec implements MessageCodec {
-  private static final int SHA256_BYTES = 32;
-
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof RaftMessage raft)) {
@@ -81,7 +80,7 @@ public final class RaftCodec implements MessageCodec {
     switch (raft) {
       case AppendEntries append -> {
         head.setAppend(append(append));
-        attachments = toFrames(append.entries());
+        attachments = frames(append.entries());
       }
       case InstallSnapshot chunk -> {
         head.setSnapshotChunk(
@@ -117,35 +116,6 @@ public final class RaftCodec implements MessageCodec {
               ReadIndexReplyHead.newBuilder()
                   .setRequestId(reply.requestId())
                   .setSlot(reply.slot()));
-      case ElectionMessage election -> encodeElection(election, head);
-      case StaleTerm ignored -> head.setStaleTerm(StaleTermHead.getDefaultInstance());
-      case TimeoutNow ignored -> head.setTimeoutNow(TimeoutNowHead.getDefaultInstance());
-      case RepairQuery query ->
-          head.setRepairQuery(RepairQueryHead.newBuilder().setNonce(query.nonce()));
-      case RepairGoal goal ->
-          head.setRepairGoal(
-              RepairGoalHead.newBuilder().setNonce(goal.nonce()).setLastSlot(goal.lastSlot()));
-      case TermQuery query -> head.setTermQuery(TermQueryHead.newBuilder().setNonce(query.nonce()));
-      case TermReply reply -> head.setTermReply(TermReplyHead.newBuilder().setNonce(reply.nonce()));
-      case FetchEntries fetch ->
-          head.setFetchEntries(
-              FetchEntriesHead.newBuilder().addAllSlots(encodeFaultySlots(fetch.slots())));
-      case FetchReply reply -> {
-        head.setFetchReply(
-            FetchReplyHead.newBuilder()
-                .addAllAbsent(encodeFaultySlots(reply.absent()))
-                .addAllDamaged(encodeFaultySlots(reply.damaged()))
-                .addAllCompacted(encodeFaultySlots(reply.compacted())));
-        attachments = toFrames(reply.entries());
-      }
-      case SnapshotWanted wanted ->
-          head.setSnapshotWanted(SnapshotWantedHead.newBuilder().setSlot(wanted.slot()));
-    }
-    return new WireMessage(head.build().toByteArray(), attachments);
-  }
-
-  private static void encodeElection(ElectionMessage message, RaftHead.Builder head) {
-    switch (message) {
       case PreVote request ->
           head.setPreVote(
               PreVoteHead.newBuilder()
@@ -166,7 +136,30 @@ public final class RaftCodec implements MessageCodec {
       case VoteReply reply ->
           head.setVoteReply(
               VoteReplyHead.newBuilder().setGranted(reply.granted()).setNonce(reply.nonce()));
+      case StaleTerm ignored -> head.setStaleTerm(StaleTermHead.getDefaultInstance());
+      case TimeoutNow ignored -> head.setTimeoutNow(TimeoutNowHead.getDefaultInstance());
+      case RepairQuery query ->
+          head.setRepairQuery(RepairQueryHead.newBuilder().setNonce(query.nonce()));
+      case RepairGoal goal ->
+          head.setRepairGoal(
+              RepairGoalHead.newBuilder().setNonce(goal.nonce()).setLastSlot(goal.lastSlot()));
+      case TermQuery query -> head.setTermQuery(TermQueryHead.newBuilder().setNonce(query.nonce()));
+      case TermReply reply -> head.setTermReply(TermReplyHead.newBuilder().setNonce(reply.nonce()));
+      case FetchEntries fetch ->
+          head.setFetchEntries(
+              FetchEntriesHead.newBuilder().addAllSlots(encodeFaultySlots(fetch.slots())));
+      case FetchReply reply -> {
+        head.setFetchReply(
+            FetchReplyHead.newBuilder()
+                .addAllAbsent(encodeFaultySlots(reply.absent()))
+                .addAllDamaged(encodeFaultySlots(reply.damaged()))
+                .addAllCompacted(encodeFaultySlots(reply.compacted())));
+        attachments = frames(reply.entries());
+      }
+      case SnapshotWanted wanted ->
+          head.setSnapshotWanted(SnapshotWantedHead.newBuilder().setSlot(wanted.slot()));
     }
+    return new WireMessage(head.build().toByteArray(), attachments);
   }
 
   private static AppendHead append(AppendEntries append) {
@@ -193,17 +186,6 @@ public final class RaftCodec implements MessageCodec {
 
   private static ChainHash hash(HashHead head) {
     return new ChainHash(head.getHigh(), head.getLow());
-  }
-
-  private static List<byte[]> toFrames(List<Entry> entries) {
-    if (entries.isEmpty()) {
-      return List.of();
-    }
-    List<byte[]> frames = new ArrayList<>(entries.size());
-    for (Entry entry : entries) {
-      frames.add(entry.frame());
-    }
-    return frames;
   }
 
   private static List<FaultyHead> encodeFaultySlots(List<FaultySlot> slots) {
@@ -241,82 +223,71 @@ public final class RaftCodec implements MessageCodec {
     } catch (InvalidProtocolBufferException e) {
       throw new MalformedMessage("cannot parse the Raft message header", e);
     }
-    long term = head.getTerm();
-    notNegative(term, "term");
-    RaftMessage message =
-        switch (head.getKindCase()) {
-          case APPEND -> append(term, head.getAppend(), wire.attachments());
-          case SNAPSHOT_CHUNK ->
-              decodeInstallSnapshot(term, head.getSnapshotChunk(), wire.attachments());
-          case PRE_VOTE, PRE_VOTE_REPLY, REQUEST_VOTE, VOTE_REPLY -> decodeElection(term, head);
-          case APPEND_OK ->
-              new AppendOk(
-                  term,
-                  notNegative(head.getAppendOk().getMatch(), "match"),
-                  notNegative(head.getAppendOk().getRound(), "round"),
-                  head.getAppendOk().getDiskFull(),
-                  head.getAppendOk().getVotesLost());
-          case APPEND_REJECT -> decodeAppendReject(term, head.getAppendReject());
-          case STALE_TERM -> new StaleTerm(term);
-          case SNAPSHOT_ACK ->
-              new SnapshotAck(
-                  term,
-                  head.getSnapshotAck().getSnapshotId(),
-                  notNegative(head.getSnapshotAck().getNextOffset(), "offset"));
-          case TIMEOUT_NOW -> new TimeoutNow(term);
-          case READ_INDEX -> new ReadIndex(term, head.getReadIndex().getRequestId());
-          case READ_INDEX_REPLY ->
-              new ReadIndexReply(
-                  term,
-                  head.getReadIndexReply().getRequestId(),
-                  notNegative(head.getReadIndexReply().getSlot(), "slot"));
-          case REPAIR_QUERY -> new RepairQuery(term, head.getRepairQuery().getNonce());
-          case REPAIR_GOAL ->
-              new RepairGoal(
-                  term,
-                  head.getRepairGoal().getNonce(),
-                  notNegative(head.getRepairGoal().getLastSlot(), "slot"));
-          case FETCH_ENTRIES ->
-              new FetchEntries(term, decodeFaultySlots(head.getFetchEntries().getSlotsList()));
-          case FETCH_REPLY -> decodeFetchReply(term, head.getFetchReply(), wire.attachments());
-          case SNAPSHOT_WANTED ->
-              new SnapshotWanted(term, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
-          case TERM_QUERY -> new TermQuery(term, head.getTermQuery().getNonce());
-          case TERM_REPLY -> new TermReply(term, head.getTermReply().getNonce());
-          case KIND_NOT_SET ->
-              throw new MalformedMessage(
-                  "unknown message type; the sender may be running a newer release");
-        };
-    boolean hasPayload =
-        message instanceof AppendEntries
-            || message instanceof InstallSnapshot
-            || message instanceof FetchReply;
+    long term = notNegative(head.getTerm(), "term");
+    boolean hasPayload = head.hasAppend() || head.hasSnapshotChunk() || head.hasFetchReply();
     if (!hasPayload && !wire.attachments().isEmpty()) {
-      throw new MalformedMessage(message.name() + " must not have attachments");
+      throw new MalformedMessage(
+          "unexpected attachments in a message of type " + head.getKindCase());
     }
-    return message;
-  }
-
-  private static RaftMessage decodeElection(long term, RaftHead head) throws MalformedMessage {
-    if (head.hasPreVote()) {
-      return new PreVote(
-          term,
-          notNegative(head.getPreVote().getLastSlot(), "slot"),
-          notNegative(head.getPreVote().getLastTerm(), "term"));
-    }
-    if (head.hasPreVoteReply()) {
-      return new PreVoteReply(
-          term, head.getPreVoteReply().getForTerm(), head.getPreVoteReply().getGranted());
-    }
-    if (head.hasRequestVote()) {
-      return new RequestVote(
-          term,
-          notNegative(head.getRequestVote().getLastSlot(), "slot"),
-          notNegative(head.getRequestVote().getLastTerm(), "term"),
-          head.getRequestVote().getTransfer(),
-          head.getRequestVote().getNonce());
-    }
-    return new VoteReply(term, head.getVoteReply().getGranted(), head.getVoteReply().getNonce());
+    return switch (head.getKindCase()) {
+      case APPEND -> append(term, head.getAppend(), wire.attachments());
+      case SNAPSHOT_CHUNK ->
+          decodeInstallSnapshot(term, head.getSnapshotChunk(), wire.attachments());
+      case PRE_VOTE ->
+          new PreVote(
+              term,
+              notNegative(head.getPreVote().getLastSlot(), "slot"),
+              notNegative(head.getPreVote().getLastTerm(), "term"));
+      case PRE_VOTE_REPLY ->
+          new PreVoteReply(
+              term, head.getPreVoteReply().getForTerm(), head.getPreVoteReply().getGranted());
+      case REQUEST_VOTE ->
+          new RequestVote(
+              term,
+              notNegative(head.getRequestVote().getLastSlot(), "slot"),
+              notNegative(head.getRequestVote().getLastTerm(), "term"),
+              head.getRequestVote().getTransfer(),
+              head.getRequestVote().getNonce());
+      case VOTE_REPLY ->
+          new VoteReply(term, head.getVoteReply().getGranted(), head.getVoteReply().getNonce());
+      case APPEND_OK ->
+          new AppendOk(
+              term,
+              notNegative(head.getAppendOk().getMatch(), "match"),
+              notNegative(head.getAppendOk().getRound(), "round"),
+              head.getAppendOk().getDiskFull(),
+              head.getAppendOk().getVotesLost());
+      case APPEND_REJECT -> decodeAppendReject(term, head.getAppendReject());
+      case STALE_TERM -> new StaleTerm(term);
+      case SNAPSHOT_ACK ->
+          new SnapshotAck(
+              term,
+              head.getSnapshotAck().getSnapshotId(),
+              notNegative(head.getSnapshotAck().getNextOffset(), "offset"));
+      case TIMEOUT_NOW -> new TimeoutNow(term);
+      case READ_INDEX -> new ReadIndex(term, head.getReadIndex().getRequestId());
+      case READ_INDEX_REPLY ->
+          new ReadIndexReply(
+              term,
+              head.getReadIndexReply().getRequestId(),
+              notNegative(head.getReadIndexReply().getSlot(), "slot"));
+      case REPAIR_QUERY -> new RepairQuery(term, head.getRepairQuery().getNonce());
+      case REPAIR_GOAL ->
+          new RepairGoal(
+              term,
+              head.getRepairGoal().getNonce(),
+              notNegative(head.getRepairGoal().getLastSlot(), "slot"));
+      case FETCH_ENTRIES ->
+          new FetchEntries(term, decodeFaultySlots(head.getFetchEntries().getSlotsList()));
+      case FETCH_REPLY -> decodeFetchReply(term, head.getFetchReply(), wire.attachments());
+      case SNAPSHOT_WANTED ->
+          new SnapshotWanted(term, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
+      case TERM_QUERY -> new TermQuery(term, head.getTermQuery().getNonce());
+      case TERM_REPLY -> new TermReply(term, head.getTermReply().getNonce());
+      case KIND_NOT_SET ->
+          throw new MalformedMessage(
+              "unknown message type; the sender may be running a newer release");
+    };
   }
 
   private static AppendEntries append(long term, AppendHead head, List<byte[]> attachments)
@@ -399,30 +370,21 @@ public final class RaftCodec implements MessageCodec {
 
   private static InstallSnapshot decodeInstallSnapshot(
       long term, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    SnapshotHead snapshot = head.getSnapshot();
-    if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage(
-          "a snapshot chunk must have exactly one attachment and a SHA-256 checksum");
-    }
-    long offset = notNegative(head.getOffset(), "offset");
-    long sizeBytes = notNegative(snapshot.getSizeBytes(), "size");
-    if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage(
-          "chunk at offset " + offset + " extends beyond the end of the snapshot");
-    }
-    return new InstallSnapshot(
-        term,
-        new SnapshotRef(
-            snapshot.getId(),
-            notNegative(snapshot.getSlot(), "slot"),
-            notNegative(snapshot.getEpoch(), "term"),
-            hash(snapshot.getHash()),
-            notNegative(snapshot.getLastIndex(), "index"),
-            snapshot.getTimeFloorNanos(),
-            snapshot.getConfiguration().toByteArray(),
-            sizeBytes,
-            snapshot.getSha256().toByteArray()),
-        offset,
-        attachments.get(0));
+    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot());
+    long offset = head.getOffset();
+    return new InstallSnapshot(term, snapshot, offset, chunk(snapshot, offset, attachments));
+  }
+
+  private static SnapshotRef decodeSnapshot(SnapshotHead head) {
+    return new SnapshotRef(
+        head.getId(),
+        head.getSlot(),
+        head.getEpoch(),
+        hash(head.getHash()),
+        head.getLastIndex(),
+        head.getTimeFloorNanos(),
+        head.getConfiguration().toByteArray(),
+        head.getSizeBytes(),
+        head.getSha256().toByteArray());
   }
 }

@@ -9,6 +9,7 @@ import static io.quorate.node.plugin.BackendSettings.leaseTiming;
 
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
@@ -48,7 +49,8 @@ public final class RaftPlugin implements BackendPlugin {
     DurationRange defaultTimeout =
         new DurationRange(timing.electionTimeoutMin(), timing.electionTimeoutMax());
     DurationRange timeout = shared.range("election-timeout", defaultTimeout.toString());
-    Duration limit = duration(section, "election-timeout-max", Timing.patienceMax(timeout.max()));
+    Duration limit =
+        duration(section, "election-timeout-max", AdaptiveTimeout.defaultLimit(timeout.max()));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration idleHeartbeatDelay =

@@ -28,9 +28,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
     return true;
   }
 
-  /** A leader election message. */
-  sealed interface ElectionMessage extends RaftMessage {}
-
   /** A message that only the leader of the term handles. */
   sealed interface ToLeader extends RaftMessage {}
 
@@ -38,7 +35,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). A
    * pre-vote changes no persistent state, so neither side waits for a disk write.
    */
-  record PreVote(long term, long lastSlot, long lastTerm) implements ElectionMessage {}
+  record PreVote(long term, long lastSlot, long lastTerm) implements RaftMessage {}
 
   /**
    * The reply to {@link PreVote}. Granting a pre-vote does not oblige the sender to grant the real
@@ -46,7 +43,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param forTerm the term for which the pre-vote was requested
    */
-  record PreVoteReply(long term, long forTerm, boolean granted) implements ElectionMessage {}
+  record PreVoteReply(long term, long forTerm, boolean granted) implements RaftMessage {}
 
   /**
    * Requests a vote (§5.2). Sent after the candidate's term and its own vote are durable.
@@ -56,14 +53,14 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * @param nonce a random value generated at each start of the candidate
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
-      implements ElectionMessage {}
+      implements RaftMessage {}
 
   /**
    * The reply to {@link RequestVote}. A vote is sent only after the term and the vote are durable.
    *
    * @param nonce the request's nonce
    */
-  record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {}
+  record VoteReply(long term, boolean granted, long nonce) implements RaftMessage {}
 
   /**
    * The AppendEntries request, which is a heartbeat if it has no entries (§5.3). Only the leader's
@@ -96,42 +93,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
       long pauseNanos,
       List<Entry> entries)
       implements RaftMessage {
-    /** Creates a message with no extra delay before the next heartbeat. */
-    public AppendEntries(
-        long term,
-        long prevSlot,
-        long prevTerm,
-        @Nullable ChainHash prevHash,
-        long commit,
-        long round,
-        long quorumAgeNanos,
-        long echoedRound,
-        List<Entry> entries) {
-      this(
-          term,
-          prevSlot,
-          prevTerm,
-          prevHash,
-          commit,
-          round,
-          quorumAgeNanos,
-          echoedRound,
-          0,
-          entries);
-    }
-
-    /** Creates a message with {@code echoedRound} and {@code pauseNanos} set to 0. */
-    public AppendEntries(
-        long term,
-        long prevSlot,
-        long prevTerm,
-        @Nullable ChainHash prevHash,
-        long commit,
-        long round,
-        long quorumAgeNanos,
-        List<Entry> entries) {
-      this(term, prevSlot, prevTerm, prevHash, commit, round, quorumAgeNanos, 0, entries);
-    }
 
     @Override
     public String name() {
@@ -197,15 +158,6 @@ public sealed interface RaftMessage extends ProtocolMessage {
    */
   record AppendOk(long term, long match, long round, boolean diskFull, boolean votesLost)
       implements ToLeader {
-    /** Creates a reply with {@code votesLost} set to false. */
-    public AppendOk(long term, long match, long round, boolean diskFull) {
-      this(term, match, round, diskFull, false);
-    }
-
-    /** Creates a reply with {@code diskFull} and {@code votesLost} set to false. */
-    public AppendOk(long term, long match, long round) {
-      this(term, match, round, false);
-    }
 
     @Override
     public boolean isHeartbeat() {

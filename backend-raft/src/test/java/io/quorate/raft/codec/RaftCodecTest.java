@@ -61,9 +61,9 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
         new PreVoteReply(3, 4, true),
         new RequestVote(4, 7, 2, true, 0),
         new VoteReply(4, true, 0),
-        new AppendEntries(4, 3, 2, hash(3), 5, 17, 1_000_000, entries()),
-        new AppendEntries(4, 0, 0, null, 0, 0, Long.MAX_VALUE, List.of()),
-        new AppendOk(4, 9, 17),
+        new AppendEntries(4, 3, 2, hash(3), 5, 17, 1_000_000, 0, 0, entries()),
+        new AppendEntries(4, 0, 0, null, 0, 0, Long.MAX_VALUE, 0, 0, List.of()),
+        new AppendOk(4, 9, 17, false, false),
         new AppendReject(4, 9, 6, 2, 7, 17),
         new StaleTerm(9),
         new InstallSnapshot(4, snapshot(), 8, bytes(16)),
@@ -97,16 +97,16 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
   void rejectsInvalidEntries() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    WireMessage whole = codec.encode(new AppendEntries(4, 3, 2, null, 0, 0, 0, entries()));
+    WireMessage whole = codec.encode(new AppendEntries(4, 3, 2, null, 0, 0, 0, 0, 0, entries()));
     assertRefused(whole.head(), List.of(whole.attachments().get(0), damaged), "damaged");
     assertRefused(whole.head(), whole.attachments().subList(1, 2), "does not follow");
-    assertRefused(new AppendEntries(2, 3, 2, null, 0, 0, 0, entries()), "");
+    assertRefused(new AppendEntries(2, 3, 2, null, 0, 0, 0, 0, 0, entries()), "");
   }
 
   /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
   @Test
   void rejectsInvalidAttachments() {
-    WireMessage ok = codec.encode(new AppendOk(1, 1, 1));
+    WireMessage ok = codec.encode(new AppendOk(1, 1, 1, false, false));
     assertRefused(ok.head(), List.of(new byte[1]), "attachments");
     assertRefused(new InstallSnapshot(4, snapshot(), 30, bytes(16)), "beyond");
     WireMessage chunk = codec.encode(new InstallSnapshot(4, snapshot(), 0, bytes(16)));

@@ -44,6 +44,8 @@ class ConfigurationTest {
             0,
             0,
             Long.MAX_VALUE,
+            0,
+            0,
             List.of(leader.entry(1), leader.entry(2))));
     next.persist().becomeLeader();
     assertThat(next.status().lastSlot()).isEqualTo(3);
@@ -58,7 +60,7 @@ class ConfigurationTest {
     replica.receive(
         N2,
         new AppendEntries(
-            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
+            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, 0, 0, withConfiguration(2, FIVE, 1, 1)));
     replica.persist().tick();
     assertThat(replica.sentTo(N5, PreVote.class)).hasSize(1);
   }
@@ -72,7 +74,7 @@ class ConfigurationTest {
     replica.receive(
         N2,
         new AppendEntries(
-            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
+            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, 0, 0, withConfiguration(2, FIVE, 1, 1)));
     replica.receive(N3, append(2, 0, 0, 2)).persist().clearOutputs().tick();
     assertThat(replica.sentTo(N5, PreVote.class)).isEmpty();
     assertThat(replica.sentTo(N2, PreVote.class)).hasSize(1);
@@ -84,7 +86,7 @@ class ConfigurationTest {
     replica.receive(
         N2,
         new AppendEntries(
-            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
+            1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, 0, 0, withConfiguration(2, FIVE, 1, 1)));
     replica.persist().crashAndStart().tick();
     assertThat(replica.sentTo(N4, PreVote.class)).hasSize(1);
   }

@@ -302,7 +302,7 @@ public class ElectionTest {
     assertThat(replica.lastSentTo(N2, VoteReply.class)).isEqualTo(new VoteReply(5, false, 0));
     replica.receive(N2, preVote(3, 9, 3));
     assertThat(replica.lastSentTo(N2, PreVoteReply.class)).isEqualTo(new PreVoteReply(5, 4, false));
-    replica.receive(N3, new AppendOk(4, 9, 1)).assertIgnored("AppendOk");
+    replica.receive(N3, new AppendOk(4, 9, 1, false, false)).assertIgnored("AppendOk");
     assertThat(replica.status().epoch()).isEqualTo(5);
   }
 

@@ -140,7 +140,9 @@ class LeadershipTransferTest {
     for (int i = 0; i < 60 && leader.status().role() == Role.LEADER; i++) {
       leader.tick();
       if (leader.status().role() == Role.LEADER) {
-        leader.receive(N2, new AppendOk(1, 2, 0)).receive(N3, new AppendOk(1, 2, 0));
+        leader
+            .receive(N2, new AppendOk(1, 2, 0, false, false))
+            .receive(N3, new AppendOk(1, 2, 0, false, false));
       }
     }
     assertThat(leader.status().roleReason()).contains("disk");

@@ -37,7 +37,16 @@ public final class MemberChangeTest {
         .receive(
             N2,
             new AppendEntries(
-                1, 0, 0, ChainHash.ROOT, 2, 0, Long.MAX_VALUE, withConfiguration(2, members, 1, 1)))
+                1,
+                0,
+                0,
+                ChainHash.ROOT,
+                2,
+                0,
+                Long.MAX_VALUE,
+                0,
+                0,
+                withConfiguration(2, members, 1, 1)))
         .persist();
   }
 
@@ -112,7 +121,7 @@ public final class MemberChangeTest {
     leader.change(LEARNER);
     long second = leader.change(new MemberChange.Remove(N4));
     assertThat(leader.out().adminResults).containsEntry(second, "OVERLOADED");
-    leader.receive(N4, new AppendOk(1, 3, 0)).persist().acknowledge(N2, 3);
+    leader.receive(N4, new AppendOk(1, 3, 0, false, false)).persist().acknowledge(N2, 3);
     leader.change(new MemberChange.Remove(N4));
     assertThat(Configuration.decode(leader.entry(4).body()).has(N4)).isFalse();
   }

@@ -35,7 +35,8 @@ final class QuiescenceTest {
     AppendEntries beat = leader.lastSentTo(N2, AppendEntries.class);
     for (NodeId follower : responders) {
       leader.receive(
-          follower, new AppendOk(leader.status().epoch(), beat.prevSlot(), beat.round()));
+          follower,
+          new AppendOk(leader.status().epoch(), beat.prevSlot(), beat.round(), false, false));
     }
     return beat;
   }

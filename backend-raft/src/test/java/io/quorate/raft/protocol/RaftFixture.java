@@ -136,7 +136,7 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
   }
 
   RaftFixture acknowledge(NodeId from, long match) {
-    return receive(from, new AppendOk(status().epoch(), match, 0));
+    return receive(from, new AppendOk(status().epoch(), match, 0, false, false));
   }
 
   /** Clears the recorded outputs, except for pending writes. */
@@ -181,6 +181,8 @@ final class RaftFixture extends ProtocolCoreFixture<RaftFixture> {
         commit,
         1,
         Long.MAX_VALUE,
+        0,
+        0,
         all.subList(prev, (int) throughSlot));
   }
 

@@ -29,7 +29,8 @@ public class ReadTest {
 
   private static RaftFixture acknowledgeRound(RaftFixture leader, long round) {
     return leader.receive(
-        N2, new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round));
+        N2,
+        new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round, false, false));
   }
 
   private static long lastRound(RaftFixture leader) {
@@ -60,9 +61,12 @@ public class ReadTest {
   void readsWaitForCommitInCurrentTerm() {
     RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeader().persist();
     long read = leader.read(LINEARIZABLE);
-    leader.tick().receive(N2, new AppendOk(2, 2, 1)).receive(N3, new AppendOk(2, 2, 1));
+    leader
+        .tick()
+        .receive(N2, new AppendOk(2, 2, 1, false, false))
+        .receive(N3, new AppendOk(2, 2, 1, false, false));
     assertThat(leader.out().readSlots).isEmpty();
-    leader.receive(N2, new AppendOk(2, 4, 1));
+    leader.receive(N2, new AppendOk(2, 4, 1, false, false));
     assertThat(leader.out().readSlots).as("needs a heartbeat round after the commit").isEmpty();
     acknowledgeRound(leader, lastRound(leader));
     assertThat(leader.out().readSlots).containsEntry(read, 4L);
@@ -269,14 +273,17 @@ public class ReadTest {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     long age = Duration.ofMillis(30).toNanos();
     AppendEntries heartbeat = append(1, 2, 2, 1, 1);
-    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
-    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
+    follower.receive(
+        N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, 0, List.of()));
+    follower.receive(
+        N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, 0, List.of()));
     // The follower cannot tell yet how old the two heartbeats are. Both may have been delayed in
     // the network, and the follower may have acknowledged round 1 before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
     follower.advanceClock(15);
-    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, List.of()));
+    follower.receive(
+        N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, 0, List.of()));
     follower.advanceClock(5);
     long fresh = follower.read(ReadConsistency.bounded(Duration.ofMillis(50)));
     assertThat(follower.out().readSlots).containsEntry(fresh, 2L);
@@ -288,7 +295,7 @@ public class ReadTest {
   @Test
   void laggingFollowerRejectsBoundedReads() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
-    follower.receive(N2, new AppendEntries(1, 2, 1, null, 9, 1, 0, List.of()));
+    follower.receive(N2, new AppendEntries(1, 2, 1, null, 9, 1, 0, 0, 0, List.of()));
     long read = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).containsKey(read);
   }
@@ -297,10 +304,10 @@ public class ReadTest {
   @Test
   void newLeaderReportsUnknownStaleness() {
     RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().becomeLeader().persist().tick();
-    leader.receive(N2, new AppendOk(2, 2, lastRound(leader))).tick();
+    leader.receive(N2, new AppendOk(2, 2, lastRound(leader), false, false)).tick();
     assertThat(leader.lastSentTo(N2, AppendEntries.class).quorumAgeNanos())
         .isEqualTo(Long.MAX_VALUE);
-    leader.receive(N2, new AppendOk(2, 4, lastRound(leader))).tick();
+    leader.receive(N2, new AppendOk(2, 4, lastRound(leader), false, false)).tick();
     assertThat(leader.lastSentTo(N2, AppendEntries.class).quorumAgeNanos())
         .isLessThan(100_000_000L);
   }

@@ -463,7 +463,7 @@ public class RepairTest {
     RaftFixture replica =
         RaftFixture.ofThree().log(LearnerLogFixture.entries()).corruptSlots(2).start();
     replica.receive(
-        N2, new AppendEntries(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
+        N2, new AppendEntries(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, 0, 0, List.of()));
     assertThat(replica.status().commitSlot()).isEqualTo(3);
     assertThat(replica.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     replica.receive(N2, new InstallSnapshot(1, snapshot, 0, new byte[4]));

@@ -45,9 +45,11 @@ class ReplicationTest {
     follower.receive(N2, append(1, 0, 0, 1, 1));
     assertThat(follower.epochs()).containsExactly(1L, 1L);
     assertThat(follower.sentTo(N2, AppendOk.class)).isEmpty();
-    assertThat(follower.heldFor(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
+    assertThat(follower.heldFor(N2, AppendOk.class))
+        .containsExactly(new AppendOk(1, 2, 1, false, false));
     follower.persist();
-    assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
+    assertThat(follower.sentTo(N2, AppendOk.class))
+        .containsExactly(new AppendOk(1, 2, 1, false, false));
   }
 
   /** Raft dissertation §10.2.1: a heartbeat is answered immediately with the last durable slot. */
@@ -56,7 +58,8 @@ class ReplicationTest {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, append(1, 2, 0, 1, 1, 1)); // The write of slot 3 stays pending.
     follower.receive(N2, append(1, 3, 0, 1, 1, 1));
-    assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
+    assertThat(follower.sentTo(N2, AppendOk.class))
+        .containsExactly(new AppendOk(1, 2, 1, false, false));
   }
 
   /**
@@ -98,7 +101,8 @@ class ReplicationTest {
     follower.receive(N2, append(1, 0, 2, 0, new long[] {1, 1, 1, 1}));
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L, 1L);
     assertThat(follower.out().writes).as("no write is needed").isEmpty();
-    assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
+    assertThat(follower.sentTo(N2, AppendOk.class))
+        .containsExactly(new AppendOk(1, 2, 1, false, false));
   }
 
   /** Raft paper §5.3: duplicate and reordered appends do not change the result. */
@@ -142,7 +146,7 @@ class ReplicationTest {
     AppendEntries honest = append(1, 2, 0, 1, 1);
     AppendEntries forged =
         new AppendEntries(
-            1, 2, 1, entries(1, 2).get(1).hash(), 0, 1, Long.MAX_VALUE, honest.entries());
+            1, 2, 1, entries(1, 2).get(1).hash(), 0, 1, Long.MAX_VALUE, 0, 0, honest.entries());
     assertThatThrownBy(() -> follower.receive(N2, forged))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("same term as the leader's but a different hash");
@@ -341,7 +345,8 @@ class ReplicationTest {
   void handlesHeartbeatThatOvertakesEntries() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, append(1, 0, 3));
-    assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 0, 1));
+    assertThat(follower.sentTo(N2, AppendOk.class))
+        .containsExactly(new AppendOk(1, 0, 1, false, false));
     assertThat(follower.status().commitSlot()).isZero();
     follower.receive(N2, append(1, 2, 3, 1, 1, 1)).persist();
     assertThat(follower.status().commitSlot()).isEqualTo(3);

@@ -48,14 +48,15 @@ final class VoteInvariantTest {
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(
             "n1 sent a message in term 4 with a vote for n2 before persisting that state");
-    assertThatThrownBy(() -> invariant.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
+    assertThatThrownBy(
+            () -> invariant.onPromise(N1, N2, new AppendOk(5, 1, 1, false, false), termOnly))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n1 sent a message in term 5 before persisting that state");
     assertThatCode(
             () -> {
               invariant.onPromise(N1, N2, new VoteReply(4, true, 0), new HardState(4, N2).encode());
               invariant.onPromise(N1, N2, new VoteReply(4, true, 0), new HardState(5, N3).encode());
-              invariant.onPromise(N1, N2, new AppendOk(4, 1, 1), termOnly);
+              invariant.onPromise(N1, N2, new AppendOk(4, 1, 1, false, false), termOnly);
             })
         .doesNotThrowAnyException();
   }

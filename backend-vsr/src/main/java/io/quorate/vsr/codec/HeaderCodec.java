@@ -3,7 +3,6 @@
 package io.quorate.vsr.codec;
 
 import static io.quorate.core.port.WireValues.entry;
-import static io.quorate.core.port.WireValues.notNegative;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.NodeId;
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the header fields that several messages share. */
 final class HeaderCodec {
-  private static final int SHA256_BYTES = 32;
-
   private HeaderCodec() {}
 
   static void setHashIfPresent(@Nullable ChainHash hash, Consumer<HashHead> setter) {
@@ -150,19 +147,16 @@ final class HeaderCodec {
         .build();
   }
 
-  static SnapshotRef decodeSnapshot(SnapshotHead head) throws MalformedMessage {
-    if (head.getSha256().size() != SHA256_BYTES) {
-      throw new MalformedMessage("the snapshot has no valid SHA-256 checksum");
-    }
+  static SnapshotRef decodeSnapshot(SnapshotHead head) {
     return new SnapshotRef(
         head.getId(),
-        notNegative(head.getOp(), "op"),
-        notNegative(head.getView(), "view"),
+        head.getOp(),
+        head.getView(),
         decodeHash(head.getHash()),
-        notNegative(head.getLastIndex(), "index"),
+        head.getLastIndex(),
         head.getTimeFloorNanos(),
         head.getConfiguration().toByteArray(),
-        notNegative(head.getSizeBytes(), "size"),
+        head.getSizeBytes(),
         head.getSha256().toByteArray());
   }
 }

@@ -2,12 +2,15 @@
 
 package io.quorate.vsr.codec;
 
+import static io.quorate.core.port.WireValues.chunk;
+import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.vsr.codec.proto.CommitHead;
@@ -58,16 +61,12 @@ import java.util.List;
  * contiguous, and not from a later view than the sender's.
  */
 public final class VsrCodec implements MessageCodec {
-  /** Creates a codec. */
-  public VsrCodec() {}
-
   @Override
   public WireMessage encode(ProtocolMessage message) {
     if (!(message instanceof VsrMessage vsr)) {
       throw new IllegalArgumentException(message.name() + " is not a VSR message");
     }
-    VsrHead.Builder head =
-        VsrHead.newBuilder().setConfiguration(VsrMessage.CONFIGURATION).setView(vsr.view());
+    VsrHead.Builder head = VsrHead.newBuilder().setView(vsr.view());
     List<byte[]> attachments = List.of();
     switch (vsr) {
       case Prepare prepare -> {
@@ -117,7 +116,7 @@ public final class VsrCodec implements MessageCodec {
                   .setThroughOp(request.throughOp() == Long.MAX_VALUE ? 0 : request.throughOp()));
       case NewState newState -> {
         head.setPrepares(PreparesHead.getDefaultInstance());
-        attachments = toFrames(newState.entries());
+        attachments = frames(newState.entries());
       }
       case StateChunk chunk -> {
         head.setStateChunk(
@@ -182,14 +181,6 @@ public final class VsrCodec implements MessageCodec {
     return part.build();
   }
 
-  private static List<byte[]> toFrames(List<Entry> entries) {
-    List<byte[]> frames = new ArrayList<>(entries.size());
-    for (Entry entry : entries) {
-      frames.add(entry.frame());
-    }
-    return frames;
-  }
-
   private static Members decodeMembers(long view, MembersHead head) throws MalformedMessage {
     try {
       return new Members(view, GroupView.decode(head.getGroup().toByteArray()));
@@ -205,12 +196,6 @@ public final class VsrCodec implements MessageCodec {
       head = VsrHead.parseFrom(wire.head());
     } catch (InvalidProtocolBufferException e) {
       throw new MalformedMessage("cannot parse the VSR message header", e);
-    }
-    if (head.getConfiguration() != VsrMessage.CONFIGURATION) {
-      throw new MalformedMessage(
-          "unsupported configuration epoch "
-              + Long.toUnsignedString(head.getConfiguration())
-              + "; the sender may be running a newer release");
     }
     long view = notNegative(head.getView(), "view");
     boolean hasPayload = head.hasPrepare() || head.hasPrepares() || head.hasStateChunk();
@@ -396,16 +381,8 @@ public final class VsrCodec implements MessageCodec {
 
   private static StateChunk decodeStateChunk(
       long view, StateChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    if (attachments.size() != 1) {
-      throw new MalformedMessage("a snapshot chunk must have exactly one attachment");
-    }
-    long offset = notNegative(head.getOffset(), "offset");
-    long sizeBytes = notNegative(head.getSnapshot().getSizeBytes(), "size");
-    if (offset > sizeBytes - attachments.get(0).length) {
-      throw new MalformedMessage(
-          "chunk at offset " + offset + " extends beyond the end of the snapshot");
-    }
-    return new StateChunk(
-        view, HeaderCodec.decodeSnapshot(head.getSnapshot()), offset, attachments.get(0));
+    SnapshotRef snapshot = HeaderCodec.decodeSnapshot(head.getSnapshot());
+    long offset = head.getOffset();
+    return new StateChunk(view, snapshot, offset, chunk(snapshot, offset, attachments));
   }
 }

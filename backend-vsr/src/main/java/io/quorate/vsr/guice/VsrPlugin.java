@@ -9,6 +9,7 @@ import static io.quorate.node.plugin.BackendSettings.leaseTiming;
 
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
+import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackendPlugin;
@@ -64,7 +65,8 @@ public final class VsrPlugin implements BackendPlugin {
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
     Duration timeout = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
-    Duration limit = duration(section, "view-change-timeout-max", Timing.patienceMax(timeout));
+    Duration limit =
+        duration(section, "view-change-timeout-max", AdaptiveTimeout.defaultLimit(timeout));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration idleHeartbeatDelay =

@@ -13,15 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message between VSR replicas, based on Viewstamped Replication Revisited (VRR). Messages may be
  * lost, duplicated, delayed or reordered, so each reflects only the sender's state at the time it
- * was sent. Every message carries an epoch-number field, which is always {@link #CONFIGURATION}.
+ * was sent. Messages have no epoch-number (VRR §7), because each configuration has its own range of
+ * view-numbers instead.
  */
 public sealed interface VsrMessage extends ProtocolMessage {
-  /**
-   * The constant value of the epoch-number field (VRR §7). The field never changes, because each
-   * configuration is identified by its own range of view-numbers instead.
-   */
-  long CONFIGURATION = 0;
-
   /**
    * Returns the sender's current view-number. The sender persists it before sending any message in
    * that view.
@@ -77,16 +72,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
       List<Long> faulty,
       List<RecoveryCount> recoveryCounts)
       implements VsrMessage {
-    /** Creates a message with an empty list of recovery counts. */
-    public DoViewChange(
-        long view,
-        long lastNormalView,
-        long commit,
-        LogSummary log,
-        long bodies,
-        List<Long> faulty) {
-      this(view, lastNormalView, commit, log, bodies, faulty, List.of());
-    }
 
     /**
      * Returns true if the sender stores an intact copy of the given op, first prepared in {@code
@@ -209,19 +194,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
       return true;
     }
 
-    /** Creates a message with no extra delay before the next heartbeat. */
-    public Commit(
-        long view,
-        long op,
-        long commit,
-        long checkpoint,
-        long round,
-        long quorumAgeNanos,
-        long echoedRound,
-        long sentNanos) {
-      this(view, op, commit, checkpoint, round, quorumAgeNanos, echoedRound, sentNanos, 0);
-    }
-
     /**
      * Returns true if this heartbeat may be sent ahead of queued ops, which holds only if it
      * carries no op-number. If an op-number arrived early, the backup would request ops that are
@@ -259,18 +231,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
     @Override
     public boolean isHeartbeat() {
       return true;
-    }
-
-    /** Creates a reply with {@code diskFull} set to false. */
-    public CommitOk(
-        long view,
-        long op,
-        @Nullable ChainHash hash,
-        long checkpoint,
-        long round,
-        long sentNanos,
-        long wallNanos) {
-      this(view, op, hash, checkpoint, round, sentNanos, wallNanos, false);
     }
   }
 

@@ -61,18 +61,19 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     return List.of(
         new StartViewChange(3, 4, true),
         new StartViewChange(3, 6, false),
-        new DoViewChange(4, 3, 5, summary(), 7, List.of(5L, 7L)),
-        new DoViewChange(1, 0, 0, new LogSummary(0, 0, List.of(), 0, null), 0, List.of()),
+        new DoViewChange(4, 3, 5, summary(), 7, List.of(5L, 7L), List.of()),
+        new DoViewChange(
+            1, 0, 0, new LogSummary(0, 0, List.of(), 0, null), 0, List.of(), List.of()),
         new StartView(4, 5, summary(), -1),
         new StartView(4, 5, summary().truncateAfter(7), 0),
         new RequestStartView(4, -1),
         new Prepare(4, 5, entries().get(1)),
         new PrepareOk(4, 9, hash(9), 7),
         new PrepareOk(4, 0, null, 0),
-        new Commit(4, 9, 8, 7, 17, 1_000_000, 16, -5),
-        new Commit(4, 0, 0, 0, 1, Long.MAX_VALUE, 0, 5),
-        new CommitOk(4, 9, hash(9), 7, 17, -5, 1_700_000_000_000_000_000L),
-        new CommitOk(4, 9, null, 7, 17, 5, -1),
+        new Commit(4, 9, 8, 7, 17, 1_000_000, 16, -5, 0),
+        new Commit(4, 0, 0, 0, 1, Long.MAX_VALUE, 0, 5, 0),
+        new CommitOk(4, 9, hash(9), 7, 17, -5, 1_700_000_000_000_000_000L, false),
+        new CommitOk(4, 9, null, 7, 17, 5, -1, false),
         new GetState(4, 6, Long.MAX_VALUE),
         new GetState(4, 6, 8),
         new NewState(4, entries()),
@@ -123,15 +124,12 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     assertRefused(chunk.head(), List.of(), "");
   }
 
-  /** Decoding rejects inconsistent logs and unknown configuration epochs. */
+  /** Decoding rejects inconsistent logs. */
   @Test
   void rejectsInconsistentMessages() {
-    assertRefused(new DoViewChange(4, 5, 5, summary(), 7, List.of()), "");
-    assertRefused(new DoViewChange(4, 3, 5, summary(), 7, List.of(8L)), "faulty op 8");
+    assertRefused(new DoViewChange(4, 5, 5, summary(), 7, List.of(), List.of()), "");
+    assertRefused(new DoViewChange(4, 3, 5, summary(), 7, List.of(8L), List.of()), "faulty op 8");
     assertRefused(new StartView(4, 9, summary(), 0), "");
     assertRefused(new StartViewChange(4, 4, false), "");
-    // This message has configuration epoch 1.
-    byte[] reconfigured = {0x08, 0x01, 0x10, 0x04, 0x3a, 0x00};
-    assertRefused(reconfigured, List.of(), "configuration epoch 1");
   }
 }

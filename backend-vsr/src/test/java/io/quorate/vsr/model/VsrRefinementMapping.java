@@ -143,6 +143,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
         replica.commit,
         new LogSummary(0, 0, runs, log.slot(), log.hash()),
         replica.here.slot(),
+        List.of(),
         List.of());
   }
 

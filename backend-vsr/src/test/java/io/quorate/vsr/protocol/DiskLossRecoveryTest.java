@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Tests both sides of the recovery protocol after a disk loss (VRR §4.3). */
 public final class DiskLossRecoveryTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
   }
 
   private static VsrFixture replicaAfterDiskLoss() {
@@ -75,7 +75,9 @@ public final class DiskLossRecoveryTest {
     n1.receive(N2, new StartView(1, 0, summary(1), 0)).persist();
     n1.receive(N2, new StartView(1, 0, summary(1), lastRequest(n1).nonce())).persist();
     n1.receive(N2, new Prepare(1, 0, entries(1).get(0))).persist();
-    n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of())).persist().run(2_000);
+    n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of(), List.of()))
+        .persist()
+        .run(2_000);
     n1.persist();
     for (Outgoing sent : n1.out().sent) {
       assertThat(sent.message()).isInstanceOf(Recovery.class);
@@ -243,7 +245,7 @@ public final class DiskLossRecoveryTest {
   public void ignoresDoViewChangeFromBeforeDiskLoss() {
     VsrFixture n1 = new VsrFixture().stored(2, 2, 2, 2).start().persist();
     n1.receive(N2, new Recovery(0, 1, 77)).persist();
-    DoViewChange before = new DoViewChange(3, 2, 0, summary(2), 1, List.of());
+    DoViewChange before = new DoViewChange(3, 2, 0, summary(2), 1, List.of(), List.of());
     n1.receive(N2, before).persist();
     assertThat(n1.status().role()).as("only one valid log").isEqualTo(Role.CANDIDATE);
     List<RecoveryCount> own = List.of(new RecoveryCount(N2, 1, 77));
@@ -259,7 +261,8 @@ public final class DiskLossRecoveryTest {
     NodeId lost = N3;
     List<RecoveryCount> known = List.of(new RecoveryCount(lost, 1, 77));
     n1.receive(N2, new DoViewChange(3, 2, 0, summary(2, 2), 2, List.of(), known));
-    n1.receive(lost, new DoViewChange(3, 2, 0, summary(2, 2, 2), 3, List.of())).persist();
+    n1.receive(lost, new DoViewChange(3, 2, 0, summary(2, 2, 2), 3, List.of(), List.of()))
+        .persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
     assertThat(n1.status().lastSlot()).as("op 3 of the stale log is not selected").isEqualTo(2);
   }

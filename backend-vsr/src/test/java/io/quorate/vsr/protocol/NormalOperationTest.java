@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Tests normal operation (VRR §4.1), from Prepare to commit. */
 final class NormalOperationTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 77);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 77, 0);
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
@@ -285,7 +285,7 @@ final class NormalOperationTest {
   @Test // The primary answers a late DoViewChange with StartView (VRR §4.2 step 4).
   void answersLateDoViewChangeWithStartView() {
     VsrFixture n1 = VsrFixture.servingPrimary(1, 1);
-    n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of()));
+    n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of(), List.of()));
     StartView start = n1.lastSentTo(N3, StartView.class);
     assertThat(start.commit()).isEqualTo(3);
     assertThat(start.log().op()).isEqualTo(3);

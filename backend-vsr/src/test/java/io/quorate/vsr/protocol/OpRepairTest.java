@@ -32,11 +32,12 @@ import org.junit.jupiter.api.Test;
  */
 public final class OpRepairTest {
   private static Commit commit(long op, long commit) {
-    return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+    return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
   }
 
   private static DoViewChange doViewChange(long normal, long... viewsOfOrigin) {
-    return new DoViewChange(3, normal, 0, summary(viewsOfOrigin), viewsOfOrigin.length, List.of());
+    return new DoViewChange(
+        3, normal, 0, summary(viewsOfOrigin), viewsOfOrigin.length, List.of(), List.of());
   }
 
   /** Returns a restarted replica with three ops of view 1, of which op 2 is corrupt. */
@@ -213,7 +214,7 @@ public final class OpRepairTest {
         new LogSummary(0, 0, List.of(new LogSummary.Run(1, 1)), 3, ops.getLast().hash());
     VsrFixture n1 = new VsrFixture().stored(3, 1, ops);
     n1.disk().corrupt(2, 110);
-    n1.start().receive(N2, new DoViewChange(3, 1, 3, log, 3, List.of())).persist();
+    n1.start().receive(N2, new DoViewChange(3, 1, 3, log, 3, List.of(), List.of())).persist();
     assertThat(n1.sentTo(N2, StartView.class)).isEmpty();
     n1.receive(N2, new NewState(3, ops.subList(1, 2))).persist().tick();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Tests restarts from disk, which replace the diskless recovery of VRR §4.3. */
 public final class RestartTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class RestartTest {
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     n1.persist();
     assertThat(n1.sentTo(N3, DoViewChange.class))
-        .containsExactly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of()));
+        .containsExactly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of(), List.of()));
   }
 
   // A restarted primary does not resume its old view, but still reports that view as its last
@@ -74,11 +74,11 @@ public final class RestartTest {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     n1.receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
     assertThat(n1.wasIgnored(N2, PrepareOk.class)).isTrue();
-    n1.receive(N2, new DoViewChange(3, 2, 0, summary(3), 1, List.of()));
+    n1.receive(N2, new DoViewChange(3, 2, 0, summary(3), 1, List.of(), List.of()));
     assertThat(n1.wasIgnored(N2, DoViewChange.class)).isTrue();
     n1.receive(N3, new StartViewChange(3, 4, false)).persist();
     assertThat(n1.sentTo(N2, DoViewChange.class))
-        .containsExactly(new DoViewChange(4, 3, 0, summary(3, 3), 2, List.of()));
+        .containsExactly(new DoViewChange(4, 3, 0, summary(3, 3), 2, List.of(), List.of()));
   }
 
   @Test

@@ -52,13 +52,14 @@ public final class StateTransferTest {
   }
 
   private static Commit commit(long view, long op, long commit, long checkpoint) {
-    return new Commit(view, op, commit, checkpoint, 1, Long.MAX_VALUE, 0, 0);
+    return new Commit(view, op, commit, checkpoint, 1, Long.MAX_VALUE, 0, 0, 0);
   }
 
   /** Returns the primary of view 3, whose log starts after op 3. */
   private static VsrFixture primaryWithCompactedLog(SnapshotRef ref) {
     VsrFixture n1 = new VsrFixture().config(SMALL).storedAfterSnapshot(ref, 3, 2, FOURTH).start();
-    return n1.receive(N2, new DoViewChange(3, 2, 3, COMPACTED_LOG, 4, List.of())).persist();
+    return n1.receive(N2, new DoViewChange(3, 2, 3, COMPACTED_LOG, 4, List.of(), List.of()))
+        .persist();
   }
 
   /**
@@ -205,7 +206,7 @@ public final class StateTransferTest {
   void reportsOldLogWhileAwaitingSnapshot() {
     VsrFixture n1 = backupNeedingSnapshot().receive(N2, commit(4, 4, 4, 3)).persist();
     assertThat(n1.lastSentTo(N2, DoViewChange.class))
-        .isEqualTo(new DoViewChange(4, 1, 1, summary(1, 1), 2, List.of()));
+        .isEqualTo(new DoViewChange(4, 1, 1, summary(1, 1), 2, List.of(), List.of()));
   }
 
   @Test // Chunks are written in order, and each reply carries the next offset.

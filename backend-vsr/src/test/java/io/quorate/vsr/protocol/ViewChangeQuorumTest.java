@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 /** Tests vote counting, log collection and failed view changes (VRR §4.2). */
 final class ViewChangeQuorumTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
   }
 
   private static DoViewChange doViewChange(
       long lastNormalView, long commit, LogSummary log, long bodies) {
-    return new DoViewChange(3, lastNormalView, commit, log, bodies, List.of());
+    return new DoViewChange(3, lastNormalView, commit, log, bodies, List.of(), List.of());
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
@@ -83,7 +83,7 @@ final class ViewChangeQuorumTest {
     n1.clearOutputs().run(110);
     assertThat(n1.sentTo(N3, DoViewChange.class))
         .hasSize(2)
-        .containsOnly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of()));
+        .containsOnly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of(), List.of()));
     n1.receive(N3, new StartView(2, 0, summary(1, 1), 0)).persist().clearOutputs().run(110);
     assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
   }

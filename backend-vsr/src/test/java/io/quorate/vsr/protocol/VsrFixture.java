@@ -102,7 +102,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
   static VsrFixture newPrimary(VsrConfig config, long commit, long... viewsOfOrigin) {
     VsrFixture n1 = new VsrFixture().config(config).stored(3, 2, viewsOfOrigin).start();
     LogSummary log = summary(viewsOfOrigin);
-    n1.receive(N2, new VsrMessage.DoViewChange(3, 2, commit, log, log.op(), List.of()));
+    n1.receive(N2, new VsrMessage.DoViewChange(3, 2, commit, log, log.op(), List.of(), List.of()));
     return n1.persist();
   }
 
@@ -135,7 +135,8 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
             0,
             commit.round(),
             commit.sentNanos(),
-            now().wallNanos()));
+            now().wallNanos(),
+            false));
   }
 
   /** Delivers a backup's PrepareOk in the current view. */

@@ -73,7 +73,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     }
     leader.step(new Event.Persisted(effects.token), now, effects);
     for (int i = 0; i < followers.size(); i++) {
-      AppendOk ok = new AppendOk(append.term(), slot, append.round());
+      AppendOk ok = new AppendOk(append.term(), slot, append.round(), false, false);
       leader.step(new Event.Received(followers.get(i), ok), now, effects);
     }
     Check.that(
@@ -95,7 +95,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     ChainHash prevHash = entry.parentHash();
     AppendEntries append =
         new AppendEntries(
-            1, prev, prev == 0 ? 0 : 1, prevHash, prev, 1, Long.MAX_VALUE, List.of(entry));
+            1, prev, prev == 0 ? 0 : 1, prevHash, prev, 1, Long.MAX_VALUE, 0, 0, List.of(entry));
     long messages = effects.messages;
     follower.step(new Event.Received(LEADER, append), now, effects);
     follower.step(new Event.Persisted(effects.token), now, effects);

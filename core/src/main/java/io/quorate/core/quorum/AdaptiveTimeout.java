@@ -3,6 +3,7 @@
 package io.quorate.core.quorum;
 
 import io.quorate.core.protocol.Now;
+import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -62,6 +63,12 @@ public final class AdaptiveTimeout {
     this.spread = (double) maxNanos / minNanos;
     this.limitNanos = limitNanos;
     this.intervalNanos = intervalNanos;
+  }
+
+  /** Returns the default limit of the timeout: 3 seconds, or the given timeout if it is longer. */
+  public static Duration defaultLimit(Duration timeout) {
+    Duration limit = Duration.ofSeconds(3);
+    return timeout.compareTo(limit) > 0 ? timeout : limit;
   }
 
   /**

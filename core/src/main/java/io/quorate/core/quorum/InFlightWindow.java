@@ -64,11 +64,6 @@ public final class InFlightWindow {
     bytes = 0;
   }
 
-  /** Returns the number of messages in flight. */
-  public int count() {
-    return count;
-  }
-
   /**
    * Returns true if so many bytes are in flight that heartbeats must be sent ahead of queued
    * entries to arrive in time.

@@ -12,7 +12,6 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.RecoveryCount;
-import io.quorate.vsr.message.VsrMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +54,9 @@ public record Superblock(
     boolean diskLost,
     List<RecoveryCount> recoveryCounts,
     @Nullable GroupView members) {
+  /** The stored epoch-number (VRR §7), which never changes. */
+  private static final long CONFIGURATION = 0;
+
   private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
@@ -88,7 +90,7 @@ public record Superblock(
             | (recoveryCounts.isEmpty() ? 0 : FLAG_RECOVERY_COUNTS)
             | (members == null ? 0 : FLAG_MEMBERS);
     ByteWriter out = new ByteWriter().putByte(FORMAT).putByte(flags);
-    out.putLong(VsrMessage.CONFIGURATION).putLong(view).putLong(lastNormalView);
+    out.putLong(CONFIGURATION).putLong(view).putLong(lastNormalView);
     if (target != null) {
       writeTarget(target, out);
     }
@@ -125,10 +127,10 @@ public record Superblock(
     int flags = in.getByte();
     long configuration = in.getLong();
     Check.that(
-        configuration == VsrMessage.CONFIGURATION,
+        configuration == CONFIGURATION,
         "the superblock has configuration epoch %s, but this release supports only %s",
         configuration,
-        VsrMessage.CONFIGURATION);
+        CONFIGURATION);
     Superblock decoded =
         new Superblock(
             in.getLong(),

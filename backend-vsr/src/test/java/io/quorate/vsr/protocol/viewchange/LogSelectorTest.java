@@ -32,7 +32,7 @@ final class LogSelectorTest {
   }
 
   private static DoViewChange doViewChange(long lastNormalView, long commit, LogSummary log) {
-    return new DoViewChange(VIEW, lastNormalView, commit, log, log.op(), List.of());
+    return new DoViewChange(VIEW, lastNormalView, commit, log, log.op(), List.of(), List.of());
   }
 
   private static DoViewChange withFaultyOps(DoViewChange original, Long... ops) {
@@ -42,12 +42,19 @@ final class LogSelectorTest {
         original.commit(),
         original.log(),
         original.bodies(),
-        List.of(ops));
+        List.of(ops),
+        List.of());
   }
 
   private static DoViewChange bodies(DoViewChange original, long bodies) {
     return new DoViewChange(
-        VIEW, original.lastNormalView(), original.commit(), original.log(), bodies, List.of());
+        VIEW,
+        original.lastNormalView(),
+        original.commit(),
+        original.log(),
+        bodies,
+        List.of(),
+        List.of());
   }
 
   @Test // The log with the highest last normal view wins, even if it is shorter.
@@ -195,7 +202,7 @@ final class LogSelectorTest {
           faulty.add(op);
         }
       }
-      return new DoViewChange(VIEW, lastNormalView, 0, log(0, views), bodies, faulty);
+      return new DoViewChange(VIEW, lastNormalView, 0, log(0, views), bodies, faulty, List.of());
     }
   }
 
