@@ -56,15 +56,7 @@ public final class PaxosBackend implements Backend {
   public byte[] afterLostDisk(int members) throws CannotRecover {
     int needed = votersNeeded(members);
     if (needed > members - 1) {
-      throw new CannotRecover(
-          "recovering a lost disk requires "
-              + needed
-              + " other healthy replicas, but a group of size "
-              + members
-              + " has only "
-              + (members - 1)
-              + ". If the group has more voters, list them in quorate.members. Otherwise see"
-              + " 'Lost majority' in docs/operating/recovery.md");
+      throw CannotRecover.tooFewPeers(needed, members);
     }
     return HardState.LOST.encode();
   }
@@ -80,11 +72,6 @@ public final class PaxosBackend implements Backend {
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
     return new HardState(epoch, null, Memory.WHOLE, List.of(), List.of()).encode();
-  }
-
-  @Override
-  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
-    return alone(self, durable, 0);
   }
 
   /**

@@ -64,11 +64,6 @@ public final class RaftBackend implements Backend {
     return new HardState(epoch, null).encode();
   }
 
-  @Override
-  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
-    return alone(self, durable, 0);
-  }
-
   /**
    * Returns the state that makes this replica the only member of its group, as if it had elected
    * itself in a new term.

@@ -54,15 +54,7 @@ public final class VsrBackend implements Backend {
   public byte[] afterLostDisk(int members) throws CannotRecover {
     int needed = quorums(members).viewChange();
     if (needed > members - 1) {
-      throw new CannotRecover(
-          "recovering a lost disk requires "
-              + needed
-              + " other healthy replicas, but a group of size "
-              + members
-              + " has only "
-              + (members - 1)
-              + ". If the group has more voters, list them in quorate.members. Otherwise see"
-              + " 'Lost majority' in docs/operating/recovery.md");
+      throw CannotRecover.tooFewPeers(needed, members);
     }
     return Superblock.LOST.encode();
   }
@@ -76,11 +68,6 @@ public final class VsrBackend implements Backend {
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
     return new Superblock(epoch + 1, base.epoch(), false, null).encode();
-  }
-
-  @Override
-  public Alone alone(NodeId self, DurableState durable) throws CannotRecover {
-    return alone(self, durable, 0);
   }
 
   /**

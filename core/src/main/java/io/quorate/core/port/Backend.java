@@ -78,6 +78,19 @@ public interface Backend {
               + " trusted. Choose another surviving replica, or restore a backup");
     }
 
+    /** Returns the exception for a group that is too small to recover a lost disk. */
+    public static CannotRecover tooFewPeers(int needed, int members) {
+      return new CannotRecover(
+          "recovering a lost disk requires "
+              + needed
+              + " other healthy replicas, but a group of size "
+              + members
+              + " has only "
+              + (members - 1)
+              + ". If the group has more voters, list them in quorate.members. Otherwise see"
+              + " 'Lost majority' in docs/operating/recovery.md");
+    }
+
     /**
      * Creates an exception. The message should explain why recovery is impossible and what the
      * operator can do instead.
@@ -125,24 +138,16 @@ public interface Backend {
    * committed or not.
    *
    * @param found the state recovered from the replica's disk
+   * @param epoch the highest epoch that the lost members may have used. The group must use only
+   *     higher ones, so that epochs remain valid fencing tokens
    * @throws CannotRecover if the protocol needs no forced recovery, or the log is incomplete
    */
-  default Alone alone(NodeId self, DurableState found) throws CannotRecover {
+  default Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     throw new CannotRecover(
         "the "
             + name()
             + " backend does not need forced recovery, because it does not depend on a majority"
             + " of replicas. Start any replica instead");
-  }
-
-  /**
-   * Creates a single-member group like {@link #alone(NodeId, DurableState)}, but uses only epochs
-   * above {@code epoch}, because the lost members may have used lower ones. The default
-   * implementation ignores {@code epoch}. Override it so that epochs remain valid fencing tokens
-   * after a forced recovery.
-   */
-  default Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
-    return alone(self, found);
   }
 
   /**

@@ -44,7 +44,7 @@ class ForcedRecoveryDiskStateTest {
   private static final long NOW = 1_800_000_000;
   private static final long FLOOR = NOW * RecoveryStartPosition.PER_SECOND;
 
-  /** A backend that implements only the method that existed in the first release. */
+  /** A minimal backend that supports forced recovery. */
   private static final Backend BACKEND =
       new Backend() {
         @Override
@@ -53,7 +53,7 @@ class ForcedRecoveryDiskStateTest {
         }
 
         @Override
-        public Alone alone(NodeId self, DurableState found) {
+        public Alone alone(NodeId self, DurableState found, long epoch) {
           byte[] only = Configuration.ofVoters(List.of(self)).encode();
           return new Alone(found.head().configure(found.head().epoch() + 1, only), new byte[1]);
         }
