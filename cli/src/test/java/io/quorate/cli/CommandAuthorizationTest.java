@@ -9,9 +9,7 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the commands with authorized and unauthorized clients. */
 @Tag("full")
 class CommandAuthorizationTest {
-  private static LocalCluster group;
+  @AutoClose private static LocalCluster group;
 
   @TempDir private static Path shared;
 
@@ -44,34 +42,24 @@ class CommandAuthorizationTest {
     group.startAll().awaitLeader();
   }
 
-  @AfterAll
-  static void stop() {
-    group.close();
-  }
-
   private static CommandResult run(String token, String... command) {
-    List<String> all = new ArrayList<>(List.of(command));
-    all.addAll(List.of("--config", group.config(), "--timeout", "60s"));
-    if (!token.isEmpty()) {
-      all.addAll(List.of("--token-file", shared.resolve(token).toString()));
-    }
-    return CommandResult.of(all.toArray(new String[0]));
+    return token.isEmpty()
+        ? CommandResult.of(command, "--config", group.config())
+        : CommandResult.on(group, command, "--token-file", shared.resolve(token));
   }
 
   @Test
   void writerCannotRunAdminCommands() {
     assertThat(run("shop.token", "kv", "put", "greeting", "hello").out()).startsWith("ok");
     assertThat(run("shop.token", "status").code()).isZero();
-    CommandResult transfer = run("shop.token", "admin", "transfer");
-    assertThat(transfer.code()).isEqualTo(1);
-    assertThat(transfer.err())
+    run("shop.token", "admin", "transfer")
+        .assertFails(1)
         .isEqualTo(
             "quorate: shop is not authorized to operate group orders. Add this name to"
                 + " quorate.access.operate (it was not applied)\n");
-    CommandResult backup =
-        run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString());
-    assertThat(backup.code()).isEqualTo(1);
-    assertThat(backup.err()).contains("shop is not authorized to operate group orders");
+    run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString())
+        .assertFails(1)
+        .contains("shop is not authorized to operate group orders");
   }
 
   @Test
@@ -82,9 +70,8 @@ class CommandAuthorizationTest {
 
   @Test
   void rejectsClientWithoutTokenImmediately() {
-    CommandResult put = run("", "kv", "put", "greeting", "hello");
-    assertThat(put.code()).isEqualTo(1);
-    assertThat(put.err())
+    run("", "kv", "put", "greeting", "hello")
+        .assertFails(1)
         .startsWith(
             "quorate: a client without a token is not authorized to write to group orders. Pass a"
                 + " token")

@@ -10,6 +10,7 @@ import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,10 +37,8 @@ class DataDirectoryTest {
     Files.createDirectories(tempDir.resolve("data/other"));
     Files.move(directory("orders"), directory("other"));
 
-    CommandResult run = serve("other");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err())
+    serve("other")
+        .assertFails(2)
         .contains("belongs to node n1 of group orders, not to node n1 of group other")
         .hasLineCount(1);
   }
@@ -60,10 +59,10 @@ class DataDirectoryTest {
   void damagedFilesAreFoundByInspect(String log, String suffix, String found) throws IOException {
     kind = log;
     writeTestData("orders");
-    CommandResult before = CommandResult.of("admin", "inspect", directory("orders").toString());
+    CommandResult before = CommandResult.of("admin", "inspect", directory("orders"));
     damage(directory("orders"), suffix);
 
-    CommandResult after = CommandResult.of("admin", "inspect", directory("orders").toString());
+    CommandResult after = CommandResult.of("admin", "inspect", directory("orders"));
 
     assertThat(before.err()).isEmpty();
     assertThat(before.code()).isZero();
@@ -101,25 +100,18 @@ class DataDirectoryTest {
   }
 
   private CommandResult serve(String group) throws IOException {
-    return CommandResult.of("serve", "--config", config(group).toString(), "--node", "n1");
+    return CommandResult.of("serve", "--config", config(group), "--node", "n1");
   }
 
   private Path directory(String group) {
     return tempDir.resolve("data").resolve(group).resolve("n1");
   }
 
-  private Path config(String group) throws IOException {
-    return Files.writeString(
-        tempDir.resolve(group + ".conf"),
-        """
-        quorate {
-          group = %s
-          backend = raft
-          members { n1 = "127.0.0.1:%d" }
-          data-dir = "%s"
-          disk.log = %s
-        }
-        """
-            .formatted(group, port, tempDir.resolve("data"), kind));
+  private Path config(String group) {
+    return new LocalCluster(tempDir, "raft", 1)
+        .set("group", group)
+        .set("disk.log", kind)
+        .set("members.n1", "127.0.0.1:" + port)
+        .configFile();
   }
 }

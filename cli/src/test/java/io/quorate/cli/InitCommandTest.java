@@ -13,7 +13,6 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,16 +26,7 @@ final class InitCommandTest {
   @AutoClose private LocalCluster cluster;
 
   private CommandResult run(String command) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of(command.split(" ", -1)),
-                Stream.of("--config", cluster.configFile().toString()))
-            .toArray(String[]::new));
-  }
-
-  private void succeed(String command) {
-    CommandResult result = run(command);
-    assertThat(result.code()).as(result.err()).isZero();
+    return CommandResult.of(command.split(" ", -1), "--config", cluster.config());
   }
 
   private void assertRefused(String name) {
@@ -46,8 +36,7 @@ final class InitCommandTest {
   }
 
   private long increment(String name) {
-    Await.until(
-        "all replicas are ready", () -> cluster.nodes().stream().allMatch(QuorateNode::isReady));
+    cluster.awaitReady();
     try (KvClient store = Await.value(KvClient.open(cluster.node(name).log()))) {
       return Await.value(store.increment("count", 1));
     }
@@ -62,7 +51,7 @@ final class InitCommandTest {
     assertThat(run("init").err()).contains("--node");
 
     for (String name : List.of("n1", "n2", "n3")) {
-      succeed("init --node " + name);
+      run("init --node " + name).assertSucceeds();
       cluster.start(name);
     }
     assertThat(increment("n1")).isEqualTo(1);
@@ -70,7 +59,7 @@ final class InitCommandTest {
 
     cluster.wipe("n3");
     assertRefused("n3");
-    succeed("recover --lost-disk --node n3");
+    run("recover --lost-disk --node n3").assertSucceeds();
     cluster.start("n3");
     assertThat(increment("n3")).isEqualTo(2);
   }
@@ -80,7 +69,7 @@ final class InitCommandTest {
     cluster = new LocalCluster(directory, "s3", 2, KvStateMachine::new).set("bootstrap", "never");
     assertRefused("n2");
 
-    succeed("init");
+    run("init").assertSucceeds();
     cluster.start("n2");
     assertThat(increment("n2")).isEqualTo(1);
     assertThat(run("init --node n1").err()).contains("already exists");
@@ -101,9 +90,7 @@ final class InitCommandTest {
 
     cluster.start("n1");
     Await.untilAsserted(() -> assertThat(run("status").err()).contains("several groups"));
-    assertThat(
-            CommandResult.of("kv", "get", "count", "--connect", original, "--timeout", "60s").out())
-        .contains("1");
+    assertThat(CommandResult.of("kv", "get", "count", "--connect", original).out()).contains("1");
   }
 
   @Test

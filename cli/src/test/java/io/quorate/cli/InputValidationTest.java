@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,9 +118,7 @@ final class InputValidationTest {
   }
 
   private static CommandResult run(String command, Object lastArgument) {
-    return CommandResult.of(
-        Stream.concat(Stream.of(command.split(" ")), Stream.of(lastArgument.toString()))
-            .toArray(String[]::new));
+    return CommandResult.of(command.split(" "), lastArgument);
   }
 
   private Path write(String text) throws IOException {

@@ -64,10 +64,7 @@ class MainTest {
     "help admin missing, unknown command"
   })
   void reportsUsageErrors(String line, String message) {
-    CommandResult run = run(line);
-
-    assertThat(run.err()).contains(message);
-    assertThat(run.code()).isEqualTo(2);
+    run(line).assertFails(2).contains(message);
   }
 
   @Test

@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,19 +97,16 @@ final class ReplicasAfterBackendSwitchTest {
         .start();
   }
 
-  private CommandResult attempt(String configuredBackend, String... args) {
-    return CommandResult.of(
-        Stream.concat(Stream.of(args), Stream.of("--config", file(configuredBackend).toString()))
-            .toArray(String[]::new));
+  private CommandResult attempt(String configuredBackend, Object... args) {
+    return CommandResult.of(args, "--config", file(configuredBackend));
   }
 
-  private void run(String configuredBackend, String... args) {
-    CommandResult result = attempt(configuredBackend, args);
-    assertThat(result.code()).as(result.out() + result.err()).isZero();
+  private void run(String configuredBackend, Object... args) {
+    attempt(configuredBackend, args).assertSucceeds();
   }
 
   /** Runs a command that may fail during an election. */
-  private void runWithRetries(String configuredBackend, String... args) {
+  private void runWithRetries(String configuredBackend, Object... args) {
     Await.untilAsserted(() -> run(configuredBackend, args));
   }
 
@@ -180,10 +176,7 @@ final class ReplicasAfterBackendSwitchTest {
             NodeId.of(name),
             Optional.of(Endpoint.parse(address)),
             Map.of()));
-    runWithRetries(
-        configuredBackend,
-        Stream.concat(Stream.of("admin", "add", name + "=" + address), Stream.of(options))
-            .toArray(String[]::new));
+    runWithRetries(configuredBackend, "admin", "add", name + "=" + address, options);
   }
 
   @Test
@@ -214,7 +207,7 @@ final class ReplicasAfterBackendSwitchTest {
     long countInBackup = count;
 
     cluster.stop("n3");
-    assertThat(CommandResult.of("admin", "inspect", cluster.data("n3").toString()).out())
+    assertThat(CommandResult.of("admin", "inspect", cluster.data("n3")).out())
         .contains("backend raft", "sound");
     runWithRetries("s3", "admin", "repair", "--node", "n3");
     start("n3", "s3");

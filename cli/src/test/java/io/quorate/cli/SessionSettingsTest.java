@@ -36,10 +36,8 @@ class SessionSettingsTest {
     try (QuorateNode node = cluster.start("n1")) {
       Session only = node.log().openSession().get(30, TimeUnit.SECONDS);
 
-      CommandResult put =
-          CommandResult.of("kv", "put", "k", "1", "--config", cluster.config(), "--timeout", "10m");
-      assertThat(put.code()).isEqualTo(1);
-      assertThat(put.err())
+      CommandResult.on(cluster, "kv", "put", "k", "1", "--timeout", "10m")
+          .assertFails(1)
           .isEqualTo(
               "quorate: the group has reached its limit of 1 sessions. Close unused sessions, wait"
                   + " for them to expire, or increase 'sessions.max' on all nodes (it was not"

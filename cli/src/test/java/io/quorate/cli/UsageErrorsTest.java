@@ -5,6 +5,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -110,10 +111,7 @@ class UsageErrorsTest {
         "kv load "
       })
   void everyCommandHasHelp(String command) {
-    CommandResult run = CommandResult.of((command + "--help").split(" "));
-
-    assertThat(run.code()).isZero();
-    assertThat(run.out()).startsWith("Usage: quorate");
+    CommandResult.of((command + "--help").split(" ")).assertSucceeds().startsWith("Usage: quorate");
   }
 
   @Test
@@ -123,37 +121,25 @@ class UsageErrorsTest {
 
   @Test
   void printsEffectiveConfiguration() throws IOException {
-    CommandResult run =
-        CommandResult.of(
+    CommandResult.of(
             "serve",
             "--config",
-            config(7101).toString(),
+            config(7101),
             "--node",
             "n1",
             "--print-config",
             "--set",
             "raft.election-timeout=1 s .. 2 s",
             "--set",
-            "snapshot.keep=7");
-
-    assertThat(run.code()).isZero();
-    assertThat(run.out()).contains("raft.election-timeout = 1 s .. 2 s", "snapshot.keep = 7");
+            "snapshot.keep=7")
+        .assertSucceeds()
+        .contains("raft.election-timeout = 1 s .. 2 s", "snapshot.keep = 7");
   }
 
   @Test
   void listsAllConfigurationErrors() throws IOException {
-    CommandResult run =
-        CommandResult.of(
-            "serve",
-            "--config",
-            config(7101).toString(),
-            "--node",
-            "n9",
-            "--set",
-            "snapshot.kep=7");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err())
+    CommandResult.of("serve", "--config", config(7101), "--node", "n9", "--set", "snapshot.kep=7")
+        .assertFails(2)
         .contains("2 problems")
         .contains("node n9 is not one of the members in quorate.members: n1")
         .contains("quorate.snapshot.kep is not a known key; did you mean quorate.snapshot.keep?");
@@ -162,10 +148,10 @@ class UsageErrorsTest {
   @Test
   void reportsPortInUse() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CommandResult run = serve(config(taken.getLocalPort()));
-
-      assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).contains("127.0.0.1:" + taken.getLocalPort()).hasLineCount(1);
+      serve(config(taken.getLocalPort()))
+          .assertFails(2)
+          .contains("127.0.0.1:" + taken.getLocalPort())
+          .hasLineCount(1);
     }
   }
 
@@ -173,18 +159,18 @@ class UsageErrorsTest {
   void rejectsFileAsDataDirectory() throws IOException {
     Files.writeString(tempDir.resolve("data"), "in the way");
 
-    CommandResult run = serve(config(FreePorts.nextPort()));
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains(tempDir.resolve("data").toString()).hasLineCount(1);
+    serve(config(FreePorts.nextPort()))
+        .assertFails(2)
+        .contains(tempDir.resolve("data").toString())
+        .hasLineCount(1);
   }
 
   @Test
   void inspectRejectsMissingDirectory() {
-    CommandResult run = CommandResult.of("admin", "inspect", tempDir.resolve("nothing").toString());
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains(tempDir.resolve("nothing").toString()).hasLineCount(1);
+    CommandResult.of("admin", "inspect", tempDir.resolve("nothing"))
+        .assertFails(2)
+        .contains(tempDir.resolve("nothing").toString())
+        .hasLineCount(1);
   }
 
   @ParameterizedTest
@@ -219,37 +205,24 @@ class UsageErrorsTest {
   void validatesFileBeforeLoading(String content, String message) throws IOException {
     Path file = Files.writeString(tempDir.resolve("x.json"), content.replace("\\n", "\n"));
 
-    CommandResult run = CommandResult.of("kv", "load", "--connect", "h:1", file.toString());
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains(file + ", " + message);
+    CommandResult.of("kv", "load", "--connect", "h:1", file)
+        .assertFails(2)
+        .contains(file + ", " + message);
   }
 
   @Test
   void reportsUnreachableGroup() throws IOException {
-    CommandResult run =
-        CommandResult.of(
-            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.nextPort(), "--timeout", "1s", "a");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).startsWith("quorate: no replica can be reached: ");
+    CommandResult.of(
+            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.nextPort(), "--timeout", "1s", "a")
+        .assertFails(2)
+        .startsWith("quorate: no replica can be reached: ");
   }
 
   private static CommandResult serve(Path config) {
-    return CommandResult.of("serve", "--config", config.toString(), "--node", "n1");
+    return CommandResult.of("serve", "--config", config, "--node", "n1");
   }
 
-  private Path config(int port) throws IOException {
-    return Files.writeString(
-        tempDir.resolve("quorate.conf"),
-        """
-        quorate {
-          group = orders
-          backend = raft
-          members { n1 = "127.0.0.1:%d" }
-          data-dir = "%s"
-        }
-        """
-            .formatted(port, tempDir.resolve("data")));
+  private Path config(int port) {
+    return new LocalCluster(tempDir, "raft", 1).set("members.n1", "127.0.0.1:" + port).configFile();
   }
 }

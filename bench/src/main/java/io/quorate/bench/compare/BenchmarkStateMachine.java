@@ -39,11 +39,6 @@ public final class BenchmarkStateMachine implements StateMachine {
   /** The time that is still to be waited. It is negative after a wait that took too long. */
   private long owedNanos;
 
-  /** Creates a state machine for the given numbers of keys and clients. */
-  public BenchmarkStateMachine(int keys, int clients) {
-    this(keys, clients, 0);
-  }
-
   BenchmarkStateMachine(int keys, int clients, long applyNanos) {
     this.applyNanos = applyNanos;
     values = new long[keys];

@@ -75,14 +75,7 @@ public record CompareOptions(
    * @param prices the request prices
    */
   public record ObjectStoreOptions(
-      @Nullable URI url, String bucket, LatencyModel latency, PriceList prices) {
-
-    /** Returns options for the embedded endpoint, with no added latency and S3 Standard prices. */
-    public static ObjectStoreOptions embedded() {
-      return new ObjectStoreOptions(
-          null, "compare", LatencyModel.NONE, PriceList.builtIn("standard"));
-    }
-  }
+      @Nullable URI url, String bucket, LatencyModel latency, PriceList prices) {}
 
   /** The fault that is injected at the end of a round. */
   public enum Fault {

@@ -9,7 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Generates requests for {@link BenchmarkStateMachine} and verifies their results. */
-record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
+class CounterWorkloadDriver implements WorkloadDriver {
+  final CompareOptions options;
+
+  CounterWorkloadDriver(CompareOptions options) {
+    this.options = options;
+  }
+
   @Override
   public byte[] command(int client, int key, long number) {
     return BenchmarkStateMachine.command(client, key, number, options.payloadBytes());

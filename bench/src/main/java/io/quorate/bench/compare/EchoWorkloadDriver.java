@@ -5,15 +5,9 @@ package io.quorate.bench.compare;
 import java.util.List;
 
 /** Sends the usual requests to the echo server, which has no state that could be checked. */
-record EchoWorkloadDriver(WorkloadDriver requests) implements WorkloadDriver {
-  @Override
-  public byte[] command(int client, int key, long number) {
-    return requests.command(client, key, number);
-  }
-
-  @Override
-  public byte[] query(int client, int key) {
-    return requests.query(client, key);
+final class EchoWorkloadDriver extends CounterWorkloadDriver {
+  EchoWorkloadDriver(CompareOptions options) {
+    super(options);
   }
 
   @Override

@@ -8,24 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Generates the usual requests for etcd, and checks the version of each key as its counter. */
-final class EtcdWorkloadDriver implements WorkloadDriver {
-  private final CounterWorkloadDriver requests;
+final class EtcdWorkloadDriver extends CounterWorkloadDriver {
   private final IncrementTally tally;
 
   EtcdWorkloadDriver(CompareOptions options) {
-    requests = new CounterWorkloadDriver(options);
+    super(options);
     tally = new IncrementTally(options);
   }
 
   @Override
   public byte[] command(int client, int key, long number) {
     tally.onSent(key);
-    return requests.command(client, key, number);
-  }
-
-  @Override
-  public byte[] query(int client, int key) {
-    return requests.query(client, key);
+    return super.command(client, key, number);
   }
 
   @Override
@@ -33,7 +27,7 @@ final class EtcdWorkloadDriver implements WorkloadDriver {
     if (!read) {
       tally.onAcknowledged(key);
     }
-    return requests.onResult(key, read, result);
+    return super.onResult(key, read, result);
   }
 
   @Override
@@ -41,7 +35,7 @@ final class EtcdWorkloadDriver implements WorkloadDriver {
       List<LoadGenerator.Client> clients, ClusterUnderTest group) {
     group.awaitLeader();
     List<CompletableFuture<byte[]>> reads =
-        IntStream.range(0, requests.options().keys())
+        IntStream.range(0, options.keys())
             .mapToObj(key -> group.target().readLinearizable(query(0, key)))
             .toList();
     return tally.validate(

@@ -109,11 +109,11 @@ final class LocalReplicaCluster implements ClusterUnderTest {
 
   @Override
   public WorkloadDriver driver(CompareOptions options) {
-    WorkloadDriver usual = ClusterUnderTest.super.driver(options);
+
     return switch (setup.contender()) {
-      case ContenderRegistry.ECHO -> new EchoWorkloadDriver(usual);
+      case ContenderRegistry.ECHO -> new EchoWorkloadDriver(options);
       case ContenderRegistry.ETCD -> new EtcdWorkloadDriver(options);
-      default -> usual;
+      default -> ClusterUnderTest.super.driver(options);
     };
   }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * process. The child reads requests from standard input, logs to a file, and exits when its parent
  * exits.
  */
-final class ProcessReplica implements Replica {
+final class ProcessReplica extends ChildProcessReplica {
   private static final int TIMEOUT_SECONDS = 30;
   private static final int LAST_LINES = 8;
 
@@ -49,7 +49,6 @@ final class ProcessReplica implements Replica {
 
   private final String name;
   private final Path log;
-  private final Process process;
 
   /**
    * A future that completes when the process exits. It is created in advance, because creating it
@@ -62,15 +61,15 @@ final class ProcessReplica implements Replica {
   private final AtomicLong requestIds = new AtomicLong();
   private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
   private volatile boolean exitExpected;
-  private volatile boolean paused;
+
   private volatile boolean stalled;
   private volatile Status lastStatus = new Status(false, 0, 0, new TreeMap<>());
-  private volatile long cpuNanos;
 
   private ProcessReplica(String name, Path log, Process process) {
+    super(process);
     this.name = name;
     this.log = log;
-    this.process = process;
+
     this.exited = process.onExit().thenAccept(gone -> {});
     this.requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     this.reader = Thread.ofPlatform().name("responses-" + name).daemon().start(this::readResponses);
@@ -158,7 +157,7 @@ final class ProcessReplica implements Replica {
   @Override
   public Status status() {
     check();
-    if (process.isAlive() && !paused) {
+    if (process.isAlive() && !isPaused()) {
       try {
         lastStatus =
             ReplicaMain.JSON.readValue(
@@ -217,22 +216,6 @@ final class ProcessReplica implements Replica {
     return exited;
   }
 
-  /** Pauses the process with SIGSTOP. Its connections remain open. */
-  @Override
-  public void pause() {
-    paused = true;
-    ProcessSignals.send(process, "-STOP");
-  }
-
-  /** Resumes the process with SIGCONT. */
-  @Override
-  public void resume() {
-    if (paused) {
-      ProcessSignals.send(process, "-CONT");
-      paused = false;
-    }
-  }
-
   @Override
   public void stallDisk() {
     stalled = true;
@@ -248,14 +231,6 @@ final class ProcessReplica implements Replica {
   }
 
   @Override
-  public long cpuNanos() {
-    if (process.isAlive()) {
-      process.info().totalCpuDuration().ifPresent(used -> cpuNanos = used.toNanos());
-    }
-    return cpuNanos;
-  }
-
-  @Override
   public long compileMillis() {
     try {
       return Long.parseLong(request(ReplicaMain.COMPILE_TIME, TIMEOUT_SECONDS));
@@ -263,11 +238,6 @@ final class ProcessReplica implements Replica {
       check();
       throw new RunFailedException(name + " is not responding. See " + log, e);
     }
-  }
-
-  @Override
-  public long processId() {
-    return process.pid();
   }
 
   void setWaiting(boolean waiting) {

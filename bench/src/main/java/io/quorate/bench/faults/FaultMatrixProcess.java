@@ -35,8 +35,16 @@ public final class FaultMatrixProcess implements AutoCloseable {
     System.out.println(RESULT_PREFIX + new ObjectMapper().writeValueAsString(matrix));
   }
 
-  /** Starts the computation, unless it has already started. */
-  public void start() {
+  /** Computes the matrix during the discarded warm-up round, and completes it before any other. */
+  public void beforeRound(int round) {
+    if (round > 0) {
+      await();
+    } else {
+      start();
+    }
+  }
+
+  private void start() {
     if (process != null) {
       return;
     }

@@ -155,15 +155,11 @@ record Metric(
                   run.options().fault() == Fault.NONE
                       ? NONE
                       : run.measured().calls().gapNanos() / 1e6),
-          new Metric(
+          informational(
               "leaderChanges",
               "leader changes",
-              "",
-              Direction.NEITHER,
               "Number of epoch changes during the measurement, including failed elections. Normally"
                   + " 0 without a fault, and 1 after a leader failure.",
-              NoiseThreshold.EXTREME,
-              false,
               run -> {
                 OptionalLong changes = run.measured().leaderChanges();
                 return changes.isPresent() ? changes.getAsLong() : NONE;
@@ -266,54 +262,41 @@ record Metric(
               "bytes allocated / command",
               "Bytes allocated on the heap by all replicas and the load generator.",
               run -> run.measured().allocatedBytesPerCommand()),
-          new Metric(
+          informational(
               "cpuPercentOfOthers",
               "% of CPU used by other processes",
-              "",
-              Direction.NEITHER,
               "Share of the machine's CPU capacity that other processes used.",
-              NoiseThreshold.EXTREME,
-              false,
               run -> 100 * run.measured().costs().othersShare().orElse(NONE)),
-          new Metric(
+          informational(
               "compilerPercent",
               "% of the time with JIT compilation",
-              "",
-              Direction.NEITHER,
               "Compilation time of all JVMs before the fault, relative to the measured time.",
-              NoiseThreshold.EXTREME,
-              false,
               run -> 100 * run.measured().costs().compilerShare()),
-          new Metric(
+          informational(
               "rejectedPercent",
               "% rejected by the state machine",
-              "",
-              Direction.NEITHER,
               "Share of the completed calls that ended with CommandRejected.",
-              NoiseThreshold.EXTREME,
-              false,
               run ->
                   run.options().customMachine() == null
                       ? NONE
                       : run.measured().calls().rejectedPercent()),
-          new Metric(
+          informational(
               "indeterminate",
               "calls of unknown outcome",
-              "",
-              Direction.NEITHER,
               "Number of failed or unanswered calls that may have taken effect.",
-              NoiseThreshold.EXTREME,
-              false,
               run -> run.measured().calls().indeterminate()),
-          new Metric(
+          informational(
               "refused",
               "refused calls",
-              "",
-              Direction.NEITHER,
               "Number of failed calls that definitely had no effect.",
-              NoiseThreshold.EXTREME,
-              false,
               run -> run.measured().calls().refused()));
+
+  /** Creates a metric that describes a run, and by which contenders are not ranked. */
+  private static Metric informational(
+      String key, String title, String meaning, ToDoubleFunction<ParameterSweepResult> value) {
+    return new Metric(
+        key, title, "", Direction.NEITHER, meaning, NoiseThreshold.EXTREME, false, value);
+  }
 
   private static Metric latency(
       String key,

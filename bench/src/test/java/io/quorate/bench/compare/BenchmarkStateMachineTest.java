@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class BenchmarkStateMachineTest {
   private static final ApplyContext CONTEXT = new TestContext();
 
-  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(2, 2);
+  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(2, 2, 0);
 
   @Test
   void lateCommandIsNotDuplicate() {
@@ -51,7 +51,7 @@ class BenchmarkStateMachineTest {
     apply(3);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     machine.capture().writeTo(out);
-    BenchmarkStateMachine restored = new BenchmarkStateMachine(2, 2);
+    BenchmarkStateMachine restored = new BenchmarkStateMachine(2, 2, 0);
     restored.restore(new ByteArrayInputStream(out.toByteArray()), 1);
     restored.apply(BenchmarkStateMachine.command(1, 0, 2, 16), CONTEXT);
     assertThat(duplicates(restored)).isZero();

@@ -113,23 +113,13 @@ final class ComparisonRunnerTest {
   @EnumSource(BenchmarkRunConfig.CallerMode.class)
   void contendersTakeTurnsExceptForS3(BenchmarkRunConfig.CallerMode callers)
       throws InterruptedException {
-    var mode =
-        new BenchmarkRunConfig(
-            BenchmarkRunConfig.Layout.LOCAL,
-            BenchmarkRunConfig.Durability.FSYNC,
-            "linearizable",
-            callers,
-            0,
-            0,
-            "");
+
     CompareOptions options =
         OptionsBuilder.of("a", "s3", "b")
             .timing(Duration.ZERO, Duration.ofMillis(500))
             .clients(CLIENTS)
             .keys(16)
-            .ratePerSecond(0)
-            .fault(CompareOptions.Fault.NONE)
-            .mode(mode)
+            .callers(callers)
             .options();
     Map<String, FakeGroup> groups = new HashMap<>();
     List<String> turns = new ArrayList<>();
@@ -168,8 +158,6 @@ final class ComparisonRunnerTest {
             .timing(Duration.ZERO, Duration.ofMillis(200))
             .clients(CLIENTS)
             .keys(16)
-            .ratePerSecond(0)
-            .fault(CompareOptions.Fault.NONE)
             .options();
 
     List<RunResult> results =
@@ -218,18 +206,7 @@ final class ComparisonRunnerTest {
   @Test
   void blockingCallersRunOnVirtualThreads() throws InterruptedException {
     FakeGroup group = new FakeGroup(InjectedBug.NONE);
-    CompareOptions options =
-        builder(500)
-            .mode(
-                new BenchmarkRunConfig(
-                    BenchmarkRunConfig.Layout.LOCAL,
-                    BenchmarkRunConfig.Durability.FSYNC,
-                    "linearizable",
-                    BenchmarkRunConfig.CallerMode.BLOCKING,
-                    0,
-                    0,
-                    ""))
-            .options();
+    CompareOptions options = builder(500).callers(BenchmarkRunConfig.CallerMode.BLOCKING).options();
     LoadGenerator workload = new LoadGenerator(options, group, new CounterWorkloadDriver(options));
     try (group) {
       workload.open();
@@ -278,9 +255,7 @@ final class ComparisonRunnerTest {
             .options();
     List<Long> left = new ArrayList<>();
     ComparisonRunner.Progress progress =
-        new ComparisonRunner.Progress() {
-          @Override
-          public void onPhase(String contender, String what) {}
+        new SilentProgress() {
 
           @Override
           public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
@@ -421,7 +396,7 @@ final class ComparisonRunnerTest {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final BenchmarkStateMachine machine =
-        new BenchmarkStateMachine(OPTIONS.keys(), CLIENTS);
+        new BenchmarkStateMachine(OPTIONS.keys(), CLIENTS, 0);
     private long commands;
     private final Semaphore applied = new Semaphore(0);
     private boolean stale;

@@ -375,22 +375,7 @@ final class ContenderRegistryTest {
   @Tag("full")
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
-    List<Integer> ports = FreePorts.find(1);
-    ClusterUnderTestConfig setup =
-        new ClusterUnderTestConfig(
-            "raft",
-            "compare",
-            directory.toString(),
-            ports,
-            List.of(List.of()),
-            List.of(ports),
-            8,
-            4,
-            null,
-            PROCESSES,
-            new TreeMap<>(),
-            null);
-    ProcessReplica replica = ProcessReplica.start(setup, 1, directory, flags);
+    ProcessReplica replica = ProcessReplica.start(onFreePorts("raft", 1, 1), 1, directory, flags);
     try {
       replica.awaitStart();
       assertThat(replica.clientStats()).isNotEmpty();

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.error.Overloaded;
 import io.quorate.bench.compare.BenchmarkRunConfig.CallerMode;
-import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
-import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs one caller, whose first write completes when the test decides. */
 final class LoadGeneratorTest {
-  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(1, 1);
+  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(1, 1, 0);
   private final CompletableFuture<byte[]> request = new CompletableFuture<>();
   private final CompletableFuture<byte[]> response = new CompletableFuture<>();
 
@@ -60,13 +58,7 @@ final class LoadGeneratorTest {
   }
 
   private static CompareOptions options(CallerMode callers) {
-    return OptionsBuilder.of("fake")
-        .clients(1)
-        .keys(1)
-        .mode(
-            new BenchmarkRunConfig(
-                Layout.LOCAL, Durability.FSYNC, "linearizable", callers, 0, 0, ""))
-        .options();
+    return OptionsBuilder.of("fake").clients(1).keys(1).callers(callers).options();
   }
 
   private LoadGenerator start(CompareOptions options, WorkloadDriver driver) {

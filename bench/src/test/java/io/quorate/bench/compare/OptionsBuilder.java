@@ -3,6 +3,7 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.TempDirectories;
+import io.quorate.s3.endpoint.LatencyModel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +96,11 @@ public final class OptionsBuilder {
     return this;
   }
 
+  public OptionsBuilder callers(BenchmarkRunConfig.CallerMode callers) {
+    return mode(
+        new BenchmarkRunConfig(mode.layout(), mode.durability(), mode.reads(), callers, 0, 0, ""));
+  }
+
   public OptionsBuilder roundTrip(Duration roundTrip) {
     this.roundTrip = roundTrip;
     return this;
@@ -116,7 +122,8 @@ public final class OptionsBuilder {
         repeat,
         1,
         report,
-        CompareOptions.ObjectStoreOptions.embedded(),
+        new CompareOptions.ObjectStoreOptions(
+            null, "compare", LatencyModel.NONE, PriceList.builtIn("standard")),
         settings,
         mode,
         new DeploymentOptions(TempDirectories.parent(), roundTrip, null),

@@ -25,7 +25,7 @@ final class RunHistoryValidatorTest {
           .keys(KEYS)
           .options();
 
-  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(KEYS, CLIENTS);
+  private final BenchmarkStateMachine machine = new BenchmarkStateMachine(KEYS, CLIENTS, 0);
   private final List<LoadGenerator.Client> clients = new ArrayList<>();
   private final long[] numbers = new long[CLIENTS];
   private long nanos;

@@ -302,12 +302,14 @@ public final class CompareCommand extends Subcommand {
     FaultMatrixProcess matrix = includesFaultMatrix() ? new FaultMatrixProcess(backends) : null;
     try (matrix;
         CompareProgressBar progress =
-            new CompareProgressBar(err(), Terminal.isInteractive(), verbose, plan.sweep)) {
+            new CompareProgressBar(
+                err(),
+                Terminal.isInteractive(),
+                verbose,
+                plan.sweep,
+                matrix == null ? round -> {} : matrix::beforeRound)) {
       progress.printHeader();
-      runs =
-          plan.sweep.run(
-              matrix == null ? progress : new FaultMatrixScheduler(matrix, progress),
-              plan.overload);
+      runs = plan.sweep.run(progress, plan.overload);
     }
     ComparisonReport report =
         ComparisonReport.of(plan.sweep, runs, plan.disk, plan.baseline, Instant.now());

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per quarter. */
 final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseable {
@@ -23,6 +24,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private final boolean verbose;
   private final CompareOptions options;
   private final int totalRuns;
+  private final IntConsumer beforeRound;
   private int finishedRuns;
   private int startedRuns;
   private int printedQuarter = -1;
@@ -30,7 +32,13 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
   private String point = "";
   private String label = "";
 
-  CompareProgressBar(PrintWriter err, boolean terminal, boolean verbose, ParameterSweep sweep) {
+  CompareProgressBar(
+      PrintWriter err,
+      boolean terminal,
+      boolean verbose,
+      ParameterSweep sweep,
+      IntConsumer beforeRound) {
+    this.beforeRound = beforeRound;
     this.err = err;
     this.redraw = terminal && !verbose;
     this.verbose = verbose;
@@ -55,6 +63,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
 
   @Override
   public void run(List<String> contenders, int round, int rounds) {
+    beforeRound.accept(round);
     finishedRuns = startedRuns;
     startedRuns += contenders.size();
     label = (round == 0 ? "warm-up" : "round " + round + "/" + rounds) + point;

@@ -4,17 +4,16 @@ package io.quorate.cli.recovery;
 
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.ResultAcceptance;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate admin accept}: resolves a result mismatch in favor of one replica. */
@@ -29,12 +28,7 @@ import picocli.CommandLine.Option;
           + " docs/using/changing-your-state-machine.md."
     })
 public final class AcceptCommand extends Subcommand {
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The group's configuration file (HOCON).")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -42,12 +36,6 @@ public final class AcceptCommand extends Subcommand {
       paramLabel = "<name>",
       description = "The replica whose results are correct.")
   private String node;
-
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(
       names = "--machine-name",
@@ -62,9 +50,7 @@ public final class AcceptCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    QuorateConfig effective =
-        QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
-    effective.warnings().forEach(this::warn);
+    QuorateConfig effective = config.load(ArgumentUtils.parseNodeId("--node", node));
     PrintWriter out = out();
     if (machineName != null) {
       if (machineName.isBlank()) {

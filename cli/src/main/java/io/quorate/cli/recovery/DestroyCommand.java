@@ -4,6 +4,7 @@ package io.quorate.cli.recovery;
 
 import io.quorate.api.GroupId;
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.GroupConfig;
@@ -11,11 +12,9 @@ import io.quorate.node.GroupDestruction;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate admin destroy}: permanently deletes a group. */
@@ -29,12 +28,7 @@ import picocli.CommandLine.Option;
           + " docs/operating/many-groups.md."
     })
 public final class DestroyCommand extends Subcommand {
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The group's configuration file (HOCON).")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -44,22 +38,17 @@ public final class DestroyCommand extends Subcommand {
               + " with the same name.")
   private @Nullable String node;
 
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
-
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Override
   public Integer call() throws IOException {
-    GroupId group = GroupConfig.load(config, overrides, this::warn).group();
+    GroupId group = GroupConfig.load(config.file(), config.overrides(), this::warn).group();
     QuorateConfig replica =
         node == null
             ? null
-            : QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
+            : QuorateConfig.load(
+                config.file(), ArgumentUtils.parseNodeId("--node", node), config.overrides());
     PrintWriter out = out();
     if (!yes) {
       out.println(
@@ -75,7 +64,7 @@ public final class DestroyCommand extends Subcommand {
     }
     GroupDestruction result =
         replica == null
-            ? GroupDestruction.ofGroup(config, overrides)
+            ? GroupDestruction.ofGroup(config.file(), config.overrides())
             : GroupDestruction.ofReplica(replica);
     result
         .destroyed()

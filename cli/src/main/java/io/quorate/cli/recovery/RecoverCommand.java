@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
@@ -19,11 +20,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate recover}: recovers from a lost disk or a lost majority. */
@@ -62,12 +62,7 @@ public final class RecoverCommand extends Subcommand {
   @Option(names = "--readmit", description = "Lift the exclusion of this replica.")
   private boolean readmit;
 
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The group's configuration file (HOCON).")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -96,12 +91,6 @@ public final class RecoverCommand extends Subcommand {
   @Option(names = "--json", description = "With --force-members, print the result as JSON.")
   private boolean json;
 
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
-
   @Override
   public Integer call() throws IOException {
     if (survivor != null && (lostDisk || node != null)) {
@@ -124,8 +113,7 @@ public final class RecoverCommand extends Subcommand {
   }
 
   private int forceSingleMember(NodeId self) throws IOException {
-    QuorateConfig effective = QuorateConfig.load(config, self, overrides);
-    effective.warnings().forEach(this::warn);
+    QuorateConfig effective = config.load(self);
     PrintWriter out = out();
     PrintWriter messages = json ? err() : out;
     Member member;
@@ -213,21 +201,19 @@ public final class RecoverCommand extends Subcommand {
   /** Returns the shell command that starts the replica with the same overrides. */
   private String serveCommandLine(NodeId replica) {
     StringBuilder command =
-        new StringBuilder("quorate serve --config " + config + " --node " + replica);
-    overrides.forEach((key, value) ->
-        command.append(" --set ").append(FormatUtils.shellQuote(key + "=" + value)));
+        new StringBuilder("quorate serve --config " + config.file() + " --node " + replica);
+    config
+        .overrides()
+        .forEach((key, value) ->
+            command.append(" --set ").append(FormatUtils.shellQuote(key + "=" + value)));
     return command.toString();
   }
 
   private QuorateConfig loadNode() {
-    String name = node;
-    if (name == null) {
+    if (node == null) {
       throw CommandException.usageError("Missing required option: '--node=<name>'");
     }
-    QuorateConfig effective =
-        QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", name), overrides);
-    effective.warnings().forEach(this::warn);
-    return effective;
+    return config.load(ArgumentUtils.parseNodeId("--node", node));
   }
 
   private int readmit() throws IOException {

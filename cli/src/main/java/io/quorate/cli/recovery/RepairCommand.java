@@ -5,6 +5,7 @@ package io.quorate.cli.recovery;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
@@ -12,13 +13,11 @@ import io.quorate.node.ReplicaRepair;
 import io.quorate.node.backup.BackupProgress;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -34,12 +33,7 @@ import picocli.CommandLine.Option;
           + " docs/using/changing-your-state-machine.md."
     })
 public final class RepairCommand extends Subcommand {
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The group's configuration file (HOCON).")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -55,12 +49,6 @@ public final class RepairCommand extends Subcommand {
           "The peer to copy the state from; default: any healthy peer, preferably a follower.")
   private @Nullable String from;
 
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
-
   @Override
   public Integer call() throws IOException {
     NodeId self = ArgumentUtils.parseNodeId("--node", node);
@@ -69,8 +57,7 @@ public final class RepairCommand extends Subcommand {
     if (peer.equals(Optional.of(self))) {
       throw CommandException.usageError("--from and --node must name different replicas");
     }
-    QuorateConfig effective = QuorateConfig.load(config, self, overrides);
-    effective.warnings().forEach(this::warn);
+    QuorateConfig effective = config.load(self);
     ReplicaRepair.Result result = ReplicaRepair.run(effective, peer, BackupProgress.NONE);
     PrintWriter out = out();
     out.printf(

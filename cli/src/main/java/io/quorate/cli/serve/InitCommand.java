@@ -3,14 +3,13 @@
 package io.quorate.cli.serve;
 
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate init}: creates a group explicitly. */
@@ -25,12 +24,7 @@ import picocli.CommandLine.Option;
           + " lost. Use 'quorate recover --lost-disk' in that case."
     })
 public final class InitCommand extends Subcommand {
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The group's configuration file (HOCON).")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -38,21 +32,13 @@ public final class InitCommand extends Subcommand {
       description = "The member whose data directory is created. Not needed with s3.")
   private @Nullable String node;
 
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
-
   @Override
   public Integer call() {
     String created = "the group's log";
     if (node == null) {
-      QuorateStorage.initializeLog(config, overrides);
+      QuorateStorage.initializeLog(config.file(), config.overrides());
     } else {
-      QuorateConfig member =
-          QuorateConfig.load(config, ArgumentUtils.parseNodeId("--node", node), overrides);
-      member.warnings().forEach(this::warn);
+      QuorateConfig member = config.load(ArgumentUtils.parseNodeId("--node", node));
       QuorateStorage.initialize(member);
       if (!QuorateStorage.hasSharedLog(member)) {
         created =

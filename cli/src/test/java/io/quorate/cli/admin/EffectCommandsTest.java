@@ -16,9 +16,7 @@ import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +39,7 @@ class EffectCommandsTest {
 
   @TempDir private Path tempDir;
   private Path config;
-  private QuorateNode node;
+  @AutoClose private QuorateNode node;
   private volatile boolean open;
 
   @BeforeEach
@@ -60,17 +58,8 @@ class EffectCommandsTest {
             .start();
   }
 
-  @AfterEach
-  void stop() {
-    node.close();
-  }
-
   private CommandResult run(String... args) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of("admin", "effects"),
-                Stream.concat(Arrays.stream(args), Stream.of("--config", config.toString())))
-            .toArray(String[]::new));
+    return CommandResult.of("admin", "effects", args, "--config", config);
   }
 
   private void submit(String command) {
@@ -104,7 +93,7 @@ class EffectCommandsTest {
         .hasLineCount(1);
     String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
     assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
-    assertThat(CommandResult.of("status", "--config", config.toString()).out())
+    assertThat(CommandResult.of("status", "--config", config).out())
         .contains(
             "pending effects: 1, oldest age: ",
             "2 dead letters (see 'quorate admin effects list')");

@@ -31,11 +31,8 @@ class LoggedCommandPrinterTest {
             ? "--config=" + replica.config()
             : tempDir.resolve("data/orders/n1").toString();
 
-    CommandResult run =
-        CommandResult.of(
-            "admin", "inspect", log, "--commands", (id.index() - 1) + ".." + id.index());
-    assertThat(run.code()).as(run.err()).isZero();
-    assertThat(run.out())
+    CommandResult.of("admin", "inspect", log, "--commands", (id.index() - 1) + ".." + id.index())
+        .assertSucceeds()
         .hasLineCount(3)
         .containsPattern(id.index() + " +command +[0-9]+ +1 +4 +" + id + " +pay\\\\x0a");
     assertThat(CommandResult.of("admin", "inspect", log, "--commands", "900..999").err())

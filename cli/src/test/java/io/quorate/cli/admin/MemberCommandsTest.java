@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.ReplicatedLog;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
@@ -45,12 +46,7 @@ class MemberCommandsTest {
   @TempDir private Path tempDir;
 
   private static CommandResult admin(LocalCluster group, String... args) {
-    String[] all = new String[args.length + 3];
-    all[0] = "admin";
-    System.arraycopy(args, 0, all, 1, args.length);
-    all[args.length + 1] = "--config";
-    all[args.length + 2] = group.config();
-    return CommandResult.of(all);
+    return CommandResult.on(group, "admin", args);
   }
 
   @ParameterizedTest
@@ -88,8 +84,7 @@ class MemberCommandsTest {
 
       stop.set(true);
       long sum = written.join();
-      assertThat(KvClient.reading(client.log()).get("sum", ReadConsistency.LINEARIZABLE).join())
-          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo(Long.toString(sum)));
+      assertThat(valueOfKey(client.log(), "sum")).isEqualTo(Long.toString(sum));
       assertThat(admin(group, "members").out())
           .contains(
               "n2 ",
@@ -101,8 +96,7 @@ class MemberCommandsTest {
 
       // The configuration file does not list n4, so it cannot start without its address.
       group.killAll();
-      CommandResult forced =
-          CommandResult.of("recover", "--force-members", "n4", "--config", group.config(), "--yes");
+      CommandResult forced = CommandResult.on(group, "recover", "--force-members", "n4", "--yes");
       assertThat(forced.out()).as(forced.err()).contains("--node n4 --join " + n4);
     }
   }
@@ -131,14 +125,7 @@ class MemberCommandsTest {
       group.kill("n2");
       group.kill("n3");
       CommandResult tried =
-          CommandResult.of(
-              "recover",
-              "--force-members",
-              "n1",
-              "--config",
-              group.config(),
-              "--dry-run",
-              "--json");
+          CommandResult.on(group, "recover", "--force-members", "n1", "--dry-run", "--json");
       assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
       int generation = backend.contains("->") ? 1 : 0;
       assertThat(tried.out())
@@ -147,9 +134,8 @@ class MemberCommandsTest {
           .contains("log position: generation " + generation + ", last ", "nothing was changed");
       assertThat(tried.err()).containsPattern("epochs of the entries: \\d+ from slot \\d+");
       assertThat(Json.parse(tried.out()).path("entry_epochs")).isNotEmpty();
-      CommandResult recovered = CommandResult.of(recover);
-      assertThat(recovered.code()).as(recovered.err()).isZero();
-      assertThat(recovered.out())
+      CommandResult.of(recover)
+          .assertSucceeds()
           .contains("current members: n1, n2, n3", "would be permanently lost");
 
       group.startAll();
@@ -160,19 +146,15 @@ class MemberCommandsTest {
         assertThat(floor).isGreaterThan(1_700_000_000_000_000L);
       }
       String n1 = group.node("n1").address().toString();
-      CommandResult watch = CommandResult.of("kv", "watch", "--since", "1000", "--connect", n1);
-      assertThat(watch.err()).contains("a disaster recovery truncated the history");
-      assertThat(watch.code()).isEqualTo(1);
+      CommandResult.of("kv", "watch", "--since", "1000", "--connect", n1)
+          .assertFails(1)
+          .contains("a disaster recovery truncated the history");
       for (String old : List.of("n2", "n3")) {
         Await.untilAsserted(() ->
             assertThat(group.node(old).status().health())
                 .contains("has replaced this replica's history"));
       }
-      assertThat(
-              KvClient.reading(group.node("n1").log())
-                  .get("key", ReadConsistency.LINEARIZABLE)
-                  .join())
-          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("new"));
+      assertThat(valueOfKey(group.node("n1").log(), "key")).isEqualTo("new");
       group.kill("n2");
       group.kill("n3");
       CommandResult members = admin(group, "members");
@@ -187,17 +169,12 @@ class MemberCommandsTest {
         group.start(old);
       }
       group.awaitLeader();
-      assertThat(
-              KvClient.reading(group.node("n2").log())
-                  .get("key", ReadConsistency.LINEARIZABLE)
-                  .join())
-          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("old"));
+      assertThat(valueOfKey(group.node("n2").log(), "key")).isEqualTo("old");
     }
   }
 
   private static CommandResult readmit(LocalCluster group, String node, String option) {
-    return CommandResult.of(
-        "recover", "--readmit", "--node", node, "--config", group.config(), option);
+    return CommandResult.on(group, "recover", "--readmit", "--node", node, option);
   }
 
   /** A new leader is briefly in the same state, because it applies the last change late. */
@@ -294,8 +271,15 @@ class MemberCommandsTest {
       assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
     }
     try (QuorateNode back = group.start("n1")) {
-      assertThat(KvClient.reading(back.log()).get("key", ReadConsistency.LINEARIZABLE).join())
-          .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("old"));
+      assertThat(valueOfKey(back.log(), "key")).isEqualTo("old");
     }
+  }
+
+  private static String valueOfKey(ReplicatedLog log, String key) {
+    return KvClient.reading(log)
+        .get(key, ReadConsistency.LINEARIZABLE)
+        .join()
+        .orElseThrow()
+        .value();
   }
 }

@@ -27,7 +27,7 @@ class SkipCommandTest {
   @TempDir private Path tempDir;
 
   private static CommandResult skip(LocalCluster replica, Object id) {
-    return CommandResult.of("admin", "skip", id.toString(), "--config", replica.config(), "--yes");
+    return CommandResult.on(replica, "admin", "skip", id, "--yes");
   }
 
   @ParameterizedTest
@@ -39,9 +39,9 @@ class SkipCommandTest {
     CommandId id = LoggedCommands.submit(replica, "poison");
     String before = Files.readString(file);
 
-    CommandResult wrong = skip(replica, new CommandId(id.index(), id.checksum() + 1));
-    assertThat(wrong.code()).isEqualTo(2);
-    assertThat(wrong.err()).contains("does not match", id.toString());
+    skip(replica, new CommandId(id.index(), id.checksum() + 1))
+        .assertFails(2)
+        .contains("does not match", id.toString());
     assertThat(skip(replica, "4711").err()).contains("is not a valid command id");
     assertThat(file).hasContent(before);
 
@@ -60,9 +60,7 @@ class SkipCommandTest {
     InputStream original = System.in;
     System.setIn(new ByteArrayInputStream("no\n".getBytes(StandardCharsets.UTF_8)));
     try {
-      assertThat(
-              CommandResult.of("admin", "skip", "7-0000000a", "--config", replica.config()).code())
-          .isEqualTo(1);
+      assertThat(CommandResult.on(replica, "admin", "skip", "7-0000000a").code()).isEqualTo(1);
     } finally {
       System.setIn(original);
     }
@@ -78,9 +76,9 @@ class SkipCommandTest {
     String before = Files.readString(file) + "include \"more.conf\"\n";
     Files.writeString(file, before);
 
-    CommandResult run = skip(replica, "7-0000000a");
-    assertThat(run.code()).isEqualTo(1);
-    assertThat(run.err()).contains("quorate.state-machine.skip = [\"5-0000000b\", \"7-0000000a\"]");
+    skip(replica, "7-0000000a")
+        .assertFails(1)
+        .contains("quorate.state-machine.skip = [\"5-0000000b\", \"7-0000000a\"]");
     assertThat(file).hasContent(before);
     assertThat(tempDir).isDirectoryNotContaining("glob:**.tmp-*");
   }

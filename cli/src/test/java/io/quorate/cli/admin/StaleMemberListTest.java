@@ -9,8 +9,7 @@ import io.quorate.cli.CommandResult;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,12 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class StaleMemberListTest {
   @TempDir private Path directory;
-  private LocalCluster cluster;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private LocalCluster cluster;
 
   @Test
   void commandsFindTheNewMember() {
@@ -34,28 +28,16 @@ final class StaleMemberListTest {
     Await.until("n3 is ready", () -> cluster.node("n3").isReady());
     String stale = cluster.config("n3").members().get(NodeId.of("n3")).toString();
     cluster.kill("n3");
-    assertSucceeds("admin", "remove", "n3");
-    assertSucceeds("admin", "add", "n4=" + cluster.join("n4"));
+    CommandResult.on(cluster, "admin", "remove", "n3").assertSucceeds();
+    CommandResult.on(cluster, "admin", "add", "n4=" + cluster.join("n4")).assertSucceeds();
     Await.until("n4 is ready", () -> cluster.node("n4").isReady());
     cluster.start("n3"); // A Raft leader does not send its changes to a removed replica.
     cluster.configure("members = null, members.n3 = \"" + stale + '"');
 
-    assertThat(run("status").out()).containsPattern("(?m)^n4 ");
-    assertThat(assertSucceeds("admin", "switch-backend", "--to", "vsr", "--dry-run"))
+    assertThat(CommandResult.on(cluster, "status").out()).containsPattern("(?m)^n4 ");
+    CommandResult.on(cluster, "admin", "switch-backend", "--to", "vsr", "--dry-run")
+        .assertSucceeds()
         .contains("n1, n2, n4");
-    assertSucceeds("admin", "snapshot", "--node", "n4");
-  }
-
-  private String assertSucceeds(String... arguments) {
-    CommandResult result = run(arguments);
-    assertThat(result.code()).as(result.err()).isZero();
-    return result.out();
-  }
-
-  private CommandResult run(String... arguments) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of(arguments), Stream.of("--config", cluster.config(), "--timeout", "90s"))
-            .toArray(String[]::new));
+    CommandResult.on(cluster, "admin", "snapshot", "--node", "n4").assertSucceeds();
   }
 }

@@ -42,16 +42,13 @@ class SupportBundleCommandTest {
         new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
       group.awaitLeader();
 
-      CommandResult run =
-          CommandResult.of("admin", "bundle", "--config", group.config(), "--out", file.toString());
+      CommandResult run = CommandResult.on(group, "admin", "bundle", "--out", file);
       assertThat(run.err()).isEmpty();
       assertThat(run.out()).startsWith(file + " was created");
-      assertThat(
-              CommandResult.of("admin", "bundle", "--config", "x", "--out", file.toString()).err())
+      assertThat(CommandResult.of("admin", "bundle", "--config", "x", "--out", file).err())
           .contains(file + " already exists. Choose another file with --out");
 
-      CommandResult check =
-          CommandResult.of("admin", "check", "--config", group.config(), "--json");
+      CommandResult check = CommandResult.on(group, "admin", "check", "--json");
       JsonNode findings = Json.parse(check.out()).get("findings");
       assertThat(findings.findValuesAsText("node")).contains("n1", "n2", "n3");
       assertThat(findings.findValuesAsText("part")).contains("disk", "network", "clock");
@@ -77,11 +74,9 @@ class SupportBundleCommandTest {
   @Test
   void reportsMissingOutputDirectory() {
     Path file = tempDir.resolve("nowhere").resolve("group.zip");
-    CommandResult run =
-        CommandResult.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file.toString());
-
-    assertThat(run.err()).contains("--out: the parent directory of " + file + " does not exist");
-    assertThat(run.code()).isEqualTo(2);
+    CommandResult.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file)
+        .assertFails(2)
+        .contains("--out: the parent directory of " + file + " does not exist");
   }
 
   @Test

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
 import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,8 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,22 +30,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("full")
 class SwitchBackendCommandTest {
   @TempDir private Path tempDir;
-  private LocalCluster cluster;
+  @AutoClose private LocalCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
     cluster = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll();
-    assertThat(run("kv", "put", "a", "before").code()).isZero();
-    Await.until(
-        "all replicas are ready",
-        () ->
-            cluster.nodes().stream()
-                .allMatch(node -> node.isReady() && node.status().appliedIndex() > 0));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
+    CommandResult.on(cluster, "kv", "put", "a", "before").assertSucceeds();
+    cluster.awaitEach(node -> node.isReady() && node.status().appliedIndex() > 0);
   }
 
   @Test
@@ -57,17 +46,15 @@ class SwitchBackendCommandTest {
         .as(dryRun.err())
         .contains("raft -> vsr", "n1, n2, n3", "expected pause", "nothing was changed");
 
-    CommandResult declined = switchWithAnswer("no");
-    assertThat(declined.code()).isEqualTo(1);
-    assertThat(declined.err()).contains("no changes were made", "not confirmed");
+    switchWithAnswer("no").assertFails(1).contains("no changes were made", "not confirmed");
     assertThat(switchWithAnswer("").err()).contains("not confirmed", "Pass --yes");
-    awaitBackend("raft");
+    cluster.awaitBackend("raft");
 
     CommandResult confirmed = switchWithAnswer("yes");
     assertThat(confirmed.out()).as(confirmed.err()).contains("the group now uses vsr");
     assertThat(confirmed.err()).contains("sealing the log", "running vsr");
-    awaitBackend("vsr");
-    assertThat(run("kv", "get", "a").out()).contains("before");
+    cluster.awaitBackend("vsr");
+    assertThat(CommandResult.on(cluster, "kv", "get", "a").out()).contains("before");
 
     CommandResult repeated = switchTo("vsr", "--json");
     assertThat(repeated.code()).isZero();
@@ -91,16 +78,7 @@ class SwitchBackendCommandTest {
         .doesNotContain("quorate.backend", "snapshot");
     String address = cluster.node("n1").address().toString();
     assertThat(
-            CommandResult.of(
-                    "admin",
-                    "switch-backend",
-                    "--to",
-                    "s3",
-                    "--connect",
-                    address,
-                    "--timeout",
-                    "90s")
-                .err())
+            CommandResult.of("admin", "switch-backend", "--to", "s3", "--connect", address).err())
         .contains("requires a bucket. Pass --config");
   }
 
@@ -120,7 +98,7 @@ class SwitchBackendCommandTest {
     assertThat(forced.code()).as(forced.err()).isZero();
     assertThat(forced.err()).contains("still pending on n3: unreachable");
     cluster.start("n3");
-    awaitBackend("paxos");
+    cluster.awaitBackend("paxos");
   }
 
   /** S3 needs no majority, so it can run with voters that the new backend could not do without. */
@@ -132,20 +110,11 @@ class SwitchBackendCommandTest {
             .startAll();
     cluster.stop("n3");
     cluster.kill("n4");
-    assertThat(run("kv", "put", "a", "on s3").code()).isZero();
+    CommandResult.on(cluster, "kv", "put", "a", "on s3").assertSucceeds();
 
-    CommandResult forced = switchTo("vsr", "--yes", "--force");
-
-    assertThat(forced.code()).isEqualTo(1);
-    assertThat(forced.err()).contains("vsr backend needs 3 of the 4 voters to be running");
-  }
-
-  private void awaitBackend(String backend) {
-    Await.until(
-        "all replicas run " + backend,
-        () ->
-            cluster.nodes().stream()
-                .allMatch(node -> node.status().backend().equals(backend) && node.isReady()));
+    switchTo("vsr", "--yes", "--force")
+        .assertFails(1)
+        .contains("vsr backend needs 3 of the 4 voters to be running");
   }
 
   private CommandResult switchWithAnswer(String answer) {
@@ -159,15 +128,6 @@ class SwitchBackendCommandTest {
   }
 
   private CommandResult switchTo(String backend, String... options) {
-    return run(
-        Stream.concat(Stream.of("admin", "switch-backend", "--to", backend), Stream.of(options))
-            .toArray(String[]::new));
-  }
-
-  private CommandResult run(String... arguments) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of(arguments), Stream.of("--config", cluster.config(), "--timeout", "90s"))
-            .toArray(String[]::new));
+    return CommandResult.on(cluster, "admin", "switch-backend", "--to", backend, options);
   }
 }

@@ -2,8 +2,6 @@
 
 package io.quorate.cli.admin;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.cli.CommandResult;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
@@ -22,11 +20,8 @@ final class TransferCommandTest {
     try (LocalCluster group = new LocalCluster(tempDir, "raft", 2, KvStateMachine::new)) {
       group.start("n1");
       // A cold first request could time out, and the command gives up if no replica responds.
-      CommandResult unused = CommandResult.of("status", "--config", group.config());
-      var transfer =
-          new FutureTask<>(() ->
-              CommandResult.of(
-                  "admin", "transfer", "--config", group.config(), "--timeout", "60s"));
+      CommandResult unused = CommandResult.on(group, "status");
+      var transfer = new FutureTask<>(() -> CommandResult.on(group, "admin", "transfer"));
       Thread command = Thread.ofPlatform().daemon().start(transfer);
       Await.until(
           "the command has found no leader", () -> transfer.isDone() || isBackingOff(command));
@@ -34,9 +29,7 @@ final class TransferCommandTest {
       group.start("n2");
 
       Await.until("the command has ended", transfer::isDone);
-      CommandResult result = transfer.resultNow();
-      assertThat(result.code()).as(result.err()).isZero();
-      assertThat(result.out()).contains("transferred leadership");
+      transfer.resultNow().assertSucceeds().contains("transferred leadership");
     }
   }
 

@@ -48,9 +48,8 @@ class UpgradeCommandTest {
       assertThat(CommandResult.of("status", config).out())
           .containsPattern("VERSION +ACTIVE +HEALTH")
           .containsPattern(" 2 +1 +ok");
-      CommandResult tooHigh = CommandResult.of("admin", "upgrade", config, "--to", "3", "--force");
-      assertThat(tooHigh.code()).isEqualTo(1);
-      assertThat(tooHigh.err())
+      CommandResult.of("admin", "upgrade", config, "--to", "3", "--force")
+          .assertFails(1)
           .contains("version 3 cannot be activated", "it was not applied")
           .hasLineCount(1);
 

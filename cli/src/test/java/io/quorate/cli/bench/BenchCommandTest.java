@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Test;
 final class BenchCommandTest {
   @Test
   void helpDescribesTheCommand() {
-    CommandResult run = CommandResult.of("bench", "--help");
-
-    assertThat(run.code()).isZero();
-    assertThat(run.out()).startsWith("Usage: quorate bench").contains("--all", "QUORATE_CLASSPATH");
+    CommandResult.of("bench", "--help")
+        .assertSucceeds()
+        .startsWith("Usage: quorate bench")
+        .contains("--all", "QUORATE_CLASSPATH");
   }
 
   @Test
   void argumentsReachTheRunner() {
-    assertThat(CommandResult.of("bench", "-l", "Slab").code()).isZero();
+    CommandResult.of("bench", "-l", "Slab").assertSucceeds();
     assertThat(CommandResult.of("bench", "-l", "Slab", "--all").code()).isEqualTo(2);
   }
 }

@@ -10,10 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
-import io.quorate.bench.compare.FreePorts;
-import io.quorate.cli.Main;
+import io.quorate.cli.CommandResult;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -26,11 +23,10 @@ import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvQuery;
 import io.quorate.samples.kv.KvResult;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.EchoStateMachine;
+import io.quorate.sim.local.LocalCluster;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -112,7 +108,7 @@ public final class CompareCommandTest {
     }
   }
 
-  private static class CommandCounter implements StateMachine {
+  private static class CommandCounter extends EchoStateMachine {
     private long commands;
 
     @Override
@@ -125,35 +121,21 @@ public final class CompareCommandTest {
     public byte[] query(byte[] query) {
       return Long.toString(commands).getBytes(StandardCharsets.UTF_8);
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   private int run(String line, Object... more) {
-    StringWriter text = new StringWriter();
-    PrintWriter writer = new PrintWriter(text, true);
-    int status =
-        Main.commandLine()
-            .setOut(writer)
-            .setErr(writer)
-            .execute(
-                Stream.concat(Stream.of(line.split(" ")), Stream.of(more).map(Object::toString))
-                    .toArray(String[]::new));
-    output = text.toString();
-    return status;
+    CommandResult result = CommandResult.of(line.split(" "), more);
+    output = result.out() + result.err();
+    return result.code();
   }
 
   private void compare(int expectedStatus, String options, Object... more) {
     int status =
         run(
             "compare --warmup 0s --duration 300ms --clients 4 " + options,
-            Stream.concat(Stream.of(more), Stream.of("--report", directory)).toArray());
+            more,
+            "--report",
+            directory);
     assertThat(status).as(output).isEqualTo(expectedStatus);
   }
 
@@ -358,12 +340,8 @@ public final class CompareCommandTest {
     }
   }
 
-  private Path writeConfig() throws IOException {
-    return Files.writeString(
-        directory.resolve("group.conf"),
-        ("quorate { group = shop, backend = raft, members.n1 = \"127.0.0.1:%s\", data-dir = \"%s\""
-                + " }")
-            .formatted(FreePorts.find(1).getFirst(), directory.resolve("data")));
+  private Path writeConfig() {
+    return new LocalCluster(directory, "raft", 1).set("group", "shop").configFile();
   }
 
   @Test

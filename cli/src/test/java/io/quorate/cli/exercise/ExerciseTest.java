@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,7 @@ final class ExerciseTest {
 
   @BeforeEach
   void createExercise() {
-    assertThat(CommandResult.of("exercise", "new", directory.toString()).code()).isZero();
+    CommandResult.of("exercise", "new", directory).assertSucceeds();
   }
 
   private Path rules() {
@@ -52,9 +51,7 @@ final class ExerciseTest {
   }
 
   private CommandResult grade(String... options) {
-    return CommandResult.of(
-        Stream.concat(Stream.of("exercise", "grade", directory.toString()), Stream.of(options))
-            .toArray(String[]::new));
+    return CommandResult.of("exercise", "grade", directory, options);
   }
 
   @Test
@@ -84,8 +81,7 @@ final class ExerciseTest {
   @Tag("slow")
   void aServerMayIgnoreCandidatesWhileItKnowsALeader() throws IOException {
     solveWith("RequestVote request) {", "RequestVote request) { if (leader != null) return;");
-    CommandResult result = grade("--seed", "1.." + SEEDS);
-    assertThat(result.code()).as("%s", result).isZero();
+    grade("--seed", "1.." + SEEDS).assertSucceeds();
 
     Files.writeString(rules(), Files.readString(rules()).replace("&& upToDate", ""));
     assertThat(grade("--test", "short-log").out()).contains("Leader Completeness");
@@ -206,9 +202,7 @@ final class ExerciseTest {
   @Test
   void aCompileErrorShowsItsLine() throws IOException {
     solveWith(REQUEST_VOTE, "int available =");
-    CommandResult result = grade();
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err()).containsPattern("Raft.java:\\d+").contains("does not compile");
+    grade().assertFails(1).containsPattern("Raft.java:\\d+").contains("does not compile");
   }
 
   @Test
@@ -217,8 +211,7 @@ final class ExerciseTest {
     Files.writeString(rules().resolveSibling("Log.java"), "tampered");
     Path file = Files.copy(rules(), directory.resolve("ann's.java"));
     for (Path each : List.of(rules(), file)) {
-      CommandResult result =
-          CommandResult.of("exercise", "grade", each.toString(), "--test", "one-vote");
+      CommandResult result = CommandResult.of("exercise", "grade", each, "--test", "one-vote");
       assertThat(result.out()).contains("Election Safety", "Trace ");
       Files.delete(Path.of(result.out().replaceFirst("(?s).*\nTrace +(\\S+).*", "$1")));
     }
@@ -230,8 +223,7 @@ final class ExerciseTest {
   void aFileFromAnotherEditorIsRead(Charset charset, boolean byteOrderMark) throws IOException {
     String code = (byteOrderMark ? "\uFEFF" : "") + Files.readString(ExerciseTemplate.solution());
     Path file = Files.writeString(directory.resolve("Raft.java"), code, charset);
-    CommandResult result =
-        CommandResult.of("exercise", "grade", file.toString(), "--test", "only-voter");
+    CommandResult result = CommandResult.of("exercise", "grade", file, "--test", "only-voter");
     assertThat(result.err()).isEmpty();
     assertThat(result.code()).isZero();
   }
@@ -285,9 +277,7 @@ final class ExerciseTest {
   void existingWorkIsNeverOverwritten() throws IOException {
     Files.writeString(rules(), "my work");
     for (Path target : List.of(directory, rules())) {
-      CommandResult result = CommandResult.of("exercise", "new", target.toString());
-      assertThat(result.code()).isEqualTo(2);
-      assertThat(result.err()).contains("already exists");
+      CommandResult.of("exercise", "new", target).assertFails(2).contains("already exists");
     }
     assertThat(rules()).hasContent("my work");
   }

@@ -35,11 +35,10 @@ class BackupCommandsTest {
         store.put("greeting", "hello").join();
       }
 
-      CommandResult dry = run("backup", "--to", backup, "--config", group.config(), "--dry-run");
-      assertThat(dry.out())
+      run("backup", "--to", backup, "--config", group.config(), "--dry-run")
+          .assertSucceeds()
           .startsWith("would back up group orders from n")
           .contains("(follower) to");
-      assertThat(dry.code()).as(dry.err()).isZero();
       assertThat(Path.of(backup)).doesNotExist();
 
       CommandResult taken = run("backup", "--to", backup, "--config", group.config(), "--json");
@@ -48,30 +47,30 @@ class BackupCommandsTest {
       assertThat(json.path("group").asText()).isEqualTo("orders");
       assertThat(json.path("bytes").asLong()).isPositive();
 
-      CommandResult again = run("backup", "--to", backup, "--config", group.config());
-      assertThat(again.err()).contains(backup + " already exists").hasLineCount(1);
-      assertThat(again.code()).isEqualTo(1);
+      run("backup", "--to", backup, "--config", group.config())
+          .assertFails(1)
+          .contains(backup + " already exists")
+          .hasLineCount(1);
 
-      CommandResult onto = run("restore", backup, "--config", group.config());
-      assertThat(onto.err()).contains("already contains replica files").hasLineCount(1);
-      assertThat(onto.code()).isEqualTo(2);
-      CommandResult beside =
-          run(
+      run("restore", backup, "--config", group.config())
+          .assertFails(2)
+          .contains("already contains replica files")
+          .hasLineCount(1);
+      run(
               "restore",
               backup,
               "--config",
               group.config(),
               "--set",
-              "data-dir=" + tempDir.resolve("beside"));
-      assertThat(beside.err())
+              "data-dir=" + tempDir.resolve("beside"))
+          .assertFails(2)
           .contains(" of group orders is running, but a restore creates a new group")
           .hasLineCount(1);
-      assertThat(beside.code()).isEqualTo(2);
     }
 
-    CommandResult verified = run("verify", backup);
-    assertThat(verified.out()).startsWith(backup + " is intact: group orders (raft) up to");
-    assertThat(verified.code()).isZero();
+    run("verify", backup)
+        .assertSucceeds()
+        .startsWith(backup + " is intact: group orders (raft) up to");
 
     Path config =
         Files.writeString(
@@ -93,45 +92,39 @@ class BackupCommandsTest {
         .startsWith("warning: the time of this recovery (1970-")
         .hasLineCount(1);
     assertThat(behind.code()).isZero();
-    CommandResult millis =
-        run("restore", backup, "--config", config.toString(), "--restore", "1800000000000");
-    assertThat(millis.err()).contains("must be a Unix timestamp in seconds").hasLineCount(1);
-    assertThat(millis.code()).isEqualTo(2);
+    run("restore", backup, "--config", config.toString(), "--restore", "1800000000000")
+        .assertFails(2)
+        .contains("must be a Unix timestamp in seconds")
+        .hasLineCount(1);
 
-    CommandResult restored = run("restore", backup, "--config", config.toString(), "--node", "a");
-    assertThat(restored.code()).as(restored.err()).isZero();
-    assertThat(restored.out())
+    run("restore", backup, "--config", config.toString(), "--node", "a")
+        .assertSucceeds()
         .contains("a of group copy (vsr) is prepared in " + tempDir.resolve("new/copy/a"))
         .contains("--node b --restore ");
     assertThat(tempDir.resolve("new/copy/b")).doesNotExist();
   }
 
-  private static CommandResult run(String command, String... more) {
-    String[] args = new String[more.length + 2];
-    args[0] = "admin";
-    args[1] = command;
-    System.arraycopy(more, 0, args, 2, more.length);
-    return CommandResult.of(args);
+  private static CommandResult run(Object... words) {
+    return CommandResult.of("admin", words);
   }
 
   @Test
   void reportsInvalidBackups() throws IOException {
-    CommandResult missing = run("verify", tempDir.resolve("none").toString());
-    assertThat(missing.err()).contains("backup not found: " + tempDir.resolve("none"));
-    assertThat(missing.code()).isEqualTo(1);
+    run("verify", tempDir.resolve("none").toString())
+        .assertFails(1)
+        .contains("backup not found: " + tempDir.resolve("none"));
 
     Path other = Files.writeString(tempDir.resolve("other"), "something else");
-    CommandResult wrong = run("verify", other.toString());
-    assertThat(wrong.err()).contains(other + " is damaged: the backup header is missing");
-    assertThat(wrong.code()).isEqualTo(1);
+    run("verify", other.toString())
+        .assertFails(1)
+        .contains(other + " is damaged: the backup header is missing");
 
-    CommandResult kind = run("verify", "gs://bucket/monday");
-    assertThat(kind.err()).contains("gs://bucket has an unsupported scheme. Use a path or s3://…");
-    assertThat(kind.code()).isEqualTo(2);
+    run("verify", "gs://bucket/monday")
+        .assertFails(2)
+        .contains("gs://bucket has an unsupported scheme. Use a path or s3://…");
 
-    CommandResult nameless = run("verify", "s3://bucket");
-    assertThat(nameless.err())
+    run("verify", "s3://bucket")
+        .assertFails(2)
         .contains("s3://bucket has no backup name. Append a name, as in s3://bucket/monday");
-    assertThat(nameless.code()).isEqualTo(2);
   }
 }

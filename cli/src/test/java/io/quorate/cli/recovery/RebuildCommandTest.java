@@ -121,8 +121,7 @@ class RebuildCommandTest {
     increment(20);
     group.stop("n1");
     group.set("data-dir", tempDir.resolve("restored")).set("s3.prefix", "restored");
-    assertThat(CommandResult.of("admin", "restore", backup, "--config", group.config()).code())
-        .isZero();
+    CommandResult.on(group, "admin", "restore", backup).assertSucceeds();
     group.start("n1");
     increment(2);
     group.stop("n1");
@@ -179,9 +178,7 @@ class RebuildCommandTest {
 
   private String backUp(LocalCluster source) {
     String backup = tempDir.resolve("backup").toString();
-    assertThat(
-            CommandResult.of("admin", "backup", "--to", backup, "--config", source.config()).code())
-        .isZero();
+    CommandResult.on(source, "admin", "backup", "--to", backup).assertSucceeds();
     return backup;
   }
 
@@ -193,12 +190,7 @@ class RebuildCommandTest {
   }
 
   private CommandResult run(String... options) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of(
-                    "admin", "rebuild", "--config", group.config(), "--to-prefix", "new", "--yes"),
-                Stream.of(options))
-            .toArray(String[]::new));
+    return CommandResult.on(group, "admin", "rebuild", "--to-prefix", "new", "--yes", options);
   }
 
   private String rebuild(String... options) {
@@ -208,9 +200,7 @@ class RebuildCommandTest {
   }
 
   private void assertRefused(String message, String... options) {
-    CommandResult result = run(options);
-    assertThat(result.err()).as(result.out()).contains(message).hasLineCount(1);
-    assertThat(result.code()).isEqualTo(2);
+    run(options).assertFails(2).contains(message).hasLineCount(1);
   }
 
   private List<Path> objects(String keyPattern) throws IOException {

@@ -30,8 +30,7 @@ class RecoverCommandTest {
   }
 
   private static CommandResult recover(Path config) {
-    return CommandResult.of(
-        "recover", "--lost-disk", "--config", config.toString(), "--node", "n1");
+    return CommandResult.of("recover", "--lost-disk", "--config", config, "--node", "n1");
   }
 
   private Path data(String node) {
@@ -50,10 +49,7 @@ class RecoverCommandTest {
           vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of size 2 has only 1
 """)
   void rejectsUnrecoverableGroups(String backend, int members, String message) throws IOException {
-    CommandResult run = recover(config(backend, members));
-
-    assertThat(run.err()).contains(message).hasLineCount(1);
-    assertThat(run.code()).isEqualTo(2);
+    recover(config(backend, members)).assertFails(2).contains(message).hasLineCount(1);
     assertThat(data("n1")).doesNotExist();
   }
 
@@ -75,9 +71,8 @@ class RecoverCommandTest {
     assertThat(data("n1").resolve("lost+found")).isDirectory();
     assertThat(data("n1").resolve(".backup-tool")).hasContent("stray");
 
-    CommandResult again = recover(config);
-    assertThat(again.code()).isEqualTo(2);
-    assertThat(again.err())
+    recover(config)
+        .assertFails(2)
         .contains(data("n1") + " already contains replica files (identity, log, m")
         .contains("move them aside and retry")
         .hasLineCount(1);
@@ -91,7 +86,7 @@ class RecoverCommandTest {
             "recover",
             "--lost-disk",
             "--config",
-            config("vsr", 3).toString(),
+            config("vsr", 3),
             "--node",
             "n1",
             "--set",
@@ -112,9 +107,7 @@ class RecoverCommandTest {
         }
       }
       group.wipe(lost);
-      CommandResult run =
-          CommandResult.of("recover", "--lost-disk", "--config", group.config(), "--node", "n3");
-      assertThat(run.code()).as(run.err()).isZero();
+      CommandResult.on(group, "recover", "--lost-disk", "--node", "n3").assertSucceeds();
       QuorateNode back = group.start(lost);
       Await.until(
           "n3 is a follower with the full log on disk", () -> hasAll(back.status().protocol()));

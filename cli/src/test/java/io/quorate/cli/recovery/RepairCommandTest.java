@@ -4,7 +4,6 @@ package io.quorate.cli.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,10 +70,7 @@ class RepairCommandTest {
   @TempDir private Path folder;
 
   private static CommandResult repair(LocalCluster group, String node, String... more) {
-    List<String> args =
-        new ArrayList<>(List.of("admin", "repair", "--config", group.config(), "--node", node));
-    args.addAll(List.of(more));
-    return CommandResult.of(args.toArray(String[]::new));
+    return CommandResult.on(group, "admin", "repair", "--node", node, more);
   }
 
   private static long put(QuorateNode node, String key) {
@@ -104,17 +99,6 @@ class RepairCommandTest {
     Await.until(
         "the running replicas are healthy",
         () -> group.nodes().stream().allMatch(peer -> peer.status().healthy()));
-  }
-
-  /** Transfers leadership until the target leads, because an election can abort a transfer. */
-  private static void makeLeader(LocalCluster group, String target) {
-    Await.untilAsserted(() -> {
-      String leader = group.awaitLeader();
-      if (!leader.equals(target)) {
-        Await.value(group.node(leader).transferLeadership(Optional.of(NodeId.of(target))));
-      }
-      assertThat(group.awaitLeader()).isEqualTo(target);
-    });
   }
 
   private static List<Path> snapshots(Path directory) throws IOException {
@@ -146,8 +130,7 @@ class RepairCommandTest {
       awaitHealthy(group);
 
       for (int run = 0; run < 2; run++) {
-        CommandResult repaired = repair(group, broken);
-        assertThat(repaired.code()).as(repaired.err()).isZero();
+        repair(group, broken).assertSucceeds();
         assertThat(snapshots(directory)).hasSize(1).doesNotContainAnyElementsOf(old);
         assertThat(directory.resolve("results")).doesNotExist();
       }
@@ -158,7 +141,7 @@ class RepairCommandTest {
           "the replica has caught up or halted",
           () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
       assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
-      makeLeader(group, broken);
+      group.makeLeader(broken);
       put(back, "last");
       for (String key : List.of("before", "meanwhile", "after", "last")) {
         assertThat(KvClient.reading(back.log()).get(key, ReadConsistency.LINEARIZABLE).join())
@@ -189,8 +172,7 @@ class RepairCommandTest {
           .containsEntry("stop_reason", "diverged");
       group.kill(broken);
 
-      CommandResult run = repair(group, broken);
-      assertThat(run.code()).as(run.err()).isZero();
+      repair(group, broken).assertSucceeds();
       AtomicLong repaired = restartAsCounter(group, broken);
       increment(group);
       Await.until("the replica has the right count", () -> repaired.get() == 3);
@@ -199,7 +181,7 @@ class RepairCommandTest {
   }
 
   private static CommandResult accept(LocalCluster group, String node) {
-    return CommandResult.of("admin", "accept", "--config", group.config(), "--node", node, "--yes");
+    return CommandResult.on(group, "admin", "accept", "--node", node, "--yes");
   }
 
   @Tag("full")
@@ -246,8 +228,7 @@ class RepairCommandTest {
 
       for (String other : List.of("n2", "n3")) {
         group.kill(other);
-        CommandResult run = repair(group, other, "--from", "n1");
-        assertThat(run.code()).as(run.err()).isZero();
+        repair(group, other, "--from", "n1").assertSucceeds();
         assertThat(restartAsCounter(group, other)).hasValue(kept.get());
       }
       increment(group);
@@ -304,9 +285,9 @@ class RepairCommandTest {
   @Test
   void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
     String config = new LocalCluster(folder, "raft", 1).config();
-    CommandResult missing = CommandResult.of("admin", "repair", "--config", config, "--node", "n1");
-    assertThat(missing.code()).isEqualTo(2);
-    assertThat(missing.err()).contains("contains no replica data");
+    CommandResult.of("admin", "repair", "--config", config, "--node", "n1")
+        .assertFails(2)
+        .contains("contains no replica data");
     assertThat(folder.resolve("data")).doesNotExist();
     assertThat(
             CommandResult.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")

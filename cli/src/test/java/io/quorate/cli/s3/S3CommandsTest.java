@@ -34,13 +34,8 @@ class S3CommandsTest {
   }
 
   private static CommandResult probe(S3Endpoint endpoint, String... more) {
-    String[] args = new String[7 + more.length];
-    String[] fixed = {
-      "s3", "probe", "--quick", "--endpoint", endpoint.uri().toString(), "--bucket", "orders"
-    };
-    System.arraycopy(fixed, 0, args, 0, fixed.length);
-    System.arraycopy(more, 0, args, fixed.length, more.length);
-    return CommandResult.of(args);
+    return CommandResult.of(
+        "s3", "probe", "--quick", "--endpoint", endpoint.uri(), "--bucket", "orders", more);
   }
 
   @Test
@@ -95,9 +90,9 @@ class S3CommandsTest {
   @Test
   void reportsPortInUse() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      CommandResult run = CommandResult.of("s3", "serve", "--port", "" + endpoint.port());
-      assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).startsWith("quorate: cannot listen on port " + endpoint.port());
+      CommandResult.of("s3", "serve", "--port", "" + endpoint.port())
+          .assertFails(2)
+          .startsWith("quorate: cannot listen on port " + endpoint.port());
     }
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
@@ -21,16 +22,12 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +37,8 @@ final class HostedGroupsTest {
   private static final NodeId N1 = NodeId.of("n1");
 
   @TempDir private Path directory;
-  private final QuorateHost host = new QuorateHost();
+  @AutoClose private final QuorateHost host = new QuorateHost();
   private final String address = FreePorts.address();
-
-  @AfterEach
-  void closeHost() {
-    host.close();
-  }
 
   private Path file(String group, String settings) throws IOException {
     Path draft =
@@ -79,22 +71,11 @@ final class HostedGroupsTest {
   }
 
   private CommandResult status(String... options) {
-    return CommandResult.of(
-        Stream.concat(
-                Stream.of("status", "--all-groups", "--timeout=90s", "--connect", address),
-                Stream.of(options))
-            .toArray(String[]::new));
+    return CommandResult.of("status", "--all-groups", "--connect", address, options);
   }
 
   private CommandResult put(String group) {
-    return CommandResult.of(
-        "kv",
-        "put",
-        "k",
-        "v",
-        "--timeout=90s",
-        "--config",
-        directory.resolve(group + ".conf").toString());
+    return CommandResult.of("kv", "put", "k", "v", "--config", directory.resolve(group + ".conf"));
   }
 
   @Test
@@ -237,22 +218,14 @@ final class HostedGroupsTest {
   }
 
   private TestProcess serve(String... options) {
-    return TestProcess.java(
-            Main.class,
-            Stream.concat(
-                    Stream.of("serve", "--node=n1", "--config", directory.toString()),
-                    Stream.of(options))
-                .toArray(String[]::new))
+    return TestProcess.java(Main.class, "serve", "--node=n1", "--config", directory.toString())
+        .arguments(options)
         .start();
   }
 
   private static String get(String address, String path) {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + path)).build();
-      HttpResponse<String> response =
-          Await.value(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
-      return response.statusCode() + " " + response.body();
-    }
+    HttpResponse<String> response = MonitoringServerTest.get(Endpoint.parse(address), path);
+    return response.statusCode() + " " + response.body();
   }
 
   @Test
@@ -269,8 +242,7 @@ final class HostedGroupsTest {
       Files.move(directory.resolve("bucket"), directory.resolve("lost"));
       Files.createDirectory(directory.resolve("bucket"));
       Await.untilAsserted(() -> {
-        var unused =
-            CommandResult.of("kv", "get", "k", "--timeout=1s", "--config", beta.toString());
+        var unused = CommandResult.of("kv", "get", "k", "--timeout=1s", "--config", beta);
         assertThat(serve.err()).contains("beta.conf: halted");
       });
       assertThat(status().out()).containsSubsequence("beta/n1", "halted", "alpha");

@@ -40,11 +40,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MonitoringServerTest {
   @TempDir private Path tempDir;
 
-  static HttpResponse<String> get(Endpoint at, String path)
-      throws IOException, InterruptedException {
+  static HttpResponse<String> get(Endpoint at, String path) {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + at + path)).build();
-      return client.send(request, HttpResponse.BodyHandlers.ofString());
+      return Await.value(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
     }
   }
 
@@ -60,7 +59,7 @@ class MonitoringServerTest {
       QuorateNode node = group.node("n1");
       pages.attach(node, ending::get);
 
-      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
+      Await.untilAsserted(() -> assertThat(get(at, "/ready").statusCode()).isEqualTo(200));
       assertThat(get(at, "/metrics").body())
           .contains("quorate_role{backend=\"raft\",group=\"orders\",node=\"n1\",role=\"leader\"}")
           .contains("quorate_command_time_within_total{")
@@ -86,11 +85,11 @@ class MonitoringServerTest {
   }
 
   private static void assertStatusShowsRoleHistory(LocalCluster group) {
-    CommandResult status = CommandResult.of("status", "--config", group.config(), "--json");
+    CommandResult status = CommandResult.on(group, "status", "--json");
     JsonNode json = assertDoesNotThrow(() -> Json.parse(status.out()));
     List<String> roles = json.get("replicas").get(0).findValuesAsText("since");
     assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
-    assertThat(CommandResult.of("status", "--config", group.config()).out())
+    assertThat(CommandResult.on(group, "status").out())
         .contains(" in epoch ", " at " + roles.getLast());
   }
 
@@ -107,7 +106,7 @@ class MonitoringServerTest {
       assertThat(get(at, "/health").statusCode()).as("without a leader").isEqualTo(200);
 
       group.start("n2");
-      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
+      Await.untilAsserted(() -> assertThat(get(at, "/ready").statusCode()).isEqualTo(200));
       assertThat(get(at, "/health").statusCode()).as("with a leader").isEqualTo(200);
 
       pages.attach(n3, () -> false);
@@ -143,10 +142,8 @@ class MonitoringServerTest {
       group.nodes().forEach(node -> Await.until("the group is ready", node::isReady));
       String n3 = "n3";
       group.kill(n3);
-      Await.untilAsserted(() ->
-          assertThat(
-                  CommandResult.of("kv", "put", "missed", "1", "--config", group.config()).code())
-              .isZero());
+      Await.untilAsserted(
+          () -> CommandResult.on(group, "kv", "put", "missed", "1").assertSucceeds());
 
       QuorateNode restarted = group.start(n3, pausedStore(applying, resume));
       pages.attach(restarted, () -> false);
@@ -157,12 +154,12 @@ class MonitoringServerTest {
               assertThat(restarted.isReady()).isFalse();
               return applying.isDone() && restarted.status().isServed();
             });
-        assertThat(ready(at).statusCode()).isEqualTo(503);
-        Await.untilAsserted(() -> assertThat(ready(at).body()).contains("is catching up"));
+        assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
+        Await.untilAsserted(() -> assertThat(get(at, "/ready").body()).contains("is catching up"));
       } finally {
         resume.complete(true);
       }
-      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
+      Await.untilAsserted(() -> assertThat(get(at, "/ready").statusCode()).isEqualTo(200));
     }
   }
 
@@ -181,13 +178,5 @@ class MonitoringServerTest {
               }
               return method.invoke(store, arguments);
             });
-  }
-
-  private static HttpResponse<String> ready(Endpoint at) {
-    try {
-      return get(at, "/ready");
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

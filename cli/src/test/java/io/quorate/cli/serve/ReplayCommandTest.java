@@ -29,7 +29,7 @@ final class ReplayCommandTest {
       group.stop("n1");
       String data = group.data("n1").toString();
 
-      CommandResult same = CommandResult.of("replay", data, "--old-jars", tempDir.toString());
+      CommandResult same = CommandResult.of("replay", data, "--old-jars", tempDir);
       assertThat(same.out().strip()).isEqualTo("no difference found; commands replayed: 1");
       assertThat(same.code()).isZero();
 

@@ -54,17 +54,17 @@ class MutantClassLoaderTest {
 
   @Test
   void unknownRuleListsAvailableRules() {
-    CommandResult run = CommandResult.of("sim", "--without", "luck");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("unknown rule \"luck\"").contains("own-term").contains("seal");
+    CommandResult.of("sim", "--without", "luck")
+        .assertFails(2)
+        .contains("unknown rule \"luck\"")
+        .contains("own-term")
+        .contains("seal");
   }
 
   @Test
   void aRuleOfAnotherProtocolIsRefused() {
-    CommandResult run = CommandResult.of("sim", "--without", "seal", "--backend", "raft");
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("seal applies only to s3, but --backend is raft");
+    CommandResult.of("sim", "--without", "seal", "--backend", "raft")
+        .assertFails(2)
+        .contains("seal applies only to s3, but --backend is raft");
   }
 }

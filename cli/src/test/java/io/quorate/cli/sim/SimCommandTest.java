@@ -83,7 +83,7 @@ class SimCommandTest {
 
     CommandResult run =
         CommandResult.of(
-            "sim", "--backend", "all", "--seed", "3", "--time", "3s", "--trace", trace.toString());
+            "sim", "--backend", "all", "--seed", "3", "--time", "3s", "--trace", trace);
 
     assertThat(run.code()).isZero();
     assertThat(run.out().lines().toList())
@@ -103,10 +103,8 @@ class SimCommandTest {
     try (Stream<Path> files = Files.list(root.resolve("samples/scenarios"))) {
       for (Path file : files.filter(each -> !each.endsWith(LATE_PUT)).sorted().toList()) {
         Path trace = tempDir.resolve(file.getFileName());
-        CommandResult run =
-            CommandResult.of(
-                "sim", "--backend", "all", "--scenario", "" + file, "--trace", "" + trace);
-        assertThat(run.code()).as(run.out()).isZero();
+        CommandResult.of("sim", "--backend", "all", "--scenario", "" + file, "--trace", "" + trace)
+            .assertSucceeds();
         assertThat(Files.readString(trace))
             .containsPattern("longest time without a commit( +\\d+ ms){4}");
       }
@@ -119,17 +117,8 @@ class SimCommandTest {
     Path trace = tempDir.resolve("late.txt");
     Path scenario = Path.of(System.getProperty("quorate.root"), "samples", "scenarios", LATE_PUT);
 
-    CommandResult run =
-        CommandResult.of(
-            "sim",
-            "--backend",
-            "s3",
-            "--scenario",
-            scenario.toString(),
-            "--trace",
-            trace.toString());
-
-    assertThat(run.code()).isZero();
+    CommandResult.of("sim", "--backend", "s3", "--scenario", scenario, "--trace", trace)
+        .assertSucceeds();
     List<String> lines = Files.readAllLines(trace);
     String late =
         lines.stream()
@@ -151,7 +140,7 @@ class SimCommandTest {
   void warnsAboutScenarioWithOnlyComments() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "# at 1s crash n1\n");
 
-    CommandResult run = CommandResult.of("sim", "--time", "1s", "--scenario", scenario.toString());
+    CommandResult run = CommandResult.of("sim", "--time", "1s", "--scenario", scenario);
 
     assertThat(run.err()).contains("no faults are injected");
   }
@@ -163,8 +152,7 @@ class SimCommandTest {
     Path trace = tempDir.resolve("trace.txt");
 
     CommandResult run =
-        CommandResult.of(
-            "sim", "--time", "2s", "--scenario", scenario.toString(), "--trace", trace.toString());
+        CommandResult.of("sim", "--time", "2s", "--scenario", scenario, "--trace", trace);
 
     assertThat(run.out()).contains("1 faults");
     assertThat(Files.readString(trace)).contains("crash");
@@ -177,9 +165,9 @@ class SimCommandTest {
             tempDir.resolve("b.txt"),
             "seed 5\ntime 1s\nbase swarm\nnodes 3\nclients 2\nat 500ms isolate n1 for 100ms\n");
 
-    CommandResult whole = CommandResult.of("sim", "--scenario", scenario.toString());
+    CommandResult whole = CommandResult.of("sim", "--scenario", scenario);
     CommandResult other =
-        CommandResult.of("sim", "--scenario", scenario.toString(), "--seed", "6", "--time", "2s");
+        CommandResult.of("sim", "--scenario", scenario, "--seed", "6", "--time", "2s");
 
     assertThat(whole.out()).startsWith("seed 5: ok").contains("1 faults");
     assertThat(other.out()).startsWith("seed 6: ok").contains("1 faults");
@@ -250,10 +238,8 @@ class SimCommandTest {
   void withoutMinimisingEveryEventIsTraced() throws IOException {
     Path kept = tempDir.resolve("kept.txt");
 
-    CommandResult run =
-        runBrokenBackend("--seed", "2", "--trace", kept.toString(), "--minimise", "none");
-
-    assertThat(run.code()).isEqualTo(1);
+    runBrokenBackend("--seed", "2", "--trace", kept.toString(), "--minimise", "none")
+        .assertFails(1);
     assertThat(Files.readString(kept))
         .startsWith("    0.0")
         .contains("life  starts\n")
@@ -285,10 +271,8 @@ class SimCommandTest {
 
   @Test
   void operatorRunIsReproducible() {
-    CommandResult first = CommandResult.of("sim", "--operator", "--time", "10s");
-
-    assertThat(first.code()).isZero();
-    assertThat(first.out())
+    CommandResult.of("sim", "--operator", "--time", "10s")
+        .assertSucceeds()
         .startsWith("seed 1: ok")
         .isEqualTo(CommandResult.of("sim", "--operator", "--time", "10s").out());
   }
@@ -296,10 +280,9 @@ class SimCommandTest {
   @Test
   void auditDoesNotChangeRun() {
     CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
-    CommandResult audited = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit");
-
-    assertThat(audited.code()).isZero();
-    assertThat(audited.out()).isEqualTo(plain.out());
+    CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit")
+        .assertSucceeds()
+        .isEqualTo(plain.out());
   }
 
   @ParameterizedTest
@@ -365,11 +348,8 @@ class SimCommandTest {
   void rejectsUnsupportedFault() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "at 1s store-outage for 1s\n");
 
-    CommandResult run =
-        CommandResult.of("sim", "--backend", "RAFT", "--scenario", scenario.toString());
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err())
+    CommandResult.of("sim", "--backend", "RAFT", "--scenario", scenario)
+        .assertFails(2)
         .isEqualTo(
             "quorate: "
                 + scenario
@@ -381,9 +361,8 @@ class SimCommandTest {
   void reportsInvalidScenarioLine() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "\nat noon rain\n");
 
-    CommandResult run = CommandResult.of("sim", "--scenario", scenario.toString());
-
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).startsWith("quorate: " + scenario + ", line 2: ");
+    CommandResult.of("sim", "--scenario", scenario)
+        .assertFails(2)
+        .startsWith("quorate: " + scenario + ", line 2: ");
   }
 }

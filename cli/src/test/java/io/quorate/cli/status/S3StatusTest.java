@@ -36,16 +36,12 @@ class S3StatusTest {
   @Test
   void statusShowsS3DetailsAndRequestLoad() throws IOException {
     cluster.startAll().awaitLeader();
-    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", cluster.config()).code())
-        .isZero();
-    CommandResult text =
-        CommandResult.of("status", "--config", cluster.config(), "--sample-time", "100ms");
-    assertThat(text.code()).as(text.err()).isZero();
-    assertThat(text.out())
+    CommandResult.on(cluster, "kv", "put", "a", "1").assertSucceeds();
+    CommandResult.on(cluster, "status", "--sample-time", "100ms")
+        .assertSucceeds()
         .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
         .contains(" per hour at this load");
-    CommandResult run =
-        CommandResult.of("status", "--config", cluster.config(), "--sample-time", "0s", "--json");
+    CommandResult run = CommandResult.on(cluster, "status", "--sample-time", "0s", "--json");
     JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
     assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
     assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();
@@ -57,7 +53,7 @@ class S3StatusTest {
   void membersRegisterWithoutConfiguredList() throws IOException {
     Path config = cluster.configFile();
     Files.writeString(config, Files.readString(config).replaceFirst("members.n1 .*", ""));
-    assertThat(CommandResult.of("serve", "--config", cluster.config(), "--node", "n1").err())
+    assertThat(CommandResult.on(cluster, "serve", "--node", "n1").err())
         .contains("quorate.members is missing or empty", "'--join HOST:PORT' to 'quorate serve'");
 
     String address = cluster.join("n1");
@@ -71,7 +67,7 @@ class S3StatusTest {
     assertThat(refused.code()).isNotZero();
     assertThat(refused.err()).contains("To add a replica, start it; to remove a replica, stop it");
     cluster.stop("n1");
-    assertThat(CommandResult.of("admin", "inspect", "--config", cluster.config()).code()).isZero();
+    CommandResult.on(cluster, "admin", "inspect").assertSucceeds();
     try (var objects = Files.walk(tempDir.resolve("bucket"))) {
       assertThat(objects.filter(path -> path.getParent().endsWith("nodes")))
           .as("registrations after a clean shutdown")
@@ -81,26 +77,24 @@ class S3StatusTest {
 
   @Test
   void inspectsLogOfStoppedGroup() throws IOException {
-    assertThat(CommandResult.of("admin", "inspect", "--config", cluster.config()))
+    assertThat(CommandResult.on(cluster, "admin", "inspect"))
         .satisfies(run -> {
           assertThat(run.code()).isEqualTo(2);
           assertThat(run.err()).contains("directory ").contains(" does not exist");
         });
     cluster.startAll().awaitLeader();
-    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", cluster.config()).code())
-        .isZero();
+    CommandResult.on(cluster, "kv", "put", "a", "1").assertSucceeds();
     cluster.kill("n1");
 
-    CommandResult text = CommandResult.of("admin", "inspect", "--config", cluster.config());
-    assertThat(text.code()).as(text.err() + text.out()).isZero();
-    assertThat(text.out()).contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
+    CommandResult.on(cluster, "admin", "inspect")
+        .assertSucceeds()
+        .contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
 
     Path first = entryOfSlotOne();
     byte[] bytes = Files.readAllBytes(first);
     bytes[bytes.length - 1] ^= 1;
     Files.write(first, bytes);
-    CommandResult damaged =
-        CommandResult.of("admin", "inspect", "--config", cluster.config(), "--json");
+    CommandResult damaged = CommandResult.on(cluster, "admin", "inspect", "--json");
     assertThat(damaged.code()).isEqualTo(1);
     JsonNode json = Json.parse(damaged.out());
     assertThat(json.get("whole").booleanValue()).isFalse();
@@ -126,9 +120,7 @@ class S3StatusTest {
           {"admin", "inspect", "data", "--config", "quorate.conf"},
           {"admin", "inspect", "data", "--json"}
         }) {
-      CommandResult run = CommandResult.of(wrong);
-      assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).startsWith("quorate: ").hasLineCount(1);
+      CommandResult.of(wrong).assertFails(2).startsWith("quorate: ").hasLineCount(1);
     }
   }
 

@@ -10,31 +10,28 @@ import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.quorate.bench.compare.ProcessSignals;
-import io.quorate.bench.compare.Replica;
+import io.quorate.bench.compare.ChildProcessReplica;
 import io.quorate.bench.compare.RunFailedException;
 import io.quorate.bench.peers.LoopbackChannels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A running etcd process. */
-final class EtcdReplica implements Replica {
+final class EtcdReplica extends ChildProcessReplica {
   /** A range from the zero byte to the zero byte selects all keys. */
   private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
-  private final Process process;
   private final ManagedChannel channel;
   private final Path log;
-  private volatile boolean paused;
 
   EtcdReplica(Process process, int port, Path log) {
-    this.process = process;
+    super(process);
+
     this.channel = LoopbackChannels.open(port);
     this.log = log;
   }
@@ -97,29 +94,5 @@ final class EtcdReplica implements Replica {
   public CompletableFuture<Void> abort() {
     channel.shutdownNow();
     return process.destroyForcibly().onExit().thenAccept(exited -> {});
-  }
-
-  @Override
-  public void pause() {
-    paused = true;
-    ProcessSignals.send(process, "-STOP");
-  }
-
-  @Override
-  public void resume() {
-    if (paused) {
-      ProcessSignals.send(process, "-CONT");
-      paused = false;
-    }
-  }
-
-  @Override
-  public long cpuNanos() {
-    return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
-  }
-
-  @Override
-  public long processId() {
-    return process.pid();
   }
 }

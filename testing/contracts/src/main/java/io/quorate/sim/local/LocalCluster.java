@@ -10,6 +10,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
+import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -161,7 +163,10 @@ public final class LocalCluster implements AutoCloseable {
     try {
       initialMembers.forEach(this::start);
       if (switchPending) {
-        switchBackend();
+        switchPending = false;
+        switchBackend(BackendSwitchOptions.to(backend, configFile()));
+        awaitBackend(backend);
+        set("backend", backend);
       }
       return this;
     } catch (RuntimeException | AssertionError e) {
@@ -170,18 +175,55 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private void switchBackend() {
-    switchPending = false;
+  /** Switches the backend. Retries, because the checks fail until all replicas have a leader. */
+  public void switchBackend(BackendSwitchOptions options) {
     try (QuorateClient client = connect()) {
-      // The checks fail until all replicas have joined the group.
-      Await.untilAsserted(() ->
-          assertThatCode(() -> client.switchBackend(BackendSwitchOptions.to(backend, configFile())))
-              .doesNotThrowAnyException());
+      Await.untilAsserted(
+          () -> assertThatCode(() -> client.switchBackend(options)).doesNotThrowAnyException());
     }
+  }
+
+  /** Waits until each running replica meets a condition. */
+  public void awaitEach(Predicate<QuorateNode> condition) {
+    for (QuorateNode node : nodes()) {
+      Await.until(() -> condition.test(node), () -> node.status().toString());
+    }
+  }
+
+  /** Waits until all running replicas are ready at the same time. */
+  public void awaitReady() {
     Await.until(
-        "all replicas run " + backend,
-        () -> nodes().stream().allMatch(node -> node.backend().equals(backend) && node.isReady()));
-    set("backend", backend);
+        () -> nodes().stream().allMatch(QuorateNode::isReady),
+        () -> "not all replicas are ready: " + nodes().stream().map(QuorateNode::status).toList());
+  }
+
+  /** Waits until each running replica is ready on a backend. */
+  public void awaitBackend(String backend) {
+    awaitEach(node -> node.status().backend().equals(backend) && node.isReady());
+  }
+
+  /** Transfers leadership until a replica leads. */
+  public void makeLeader(String name) {
+    Await.until(
+        name + " leads",
+        () -> {
+          String leader = awaitLeader();
+          if (!leader.equals(name)) {
+            // The transfer is refused until the target has caught up, and an election can abort it.
+            Await.value(
+                node(leader)
+                    .transferLeadership(Optional.of(NodeId.of(name)))
+                    .handle((done, failure) -> true));
+          }
+          return leader.equals(name);
+        });
+  }
+
+  /** Makes a stopped replica the only member, as {@code recover --force-members} does. */
+  public void forceRecovery(String name) {
+    try (LastSurvivor survivor = LastSurvivor.open(config(name))) {
+      survivor.goOnAlone();
+    }
   }
 
   public QuorateNode start(String name) {

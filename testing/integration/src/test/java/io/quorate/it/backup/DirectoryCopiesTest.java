@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
@@ -19,7 +17,6 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,9 +53,7 @@ class DirectoryCopiesTest {
     startWithSnapshot(2);
     group.killAll();
     group.wipe("n2");
-    try (LastSurvivor survivor = LastSurvivor.open(group.config("n1"))) {
-      survivor.goOnAlone();
-    }
+    group.forceRecovery("n1");
     group.start("n1");
     write("b");
     Endpoint address = Endpoint.parse(group.join("n2"));
@@ -79,7 +74,7 @@ class DirectoryCopiesTest {
 
   private void startWithSnapshot(int size) {
     group = wordListCluster(tempDir, "raft", size).startAll();
-    awaitAll(node -> "1".equals(node.status().protocol().details().get("feature_level")));
+    group.awaitEach(node -> "1".equals(node.status().protocol().details().get("feature_level")));
     write("a");
     Await.value(group.node("n1").takeSnapshot());
   }
@@ -92,15 +87,9 @@ class DirectoryCopiesTest {
   }
 
   private void write(String word) {
-    awaitAll(node -> node.status().role() != Role.RECOVERING);
+    group.awaitEach(node -> node.status().role() != Role.RECOVERING);
     long index =
         Await.value(Await.value(group.node("n1").log().openSession()).submit(bytes(word))).index();
-    awaitAll(node -> node.status().appliedIndex() >= index);
-  }
-
-  private void awaitAll(Predicate<QuorateNode> condition) {
-    for (QuorateNode node : group.nodes()) {
-      Await.until(() -> condition.test(node), () -> node.status().toString());
-    }
+    group.awaitEach(node -> node.status().appliedIndex() >= index);
   }
 }

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.it.process.Directories;
-import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
@@ -68,15 +67,11 @@ class RecoveryProceduresTest {
       assertThat(readWords(node)).isEqualTo(words);
     }
     long index = group.node(group.awaitLeader()).status().appliedIndex();
-    for (QuorateNode node : group.nodes()) {
-      Await.until(
-          () ->
-              node.isReady()
-                  && node.status().healthy()
-                  && node.status().role() != Role.RECOVERING
-                  && node.status().appliedIndex() >= index,
-          () -> node.status().toString());
-    }
+    group.awaitEach(node ->
+        node.isReady()
+            && node.status().healthy()
+            && node.status().role() != Role.RECOVERING
+            && node.status().appliedIndex() >= index);
   }
 
   @Test
@@ -142,9 +137,7 @@ class RecoveryProceduresTest {
     group.killAll();
     group.wipe("n2");
     if (!usesS3()) {
-      try (LastSurvivor survivor = LastSurvivor.open(group.config("n1"))) {
-        survivor.goOnAlone();
-      }
+      group.forceRecovery("n1");
     }
     group.start("n1");
     writeAndExpect("b", "a b");

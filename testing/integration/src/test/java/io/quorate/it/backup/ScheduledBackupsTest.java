@@ -13,7 +13,6 @@ import io.quorate.api.Session;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.Backups;
-import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.sim.contract.Await;
@@ -109,9 +108,7 @@ class ScheduledBackupsTest {
       group.startAll();
       awaitNewer(backups, "");
       group.killAll();
-      try (LastSurvivor survivor = LastSurvivor.open(group.config("n1"))) {
-        survivor.goOnAlone();
-      }
+      group.forceRecovery("n1");
 
       for (List<String> side : List.of(List.of("n1"), List.of("n2", "n3"))) {
         String ofOtherSide = newest(backups);

@@ -15,12 +15,11 @@ import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.Halted;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
-import java.io.InputStream;
 import java.io.UTFDataFormatException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +40,7 @@ class EmbeddedClientTest {
   private static final ReadConsistency FRESH = ReadConsistency.LINEARIZABLE;
 
   /** A counter that fails non-empty queries and has a configurable snapshot source. */
-  private static final class FailingMachine implements StateMachine {
+  private static final class FailingMachine extends EchoStateMachine {
     private volatile SnapshotSource source = out -> {};
     private volatile boolean crash;
     private int applied;
@@ -66,25 +65,17 @@ class EmbeddedClientTest {
     public SnapshotSource capture() {
       return source;
     }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 
   @TempDir private Path tempDir;
   private final FailingMachine machine = new FailingMachine();
   private LocalCluster cluster;
-  private QuorateNode node;
+  @AutoClose private QuorateNode node;
 
   @BeforeEach
   void start() {
     cluster = new LocalCluster(tempDir, "raft", 1);
     node = cluster.start("n1", machine);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

@@ -2,6 +2,8 @@
 
 package io.quorate.it.contract;
 
+import static io.quorate.sim.contract.ContractTestStateMachine.bytes;
+import static io.quorate.sim.contract.ContractTestStateMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Lead;
@@ -18,7 +20,6 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -252,13 +253,5 @@ class LeaderTaskTest {
 
   private static long parseEpoch(String line) {
     return Long.parseLong(line.split(" ")[1]);
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,16 +62,11 @@ class PublicTypesTest {
   private final Executor marked = task -> Thread.ofVirtual().name("marked").start(task);
   private final BlockingQueryMachine machine = new BlockingQueryMachine();
   @TempDir private Path tempDir;
-  private QuorateNode node;
+  @AutoClose private QuorateNode node;
 
   @BeforeEach
   void start() {
     node = new LocalCluster(tempDir, "raft", 1).start("n1", machine);
-  }
-
-  @AfterEach
-  void stop() {
-    node.close();
   }
 
   @Test

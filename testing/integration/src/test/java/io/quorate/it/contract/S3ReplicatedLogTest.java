@@ -7,7 +7,7 @@ import io.quorate.sim.contract.ReplicatedLogHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,16 +22,11 @@ final class S3ReplicatedLogTest extends AbstractReplicatedLogTest {
   private static final AtomicInteger GROUPS = new AtomicInteger();
 
   @TempDir private static Path objects;
-  private static S3Endpoint endpoint;
+  @AutoClose private static S3Endpoint endpoint;
 
   @BeforeAll
   static void startEndpoint() throws IOException {
     endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withFolder(objects));
-  }
-
-  @AfterAll
-  static void stopEndpoint() {
-    endpoint.close();
   }
 
   /**

@@ -2,6 +2,8 @@
 
 package io.quorate.it.contract;
 
+import static io.quorate.sim.contract.ContractTestStateMachine.bytes;
+import static io.quorate.sim.contract.ContractTestStateMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -17,7 +19,6 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -119,13 +120,5 @@ class TimersAndEffectsTest {
 
   private static String state(QuorateNode node) {
     return text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -44,7 +44,7 @@ final class DeadLetterFixture implements AutoCloseable {
   }
 
   private String listDead() {
-    return CliResult.run("admin", "effects", "list", "--dead", "--config", config.toString()).out();
+    return CliResult.run("admin", "effects", "list", "--dead", "--config", config).out();
   }
 
   @Override

@@ -2,6 +2,10 @@
 
 package io.quorate.it.effect;
 
+import static io.quorate.it.effect.OrderProcessingStateMachine.attempt;
+import static io.quorate.it.effect.OrderProcessingStateMachine.bytes;
+import static io.quorate.it.effect.OrderProcessingStateMachine.handle;
+import static io.quorate.it.effect.OrderProcessingStateMachine.text;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,16 +33,11 @@ class HttpEffectsTest {
   private static final int ORDERS = 40;
 
   private final HttpClient client = HttpClient.newHttpClient();
-  private FakePaymentServer bank;
+  @AutoClose private FakePaymentServer bank;
 
   @BeforeEach
   void open() throws IOException {
     bank = new FakePaymentServer();
-  }
-
-  @AfterEach
-  void close() {
-    bank.close();
   }
 
   @Test
@@ -121,29 +120,20 @@ class HttpEffectsTest {
             httpClient,
             (order, attempt) ->
                 HttpRequest.newBuilder(bank.uri("/answers/" + path)).POST(BodyPublishers.noBody()))
-        .onDone((order, answer) -> OrderProcessingStateMachine.bytes("paid"))
-        .onRefused((order, answer) -> OrderProcessingStateMachine.bytes("declined"));
+        .onDone((order, answer) -> bytes("paid"))
+        .onRefused((order, answer) -> bytes("declined"));
   }
 
   private static String verdictOf(HttpEffects charges) throws Exception {
-    return OrderProcessingStateMachine.text(
-        requireNonNull(
-            charges.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7))));
+    return text(requireNonNull(handle(charges, "", "shop/1.0", 7)));
   }
 
   @Test
   void refusalsCanBecomeCommands() throws Exception {
     HttpEffects payments =
         HttpEffects.by(client, (order, attempt) -> HttpRequest.newBuilder(bank.uri("/answers/402")))
-            .onRefused((order, answer) ->
-                OrderProcessingStateMachine.bytes(
-                    OrderProcessingStateMachine.text(order) + " declined"));
-    assertThat(
-            payments.handle(
-                OrderProcessingStateMachine.bytes("o1"),
-                OrderProcessingStateMachine.attempt("shop/1.0", 7)))
-        .asString()
-        .isEqualTo("o1 declined");
+            .onRefused((order, answer) -> bytes(text(order) + " declined"));
+    assertThat(handle(payments, "o1", "shop/1.0", 7)).asString().isEqualTo("o1 declined");
   }
 
   @Test
@@ -181,7 +171,7 @@ class HttpEffectsTest {
             (order, attempt) ->
                 HttpRequest.newBuilder(bank.uri("/answers/200"))
                     .header("idempotency-key", "order17"))
-        .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
+        .handle(new byte[0], attempt("shop/1.0", 7));
     assertThat(bank.keys).containsExactly("order17");
   }
 
@@ -189,14 +179,14 @@ class HttpEffectsTest {
   void reusedBuilderGetsKeyOfEachEffect() throws Exception {
     HttpRequest.Builder shared = HttpRequest.newBuilder(bank.uri("/answers/200"));
     HttpEffects effects = HttpEffects.by(client, (order, attempt) -> shared);
-    effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
-    effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/2.0", 7));
+    handle(effects, "", "shop/1.0", 7);
+    handle(effects, "", "shop/2.0", 7);
     assertThat(bank.keys).containsExactly("\"shop/1.0\"", "\"shop/2.0\"");
   }
 
   private byte[] runHandler(String path) throws Exception {
     return HttpEffects.by(
             client, (order, attempt) -> HttpRequest.newBuilder(bank.uri("/answers/" + path)))
-        .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
+        .handle(new byte[0], attempt("shop/1.0", 7));
   }
 }

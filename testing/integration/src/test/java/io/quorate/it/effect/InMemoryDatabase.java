@@ -2,7 +2,9 @@
 
 package io.quorate.it.effect;
 
-import java.io.PrintWriter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -11,14 +13,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /**
  * An in-memory H2 database with an invoices table and the table for {@code JdbcEffects}. It is
  * dropped when its last connection closes.
  */
-final class InMemoryDatabase implements DataSource, AutoCloseable {
+final class InMemoryDatabase implements AutoCloseable {
   private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=10000";
   private final Connection first;
   private final int isolation;
@@ -50,51 +51,20 @@ final class InMemoryDatabase implements DataSource, AutoCloseable {
     return values;
   }
 
-  @Override
-  public Connection getConnection() throws SQLException {
-    Connection connection = DriverManager.getConnection(url);
-    connection.setTransactionIsolation(isolation);
-    return connection;
-  }
-
-  @Override
-  public Connection getConnection(String user, String password) throws SQLException {
-    return getConnection();
+  /** Returns a source of connections with this database's isolation level. */
+  DataSource source() {
+    return Reflection.newProxy(
+        DataSource.class,
+        (proxy, method, arguments) -> {
+          assertThat(method.getName()).isEqualTo("getConnection");
+          Connection connection = DriverManager.getConnection(url);
+          connection.setTransactionIsolation(isolation);
+          return connection;
+        });
   }
 
   @Override
   public void close() throws SQLException {
     first.close();
-  }
-
-  @Override
-  public PrintWriter getLogWriter() {
-    return new PrintWriter(System.err, true);
-  }
-
-  @Override
-  public void setLogWriter(PrintWriter out) {}
-
-  @Override
-  public void setLoginTimeout(int seconds) {}
-
-  @Override
-  public int getLoginTimeout() {
-    return 0;
-  }
-
-  @Override
-  public Logger getParentLogger() {
-    return Logger.getGlobal();
-  }
-
-  @Override
-  public <T> T unwrap(Class<T> type) throws SQLException {
-    throw new SQLException("this data source is not a wrapper");
-  }
-
-  @Override
-  public boolean isWrapperFor(Class<?> type) {
-    return false;
   }
 }

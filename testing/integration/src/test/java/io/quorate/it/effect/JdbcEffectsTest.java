@@ -2,6 +2,10 @@
 
 package io.quorate.it.effect;
 
+import static io.quorate.it.effect.OrderProcessingStateMachine.attempt;
+import static io.quorate.it.effect.OrderProcessingStateMachine.bytes;
+import static io.quorate.it.effect.OrderProcessingStateMachine.handle;
+import static io.quorate.it.effect.OrderProcessingStateMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,16 +37,16 @@ class JdbcEffectsTest {
   private static final String INVOICES = "select customer from invoices order by 1";
 
   private static JdbcEffects invoiceHandler(InMemoryDatabase database) {
-    return JdbcEffects.in(database, "effects", JdbcEffectsTest::insertInvoice);
+    return JdbcEffects.in(database.source(), "effects", JdbcEffectsTest::insertInvoice);
   }
 
   private static byte[] insertInvoice(Connection connection, byte[] order, Attempt attempt)
       throws SQLException {
     try (var insert = connection.prepareStatement("insert into invoices values (?)")) {
-      insert.setString(1, OrderProcessingStateMachine.text(order));
+      insert.setString(1, text(order));
       insert.executeUpdate();
     }
-    return OrderProcessingStateMachine.bytes(OrderProcessingStateMachine.text(order) + " invoiced");
+    return bytes(text(order) + " invoiced");
   }
 
   @Test
@@ -79,8 +83,8 @@ class JdbcEffectsTest {
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
       JdbcEffects invoices = invoiceHandler(database);
       for (int i = 1; i <= 30; i++) {
-        byte[] order = OrderProcessingStateMachine.bytes("o" + i);
-        Attempt attempt = OrderProcessingStateMachine.attempt("shop/" + i + ".0", i / 10 + 1);
+        byte[] order = bytes("o" + i);
+        Attempt attempt = attempt("shop/" + i + ".0", i / 10 + 1);
         List<Future<byte[]>> answers = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
           answers.add(threads.submit(() -> retryUntilDone(invoices, order, attempt)));
@@ -108,22 +112,13 @@ class JdbcEffectsTest {
   void leadersOfOlderEpochsAreRefused() throws Exception {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       JdbcEffects invoices = invoiceHandler(database);
-      invoices.handle(
-          OrderProcessingStateMachine.bytes("o1"),
-          OrderProcessingStateMachine.attempt("shop/1.0", 7));
-      assertThatThrownBy(() ->
-              invoices.handle(
-                  OrderProcessingStateMachine.bytes("o2"),
-                  OrderProcessingStateMachine.attempt("shop/2.0", 6)))
+      handle(invoices, "o1", "shop/1.0", 7);
+      assertThatThrownBy(() -> handle(invoices, "o2", "shop/2.0", 6))
           .hasMessageContaining("epoch 6 is stale: table effects has epoch 7 in row shop/fence");
       assertThat(database.queryColumn(INVOICES)).containsExactly("o1");
 
-      invoices.handle(
-          OrderProcessingStateMachine.bytes("o2"),
-          OrderProcessingStateMachine.attempt("shop/2.0", 8));
-      invoices.handle(
-          OrderProcessingStateMachine.bytes("o3"),
-          OrderProcessingStateMachine.attempt("another/3.0", 1));
+      handle(invoices, "o2", "shop/2.0", 8);
+      handle(invoices, "o3", "another/3.0", 1);
       assertThat(database.queryColumn(INVOICES)).containsExactly("o1", "o2", "o3");
       assertThat(database.queryColumn("select epoch from effects where name = 'shop/fence'"))
           .containsExactly("8");
@@ -135,14 +130,9 @@ class JdbcEffectsTest {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       database.execute("alter table invoices add unique (customer)");
       JdbcEffects invoices = invoiceHandler(database);
-      invoices.handle(
-          OrderProcessingStateMachine.bytes("o1"),
-          OrderProcessingStateMachine.attempt("shop/1.0", 1));
+      handle(invoices, "o1", "shop/1.0", 1);
       for (int i = 0; i < 2; i++) {
-        assertThatThrownBy(() ->
-                invoices.handle(
-                    OrderProcessingStateMachine.bytes("o1"),
-                    OrderProcessingStateMachine.attempt("shop/2.0", 1)))
+        assertThatThrownBy(() -> handle(invoices, "o1", "shop/2.0", 1))
             .isInstanceOf(SQLException.class);
       }
       assertThat(database.queryColumn("select name from effects order by 1"))
@@ -155,14 +145,11 @@ class JdbcEffectsTest {
     JdbcEffects invoices =
         JdbcEffects.in(
             withTables(new SQLiteDataSource(), tempDir), "effects", JdbcEffectsTest::insertInvoice);
-    byte[] first = OrderProcessingStateMachine.bytes("o1");
-    byte[] second = OrderProcessingStateMachine.bytes("o2");
-    invoices.handle(first, OrderProcessingStateMachine.attempt("shop/1.0", 7));
-    assertThat(invoices.handle(second, OrderProcessingStateMachine.attempt("shop/1.0", 7)))
-        .asString()
-        .isEqualTo("o1 invoiced");
-    assertThatThrownBy(
-            () -> invoices.handle(second, OrderProcessingStateMachine.attempt("shop/2.0", 6)))
+    byte[] first = bytes("o1");
+    byte[] second = bytes("o2");
+    invoices.handle(first, attempt("shop/1.0", 7));
+    assertThat(invoices.handle(second, attempt("shop/1.0", 7))).asString().isEqualTo("o1 invoiced");
+    assertThatThrownBy(() -> invoices.handle(second, attempt("shop/2.0", 6)))
         .hasMessageContaining("epoch 6 is stale");
   }
 
@@ -183,9 +170,7 @@ class JdbcEffectsTest {
           }
         };
     JdbcEffects.in(withTables(source, tempDir), "effects", JdbcEffectsTest::insertInvoice)
-        .handle(
-            OrderProcessingStateMachine.bytes("o1"),
-            OrderProcessingStateMachine.attempt("shop/1.0", 7));
+        .handle(bytes("o1"), attempt("shop/1.0", 7));
     assertThat(timeouts).containsExactly(5000, 0);
   }
 
@@ -205,7 +190,9 @@ class JdbcEffectsTest {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       assertThatThrownBy(() ->
               JdbcEffects.in(
-                  database, "effects; drop table invoices", JdbcEffectsTest::insertInvoice))
+                  database.source(),
+                  "effects; drop table invoices",
+                  JdbcEffectsTest::insertInvoice))
           .hasMessageContaining("is not a valid table name");
     }
   }

@@ -82,6 +82,12 @@ final class OrderProcessingStateMachine implements StateMachine {
     return text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
   }
 
+  /** Runs a handler for the first attempt of an order's effect. */
+  static byte[] handle(EffectHandler handler, String order, String key, long epoch)
+      throws Exception {
+    return handler.handle(bytes(order), attempt(key, epoch));
+  }
+
   /** Returns the first attempt of the effect with this key. */
   static Attempt attempt(String key, long epoch) {
     return new Attempt(key, epoch, 1, false, Duration.ofSeconds(5));

@@ -2,6 +2,9 @@
 
 package io.quorate.it.effect;
 
+import static io.quorate.it.effect.OrderProcessingStateMachine.bytes;
+import static io.quorate.it.effect.OrderProcessingStateMachine.handle;
+import static io.quorate.it.effect.OrderProcessingStateMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,12 +68,8 @@ class S3EffectsTest {
   }
 
   private S3Effects receiptHandler() {
-    return S3Effects.by(
-            client,
-            order ->
-                new S3Effects.NewObject(request(OrderProcessingStateMachine.text(order)), order))
-        .onDone(order ->
-            OrderProcessingStateMachine.bytes(OrderProcessingStateMachine.text(order) + " filed"));
+    return S3Effects.by(client, order -> new S3Effects.NewObject(request(text(order)), order))
+        .onDone(order -> bytes(text(order) + " filed"));
   }
 
   private String readObject(String key) {
@@ -123,34 +122,18 @@ class S3EffectsTest {
         S3Effects.by(store, order -> new S3Effects.NewObject(encrypted, order))
             .onDone(order -> order);
 
-    assertThat(
-            receipts.handle(
-                OrderProcessingStateMachine.bytes("o1"),
-                OrderProcessingStateMachine.attempt("shop/1.0", 1)))
-        .asString()
-        .isEqualTo("o1");
+    assertThat(handle(receipts, "o1", "shop/1.0", 1)).asString().isEqualTo("o1");
   }
 
   @Test
   void foreignObjectsAreNotOverwritten() throws Exception {
     client.putObject(request("o1"), AsyncRequestBody.fromString("o1")).join();
-    assertThatThrownBy(() ->
-            receiptHandler()
-                .handle(
-                    OrderProcessingStateMachine.bytes("o1"),
-                    OrderProcessingStateMachine.attempt("shop/1.0", 1)))
+    assertThatThrownBy(() -> handle(receiptHandler(), "o1", "shop/1.0", 1))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("o1 already exists in bucket receipts, created by another writer");
 
-    receiptHandler()
-        .handle(
-            OrderProcessingStateMachine.bytes("o2"),
-            OrderProcessingStateMachine.attempt("shop/2.0", 1));
-    assertThatThrownBy(() ->
-            receiptHandler()
-                .handle(
-                    OrderProcessingStateMachine.bytes("o2"),
-                    OrderProcessingStateMachine.attempt("shop/3.0", 1)))
+    handle(receiptHandler(), "o2", "shop/2.0", 1);
+    assertThatThrownBy(() -> handle(receiptHandler(), "o2", "shop/3.0", 1))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("by effect shop/2.0");
   }

@@ -345,8 +345,7 @@ final class PlainServiceTest {
         QuorateClient admin = cluster.connect()) {
       Session session = client.open();
       assertThat(client.count(session, 1)).isEqualTo(1);
-      Await.until(
-          "all replicas are ready", () -> cluster.nodes().stream().allMatch(QuorateNode::isReady));
+      cluster.awaitReady();
       var options = BackendSwitchOptions.to("vsr", cluster.configFile());
       // The checks before a switch can time out on a busy machine.
       Await.untilAsserted(

@@ -10,7 +10,7 @@ import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractCorruptionTest {
   private final LogStorageType kind;
-  private StoppedReplicaFixture victim;
+  @AutoClose private StoppedReplicaFixture victim;
 
   AbstractCorruptionTest(LogStorageType kind) {
     this.kind = kind;
@@ -35,13 +35,6 @@ abstract class AbstractCorruptionTest {
   void start(@TempDir Path tempDir) throws IOException {
     String log = kind.name().toLowerCase(Locale.ROOT);
     victim = StoppedReplicaFixture.of(tempDir, "backend = raft, disk.log = " + log);
-  }
-
-  @AfterAll
-  void stop() {
-    if (victim != null) {
-      victim.close();
-    }
   }
 
   @BeforeEach
@@ -78,9 +71,7 @@ abstract class AbstractCorruptionTest {
   void unreadableIdentityOrLogPreventsStart(String what) throws IOException {
     FileCorruptor.damage(victim.files(), kind, what);
 
-    StoppedReplicaFixture.assertRefused(
-        StoppedReplicaFixture.serve(Path.of(victim.group().config()), StoppedReplicaFixture.NODE),
-        victim.files().toString());
+    victim.assertStartRefused(victim.files().toString());
     victim.assertNothingLost();
   }
 

@@ -10,7 +10,6 @@ import io.quorate.disk.LogStorageType;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +22,7 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
 
   @Override
   MultiProcessCluster startGroup() throws IOException {
-    return MultiProcessCluster.start(
-        workDir, List.of("n1", "n2", "n3"), "backend = " + backend() + ", disk.log = rocksdb");
+    return MultiProcessCluster.start(workDir, "backend = " + backend() + ", disk.log = rocksdb");
   }
 
   @Test
@@ -37,13 +35,10 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
   @Test
   void corruptEntriesAreRepairedAndShownInStatus() throws IOException {
     String victim = "n3";
-    CliResult load =
-        CliResult.run(
-            "kv", "load", "--config", group.config(), "--generate", "500", "--key-prefix", "c-");
-    assertThat(load.code()).as(load.err()).isZero();
+    CliResult.run(group.loadCommand("c-", 500)).assertSucceeds();
     group.awaitCaughtUp(client);
     restart(victim); // Restarting flushes RocksDB's write-ahead log to SST files.
-    kill(victim);
+    group.process(victim).close();
     FileCorruptor.corruptEntries(group.data(victim), LogStorageType.ROCKSDB);
 
     group.startMissing();
@@ -56,19 +51,14 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
       assertThat(KvTestUtils.scanAll(directClient, "c-", ReadConsistency.local(0)))
           .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
     }
-    kill(victim);
+    group.process(victim).close();
     assertThat(FileCorruptor.inspectionVerdict(group.data(victim))).startsWith("sound");
   }
 
   private void restart(String node) {
-    kill(node);
+    group.process(node).close();
     group.startMissing();
     group.awaitCaughtUp(client);
-  }
-
-  private void kill(String node) {
-    group.process(node).kill();
-    int unused = group.process(node).awaitExit();
   }
 
   private long repairedEntryCount(String node) {

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,10 +32,7 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
    * Terminates the leader under load, and returns the reasons for the other replicas' role changes.
    */
   final String terminateLeader() {
-    Set<Long> sums = ConcurrentHashMap.newKeySet();
-    BackgroundLoad increments =
-        BackgroundLoad.start(
-            client.log(), 4, 2, (store, number) -> store.increment("d", 1).thenAccept(sums::add));
+    IncrementLoad increments = new IncrementLoad(client, "d");
     increments.awaitMore(200);
     String leader = group.awaitLeader(client);
 
@@ -47,14 +42,12 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     String next = group.awaitLeader(client);
     String reasons = electionReasonsSince(terminatedMillis, leader);
     increments.awaitMore(200);
-    increments.stop();
+    increments.stopAndVerify();
 
     assertThat(code).as(group.process(leader).output()).isZero();
     assertThat(group.process(leader).out()).endsWith(leader + " has stopped\n");
     assertThat(next).isNotEqualTo(leader);
-    assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
-    assertThat(KvTestUtils.valueOf(client, "d"))
-        .isEqualTo(Long.toString(increments.acknowledged()));
+
     return reasons;
   }
 

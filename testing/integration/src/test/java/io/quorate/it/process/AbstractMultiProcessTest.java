@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/**
- * Shares three replica processes among the tests of a class, and restarts those that were killed.
- */
+/** Shares replica processes among the tests of a class, and restarts those that were killed. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ResourceLock(MultiProcessCluster.CPU)

@@ -170,17 +170,7 @@ class BackendSwitchClientErrorsTest {
   /** Creates a marker file just before the seal, and returns once the seal is committed. */
   private void sealAndDetach(Path marker) {
     BackendSwitchException detached =
-        interruptedFailure(
-            new BackendSwitchListener() {
-              @Override
-              public void onStep(Step step) {
-                if (step == Step.SEALING) {
-                  PausableCounter.mark(marker);
-                } else if (step == Step.SWITCHING) {
-                  Thread.currentThread().interrupt();
-                }
-              }
-            });
+        interruptedFailure(detachingAfter(() -> PausableCounter.mark(marker)));
     assertThat(detached.outcome()).isEqualTo(BackendSwitchException.Outcome.IN_PROGRESS);
   }
 
@@ -199,6 +189,20 @@ class BackendSwitchClientErrorsTest {
       public void onStep(Step step) {
         if (step == wanted) {
           action.run();
+        }
+      }
+    };
+  }
+
+  /** Returns a listener that runs an action before the seal, and interrupts its caller after it. */
+  static BackendSwitchListener detachingAfter(Runnable action) {
+    return new BackendSwitchListener() {
+      @Override
+      public void onStep(Step step) {
+        if (step == Step.SEALING) {
+          action.run();
+        } else if (step == Step.SWITCHING) {
+          Thread.currentThread().interrupt();
         }
       }
     };

@@ -16,7 +16,6 @@ import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
-import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -439,9 +438,7 @@ class BackendSwitchFaultsTest {
     // Keep only the first of the recovery's two writes, which replaces the members file.
     Path data = cluster.config("n1").dataDirectory();
     Path copy = copyOf(data);
-    try (LastSurvivor survivor = LastSurvivor.open(cluster.config("n1"))) {
-      survivor.goOnAlone();
-    }
+    cluster.forceRecovery("n1");
     Files.write(copy.resolve("members"), Files.readAllBytes(data.resolve("members")));
     cluster.wipe("n1");
     Files.move(copy, data);
@@ -568,11 +565,7 @@ class BackendSwitchFaultsTest {
 
   private Path copyOf(Path directory) throws IOException {
     Path copy = tempDir.resolve("copy");
-    try (var files = Files.walk(directory)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(directory.relativize(file)));
-      }
-    }
+    Directories.copy(directory, copy);
     return copy;
   }
 
@@ -614,17 +607,7 @@ class BackendSwitchFaultsTest {
 
   /** Runs an action between the checks and the seal, and returns once the seal is committed. */
   private void sealAfter(BackendSwitchOptions options, Runnable action) {
-    var listener =
-        new BackendSwitchListener() {
-          @Override
-          public void onStep(Step step) {
-            if (step == Step.SEALING) {
-              action.run();
-            } else if (step == Step.SWITCHING) {
-              Thread.currentThread().interrupt();
-            }
-          }
-        };
+    var listener = BackendSwitchClientErrorsTest.detachingAfter(action);
     try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(() -> client.switchBackend(options, listener))
           .hasMessageContaining("interrupted");
@@ -639,9 +622,7 @@ class BackendSwitchFaultsTest {
   }
 
   private void forceRecovery(String name) {
-    try (LastSurvivor survivor = LastSurvivor.open(cluster.config(name))) {
-      survivor.goOnAlone();
-    }
+    cluster.forceRecovery(name);
     cluster.start(name);
   }
 
@@ -723,24 +704,14 @@ class BackendSwitchFaultsTest {
         QuorateConfig.builder().set("s3.store", "folder").set("s3.folder", tempDir.resolve(name)));
   }
 
-  /**
-   * Switches the backend. Retries, because the switch's precondition checks fail during an
-   * election.
-   */
   private void switchTo(BackendSwitchOptions options) {
-    try (QuorateClient client = cluster.connect()) {
-      Await.untilAsserted(() ->
-          assertThatCode(() -> client.switchBackend(options.withForce(true)))
-              .doesNotThrowAnyException());
-    }
+    cluster.switchBackend(options.withForce(true));
     incrementOnAll();
   }
 
   /** Writes through each replica's own client, and waits until all replicas have the writes. */
   private void incrementOnAll() {
-    for (QuorateNode node : cluster.nodes()) {
-      Await.until(node::isReady, () -> node.status().toString());
-    }
+    cluster.awaitEach(QuorateNode::isReady);
     for (QuorateNode node : cluster.nodes()) {
       try (var log = node.newClient(SETTINGS);
           Session session = Await.value(log.openSession())) {
@@ -749,9 +720,7 @@ class BackendSwitchFaultsTest {
         lastIndex = receipt.index();
       }
     }
-    for (QuorateNode node : cluster.nodes()) {
-      Await.until(() -> node.status().appliedIndex() >= lastIndex, () -> node.status().toString());
-    }
+    cluster.awaitEach(node -> node.status().appliedIndex() >= lastIndex);
   }
 
   private static CompletableFuture<Void> inBackground(Runnable task) {

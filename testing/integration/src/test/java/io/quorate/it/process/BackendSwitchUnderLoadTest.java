@@ -18,7 +18,6 @@ import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -89,15 +88,7 @@ class BackendSwitchUnderLoadTest {
         start(killed);
         awaitBackend(client, backend);
         CliResult repeated =
-            CliResult.run(
-                "admin",
-                "switch-backend",
-                "--to",
-                backend,
-                "--config",
-                config.toString(),
-                "--timeout",
-                "90s");
+            CliResult.run("admin", "switch-backend", "--to", backend, "--config", config);
         assertThat(repeated.out()).as(repeated.err()).contains("uses " + backend);
       }
       long increments = load.stopAndVerify();
@@ -118,7 +109,7 @@ class BackendSwitchUnderLoadTest {
         BackendSwitchClientErrorsTest.listenerForStep(
             BackendSwitchListener.Step.SEALING,
             () -> {
-              String leader = awaitLeader(client);
+              String leader = MultiProcessCluster.awaitLeader(client, node -> true, () -> "");
               if (crashPoint != CrashPoint.AFTER_CONVERSION) {
                 PausableCounter.mark(pauseSnapshots);
               }
@@ -205,22 +196,5 @@ class BackendSwitchUnderLoadTest {
                   && report.healthy()
                   && report.role() != Role.RECOVERING);
     });
-  }
-
-  private static String awaitLeader(QuorateClient client) {
-    List<String> leaders = new ArrayList<>();
-    Await.until(
-        "there is one leader",
-        () -> {
-          leaders.clear();
-          MultiProcessCluster.reports(client)
-              .forEach((node, report) -> {
-                if (report.role() == Role.LEADER) {
-                  leaders.add(node);
-                }
-              });
-          return leaders.size() == 1;
-        });
-    return leaders.getFirst();
   }
 }

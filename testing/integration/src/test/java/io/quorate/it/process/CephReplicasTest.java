@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.it.store.CephGateway;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,6 @@ class CephReplicasTest extends AbstractMultiProcessTest {
     gateway = CephGateway.start(workDir.resolve("ceph"));
     return MultiProcessCluster.start(
         workDir,
-        List.of("n1", "n2", "n3"),
         """
         backend = s3
           s3 {

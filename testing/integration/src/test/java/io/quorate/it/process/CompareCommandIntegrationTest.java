@@ -9,8 +9,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,13 +126,9 @@ class CompareCommandIntegrationTest {
   }
 
   private static JsonNode compare(Path report, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("compare", "--clients", "16"));
-    arguments.addAll(List.of(options));
-    arguments.addAll(List.of("--report", report.toString(), "--json"));
-
-    CliResult run = CliResult.run(arguments.toArray(new String[0]));
-
-    assertThat(run.code()).as(run.err()).isZero();
+    CliResult run =
+        CliResult.run("compare", "--clients", "16", options, "--report", report, "--json");
+    run.assertSucceeds();
     JsonNode json = new ObjectMapper().readTree(run.out());
     assertThat(json.get("good").booleanValue()).isTrue();
     return json;

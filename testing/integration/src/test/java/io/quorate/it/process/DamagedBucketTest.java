@@ -71,8 +71,7 @@ class DamagedBucketTest {
   }
 
   private void kill() {
-    group.process(NODE).kill();
-    int unused = group.process(NODE).awaitExit();
+    group.process(NODE).kill().awaitExit();
   }
 
   @Test

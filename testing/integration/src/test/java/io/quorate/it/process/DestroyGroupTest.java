@@ -23,7 +23,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +108,7 @@ final class DestroyGroupTest {
         .forEach(Await::value);
 
     assertThat(increment("n1")).isEqualTo(1);
-    awaitReady();
+    group.awaitReady();
   }
 
   @ParameterizedTest
@@ -156,10 +155,7 @@ final class DestroyGroupTest {
     group.killAll();
 
     QuorateStorage.readmit(group.config("n3"), question -> true);
-    assertThat(
-            CliResult.run("recover", "--force-members", "n3", "--yes", "--config", group.config())
-                .code())
-        .isZero();
+    CliResult.on(group, "recover", "--force-members", "n3", "--yes").assertSucceeds();
 
     group.start("n3");
     assertThat(increment("n3")).isEqualTo(2);
@@ -215,7 +211,7 @@ final class DestroyGroupTest {
     List.of("n1", "n2", "n3").forEach(this::destroy);
     Directories.copy(directory.resolve("copy"), directory.resolve("data"));
     group.startAll();
-    awaitReady();
+    group.awaitReady();
 
     host("n3").forceDelete(group.config("n3"));
     QuorateNode empty = group.start("n3");
@@ -240,8 +236,7 @@ final class DestroyGroupTest {
     old.close();
 
     assertThat(increment("n1")).isEqualTo(1);
-    Await.untilAsserted(
-        () -> assertThat(CliResult.run("status", "--config", group.config()).code()).isZero());
+    Await.untilAsserted(() -> CliResult.on(group, "status").assertSucceeds());
     Await.until("the other group is ready", () -> others.stream().allMatch(QuorateNode::isReady));
   }
 
@@ -265,15 +260,10 @@ final class DestroyGroupTest {
     assertThat(increment("n1")).isEqualTo(1);
     try (KvClient store = Await.value(KvClient.open(group.node("n1").log()))) {
       Await.value(store.put("in a snapshot", SECRET));
-      awaitReady();
+      group.awaitReady();
       group.nodes().forEach(node -> Await.value(node.takeSnapshot()));
       Await.value(store.put("in the log", SECRET));
     }
-  }
-
-  private void awaitReady() {
-    Await.until(
-        "all replicas are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
   }
 
   private QuorateHost host(String name) {
@@ -285,17 +275,12 @@ final class DestroyGroupTest {
   }
 
   private CliResult run(String... arguments) {
-    List<String> all = new ArrayList<>(List.of("admin"));
-    all.addAll(List.of(arguments));
-    all.addAll(List.of("--config", group.config()));
-    return CliResult.run(all.toArray(String[]::new));
+    return CliResult.on(group, "admin", arguments);
   }
 
   private long increment(String name) {
     Await.until(name + " is ready", group.node(name)::isReady);
-    try (KvClient store = Await.value(KvClient.open(group.node(name).log()))) {
-      return Await.value(store.increment("count", 1));
-    }
+    return KvTestUtils.increment(group.node(name).log());
   }
 
   private void assertNoSecret() {

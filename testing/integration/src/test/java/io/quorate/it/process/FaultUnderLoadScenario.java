@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Injects a fault while {@code kv load} and concurrent increments are running. */
 final class FaultUnderLoadScenario {
@@ -23,27 +21,11 @@ final class FaultUnderLoadScenario {
    */
   static void run(
       MultiProcessCluster group, QuorateClient client, String prefix, int keys, Runnable fault) {
-    String counter = "sum-of-" + prefix;
-    Set<Long> sums = ConcurrentHashMap.newKeySet();
-    BackgroundLoad increments =
-        BackgroundLoad.start(
-            client.log(),
-            4,
-            2,
-            (store, number) -> store.increment(counter, 1).thenAccept(sums::add));
+    IncrementLoad increments = new IncrementLoad(client, "sum-of-" + prefix);
     CompletableFuture<CliResult> load =
-        CliResult.inBackground(
-            "kv",
-            "load",
-            "--config",
-            group.config(),
-            "--generate",
-            Integer.toString(keys),
-            "--key-prefix",
-            prefix,
-            "--timeout",
-            "90s",
-            "--json");
+        CompletableFuture.supplyAsync(
+            () -> CliResult.run(group.loadCommand(prefix, keys)),
+            Thread.ofPlatform().daemon()::start);
     Await.until(
         () -> KvTestUtils.containsKey(client, KvTestUtils.key(prefix, keys / 3)) || load.isDone(),
         () -> "the load made no progress" + group.output());
@@ -54,13 +36,9 @@ final class FaultUnderLoadScenario {
     fault.run();
     increments.awaitMore(100);
     CliResult loaded = load.join();
-    increments.stop();
+    increments.stopAndVerify();
 
-    assertThat(loaded.code()).as(loaded.err()).isZero();
-    assertThat(loaded.out()).contains("\"keys\":" + keys).contains("\"resumed_after\":0");
+    loaded.assertSucceeds().contains("\"keys\":" + keys).contains("\"resumed_after\":0");
     KvTestUtils.assertLoadedOnce(client, prefix, keys);
-    assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
-    assertThat(KvTestUtils.valueOf(client, counter))
-        .isEqualTo(Long.toString(increments.acknowledged()));
   }
 }

@@ -5,10 +5,12 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.ReplicatedLog;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvResult.Page;
+import io.quorate.sim.contract.Await;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,5 +67,12 @@ public final class KvTestUtils {
   /** Returns the generated key for a line number, starting at 1. */
   static String key(String prefix, int line) {
     return String.format("%s%09d", prefix, line);
+  }
+
+  /** Adds 1 to the key {@code count} in a new session, and returns the sum. */
+  static long increment(ReplicatedLog log) {
+    try (KvClient store = Await.value(KvClient.open(log))) {
+      return Await.value(store.increment("count", 1));
+    }
   }
 }

@@ -40,10 +40,7 @@ class LargeBackupTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int OUTSTANDING = 16;
   private static final ClientSettings LONG_TIMEOUT =
-      ClientSettings.DEFAULT
-          .withTimeout(Duration.ofMinutes(3))
-          .withAttemptTimeout(Duration.ofSeconds(1))
-          .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
+      MultiProcessCluster.LONG_TIMEOUT.withTimeout(Duration.ofMinutes(3));
 
   /** Only the optimizing compiler uses the processor's SHA-256 instructions. */
   private static final String OPTIMIZE = "-XX:TieredStopAtLevel=4";

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -231,18 +232,14 @@ class LargeStateTest {
     return first == second ? one : CompletableFuture.allOf(one, second.node.takeSnapshot());
   }
 
-  private interface StopCondition {
-    boolean holds();
-  }
-
   /**
    * Submits commands and returns their number. Round 0 writes every key once; later rounds run
    * until {@code done} holds.
    */
-  private static long load(QuorateNode node, long round, StopCondition done) {
+  private static long load(QuorateNode node, long round, BooleanSupplier done) {
     ArrayDeque<CompletableFuture<?>> open = new ArrayDeque<>();
     long submitted = 0;
-    while (round == 0 ? submitted < COMMANDS : !done.holds()) {
+    while (round == 0 ? submitted < COMMANDS : !done.getAsBoolean()) {
       if (open.size() == OUTSTANDING) {
         open.remove().join();
       }

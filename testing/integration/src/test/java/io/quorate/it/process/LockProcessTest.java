@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.api.Role;
 import io.quorate.coordination.Coordination;
 import io.quorate.coordination.CoordinationStateMachine;
 import io.quorate.coordination.Lease;
@@ -77,7 +76,7 @@ final class LockProcessTest {
   void rejectsAKeyValueGroup() {
     group = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
     assertThat(run("--", "true").err()).contains("--machine coordination");
-    assertThat(locks("list").err()).contains("--machine coordination");
+    assertThat(CliResult.on(group, "locks", "list").err()).contains("--machine coordination");
   }
 
   @Test
@@ -87,12 +86,12 @@ final class LockProcessTest {
         Lease lease = coordination.lock("job").withLease(Duration.ofMinutes(5)).acquire()) {
       coordination.election("job").join("ben");
 
-      assertThat(locks("list").out())
+      assertThat(CliResult.on(group, "locks", "list").out())
           .containsPattern(
               "job +held +" + lease.token() + " +process \\d+.*\njob +waiting +- +ben");
-      assertThat(locks("revoke", "job", "--token", "0").code()).isEqualTo(1);
-      assertThat(locks("revoke", "job", "--token", "" + lease.token()).code()).isZero();
-      assertThat(locks("list").out()).contains("revoked");
+      assertThat(CliResult.on(group, "locks", "revoke", "job", "--token", "0").code()).isEqualTo(1);
+      CliResult.on(group, "locks", "revoke", "job", "--token", "" + lease.token()).assertSucceeds();
+      assertThat(CliResult.on(group, "locks", "list").out()).contains("revoked");
     }
   }
 
@@ -143,12 +142,6 @@ final class LockProcessTest {
     words.addAll(List.of(command));
     processes.add(TestProcess.command(words.toArray(String[]::new)).mergeOutput().start());
     return processes.getLast();
-  }
-
-  private CliResult locks(String... more) {
-    List<String> words = new ArrayList<>(List.of("locks", "--config", group.config()));
-    words.addAll(1, List.of(more));
-    return CliResult.run(words.toArray(String[]::new));
   }
 
   @Test
@@ -231,19 +224,9 @@ final class LockProcessTest {
   }
 
   private String awaitLeader() {
-    List<String> leaders = new ArrayList<>();
     try (QuorateClient client = group.connect()) {
-      Await.untilAsserted(() -> {
-        MultiProcessCluster.reports(client)
-            .forEach((node, report) -> {
-              if (report.role() == Role.LEADER) {
-                leaders.add(node);
-              }
-            });
-        assertThat(leaders).isNotEmpty();
-      });
+      return MultiProcessCluster.awaitLeader(client, node -> true, () -> "");
     }
-    return leaders.getFirst();
   }
 
   private TestProcess contend() {

@@ -9,7 +9,6 @@ import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +38,7 @@ class MemberReplacementTest {
   @ValueSource(strings = {"backend = vsr", "backend = paxos"})
   @Tag("slow")
   void replacingAllMembersLosesAndDuplicatesNothing(String backend) throws IOException {
-    try (MultiProcessCluster group =
-            MultiProcessCluster.start(tempDir, List.of("n1", "n2", "n3"), backend);
+    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, backend);
         QuorateClient client = group.connect()) {
       FaultUnderLoadScenario.run(
           group,
@@ -67,14 +65,7 @@ class MemberReplacementTest {
       String address = group.startToJoin(fresh);
       CliResult replaced =
           CliResult.run(
-              "admin",
-              "replace",
-              dead,
-              fresh + "=" + address,
-              "--config",
-              group.currentConfig().toString(),
-              "--timeout",
-              "60s");
+              "admin", "replace", dead, fresh + "=" + address, "--config", group.currentConfig());
       assertThat(replaced.code()).as(replaced + group.output()).isZero();
       group.forget(dead);
     } catch (IOException e) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.node.QuorateClient;
-import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,19 +38,15 @@ final class MovedMembersTest {
       Await.until("n3 is ready", group.node("n3")::isReady);
       group.stop("n3");
       String address = group.join("n3");
-      lead(group, "n3");
+      group.makeLeader("n3");
 
       write(remote.log());
       write(group.node("n1").log());
-      CliResult moved =
-          CliResult.run(
-              "admin", "move", "n3", address, "--config", group.config(), "--timeout", "60s");
+      CliResult moved = CliResult.on(group, "admin", "move", "n3", address);
 
       assertThat(moved.code()).as(moved.toString()).isZero();
       assertThat(moved.err()).doesNotContain("warning");
-      CliResult snapshot =
-          CliResult.run("admin", "snapshot", "--config", group.config(), "--timeout", "60s");
-      assertThat(snapshot.code()).as(snapshot.toString()).isZero();
+      CliResult.on(group, "admin", "snapshot").assertSucceeds();
     }
   }
 
@@ -75,8 +69,7 @@ final class MovedMembersTest {
     try (var group = MultiProcessCluster.start(directory, List.of("n1"), "backend = raft")) {
       String old = group.address("n1");
       String announced = FreePorts.address();
-      CliResult moved = CliResult.run("admin", "move", "n1", announced, "--config", group.config());
-      assertThat(moved.code()).as(moved.toString()).isZero();
+      CliResult.run("admin", "move", "n1", announced, "--config", group.config()).assertSucceeds();
       assertThat(group.output()).doesNotContain("its log has the address");
       group.process("n1").kill().awaitExit();
 
@@ -91,10 +84,10 @@ final class MovedMembersTest {
   void clientsFollowBothFollowers() {
     try (var group = new LocalCluster(directory, "raft", 3).startAll();
         QuorateClient remote = group.connect()) {
-      lead(group, "n1");
+      group.makeLeader("n1");
       for (String name : List.of("n2", "n3")) {
         write(remote.log());
-        Await.until("all are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
+        group.awaitReady();
         group.stop(name);
         String address = group.join(name);
         Await.until(name + " is ready", group.node(name)::isReady);
@@ -106,7 +99,7 @@ final class MovedMembersTest {
             "the client follows " + name,
             () -> remote.members().containsValue(Endpoint.parse(address)));
       }
-      lead(group, "n2");
+      group.makeLeader("n2");
 
       write(group.node("n1").log());
       group.stop("n1");
@@ -134,12 +127,12 @@ final class MovedMembersTest {
       group.start("n1");
       group.start(group.config("n2", Map.of("listen", second.toString())));
       write(other.log()); // Keeps the pooled connection open.
-      lead(group, "n3");
+      group.makeLeader("n3");
       group.stop("n1"); // The client then tries n2 next, and n3 serves it under that name.
       write(client.log());
 
       name.pointTo(second);
-      lead(group, "n2");
+      group.makeLeader("n2");
 
       write(client.log());
     }
@@ -147,22 +140,5 @@ final class MovedMembersTest {
 
   private static void write(ReplicatedLog log) {
     Await.value(log.submit(new byte[1], Await.TIMEOUT));
-  }
-
-  private static void lead(LocalCluster group, String name) {
-    Await.until(
-        name + " leads",
-        () -> {
-          String leader = group.awaitLeader();
-          if (!leader.equals(name)) {
-            // The transfer is refused until the target has caught up.
-            Await.value(
-                group
-                    .node(leader)
-                    .transferLeadership(Optional.of(NodeId.of(name)))
-                    .handle((done, failure) -> true));
-          }
-          return leader.equals(name);
-        });
   }
 }

@@ -24,6 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A group of key-value replicas in child processes. They share a configuration like those in {@code
@@ -36,7 +38,7 @@ final class MultiProcessCluster implements AutoCloseable {
   /** The command size limit, which is small so that tests can exceed it. */
   static final int COMMAND_BYTES_MAX = 64 << 10;
 
-  private static final ClientSettings LONG_TIMEOUT =
+  static final ClientSettings LONG_TIMEOUT =
       ClientSettings.DEFAULT
           .withTimeout(Await.TIMEOUT)
           .withAttemptTimeout(Duration.ofSeconds(1))
@@ -63,7 +65,12 @@ final class MultiProcessCluster implements AutoCloseable {
 
   /** Starts three replicas of the Raft backend and waits until each is ready. */
   static MultiProcessCluster start(Path directory) throws IOException {
-    return start(directory, List.of("n1", "n2", "n3"), "backend = raft");
+    return start(directory, "backend = raft");
+  }
+
+  /** Starts three replicas with the given backend configuration, and waits until each is ready. */
+  static MultiProcessCluster start(Path directory, String backend) throws IOException {
+    return start(directory, List.of("n1", "n2", "n3"), backend);
   }
 
   /**
@@ -115,6 +122,19 @@ final class MultiProcessCluster implements AutoCloseable {
   /** Returns the path of the configuration file. */
   String config() {
     return config.toString();
+  }
+
+  /** Returns the command that writes the keys of {@link KvTestUtils#key}. */
+  String[] loadCommand(String prefix, int keys) {
+    return new String[] {
+      "kv",
+      "load",
+      "--config=" + config,
+      "--generate=" + keys,
+      "--key-prefix=" + prefix,
+      "--timeout=90s",
+      "--json"
+    };
   }
 
   List<String> nodes() {
@@ -205,20 +225,26 @@ final class MultiProcessCluster implements AutoCloseable {
 
   /** Waits until one of the running replicas is the leader, and returns it. */
   String awaitLeader(QuorateClient client) {
+    return awaitLeader(client, node -> process(node).isAlive(), this::output);
+  }
+
+  /** Waits until exactly one of the candidates reports that it is the leader, and returns it. */
+  static String awaitLeader(
+      QuorateClient client, Predicate<String> candidates, Supplier<String> output) {
     List<String> leaders = new ArrayList<>();
     Await.until(
         () -> {
           leaders.clear();
-          for (Map.Entry<String, ReplicaReport> each : reports(client).entrySet()) {
-            if (each.getValue().protocol().role() == Role.LEADER
-                && process(each.getKey()).isAlive()) {
-              leaders.add(each.getKey());
-            }
-          }
+          reports(client)
+              .forEach((node, report) -> {
+                if (report.role() == Role.LEADER && candidates.test(node)) {
+                  leaders.add(node);
+                }
+              });
           return leaders.size() == 1;
         },
-        () -> "expected one leader, found " + leaders + output());
-    return leaders.get(0);
+        () -> "expected one leader, found " + leaders + output.get());
+    return leaders.getFirst();
   }
 
   /**

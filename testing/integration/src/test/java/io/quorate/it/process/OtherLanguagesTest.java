@@ -45,7 +45,7 @@ final class OtherLanguagesTest {
     assumeSucceeds("grpcurl -version");
     try (var group =
             MultiProcessCluster.start(
-                directory, NODES, "backend = raft, raft.election-timeout = 1 s .. 2 s");
+                directory, "backend = raft, raft.election-timeout = 1 s .. 2 s");
         QuorateClient client = group.connect()) {
       String follower = group.address(group.awaitLeader(client).equals("n1") ? "n2" : "n1");
       assertThat(shell(documented("grpcurl ").replace("127.0.0.1:7101", follower)).run())
@@ -68,7 +68,7 @@ final class OtherLanguagesTest {
     String settings =
         "backend = %s, s3 { store = folder, folder = \"%s\" }"
             .formatted(backend, directory.resolve("bucket"));
-    try (var group = MultiProcessCluster.start(directory, NODES, settings);
+    try (var group = MultiProcessCluster.start(directory, settings);
         QuorateClient client = group.connect();
         TestProcess counter =
             TestProcess.command(PYTHON, ROOT + "/samples/python/counter.py", "100000000")
@@ -92,7 +92,7 @@ final class OtherLanguagesTest {
   void followerStopsForwardingToAHungLeader() throws IOException {
     try (var group =
             MultiProcessCluster.start(
-                directory, NODES, "backend = raft, raft.election-timeout = 2 s .. 4 s");
+                directory, "backend = raft, raft.election-timeout = 2 s .. 4 s");
         QuorateClient admin = group.connect()) {
       String hung = group.awaitLeader(admin);
       String follower = hung.equals("n1") ? "n2" : "n1";

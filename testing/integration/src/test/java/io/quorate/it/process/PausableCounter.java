@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
  * A counter that publishes an event and emits an effect for each increment. A test controls it from
  * any process by creating marker files in a shared directory.
  */
-public final class PausableCounter implements StateMachine {
+public class PausableCounter implements StateMachine {
   /** The line that {@link #main} prints once its replica runs. */
   static final String STARTED = "the counter has started";
 

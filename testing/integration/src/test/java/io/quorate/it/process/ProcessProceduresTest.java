@@ -11,7 +11,6 @@ import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.s3.layout.ObjectKeys;
-import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -163,7 +161,7 @@ final class ProcessProceduresTest {
             site.resolve("operator.conf"),
             Files.readString(file()) + "\nquorate." + tlsSettings(certificate, authority));
     Await.untilAsserted(() -> {
-      CliResult result = CliResult.run("status", "--config", operator.toString());
+      CliResult result = CliResult.run("status", "--config", operator);
       assertThat(result.code()).as("%s", result).isEqualTo(expected);
     });
   }
@@ -229,18 +227,12 @@ final class ProcessProceduresTest {
   private void verify() throws IOException {
     startAll();
     awaitHealthy();
-    assertThat(increment(client)).isEqualTo(++count);
+    assertThat(KvTestUtils.increment(client.log())).isEqualTo(++count);
     awaitHealthy();
   }
 
   private void awaitHealthy() {
     Await.untilAsserted(() -> run("status"));
-  }
-
-  private static long increment(QuorateClient through) {
-    try (KvClient store = Await.value(KvClient.open(through.log()))) {
-      return Await.value(store.increment("count", 1));
-    }
   }
 
   /** Runs a replica on a small file system in its own mount namespace, and fills that. */
@@ -260,10 +252,10 @@ final class ProcessProceduresTest {
     Path filler = Path.of("/proc/" + process.pid() + "/root" + data(node), "filler");
     TestProcess.command("sh", "-c", "cat /dev/zero > \"$0\"; true", filler.toString()).run();
     Await.untilAsserted(() -> {
-      assertThat(increment(client)).isEqualTo(++count);
+      assertThat(KvTestUtils.increment(client.log())).isEqualTo(++count);
       // An S3 replica writes little else to its disk.
-      CliResult.run("admin", "snapshot", "--node", node, "--config", file().toString());
-      assertThat(CliResult.run("status", "--config", file().toString()).out()).contains("full");
+      CliResult.run("admin", "snapshot", "--node", node, "--config", file());
+      assertThat(CliResult.run("status", "--config", file()).out()).contains("full");
     });
     Files.delete(filler);
     verify();
@@ -280,10 +272,7 @@ final class ProcessProceduresTest {
   private String add(String... options) {
     String node = join();
     if (usesDisks()) {
-      run(
-          Stream.concat(
-                  Stream.of("admin", "add", node + "=" + members.get(node)), Stream.of(options))
-              .toArray(String[]::new));
+      run("admin", "add", node + "=" + members.get(node), options);
     }
     running.get(node).awaitLine(QuorateJvm.READY);
     return node;
@@ -343,7 +332,7 @@ final class ProcessProceduresTest {
       startAtNewAddresses();
       verify();
       members.keySet().forEach(this::announce);
-      assertThat(increment(original)).isEqualTo(copied + 1);
+      assertThat(KvTestUtils.increment(original.log())).isEqualTo(copied + 1);
       assertThat(MultiProcessCluster.reports(original).values())
           .hasSize(3)
           .allMatch(report -> report.stopReason().isEmpty());
@@ -353,7 +342,7 @@ final class ProcessProceduresTest {
 
   private void restoreCopies(boolean withMembersFiles) throws IOException {
     Path copy = takeCopies(withMembersFiles);
-    increment(client);
+    KvTestUtils.increment(client.log());
     stopAll();
     site = copy;
     startAll();
@@ -385,7 +374,7 @@ final class ProcessProceduresTest {
   private void recoverFromOldMajority(String intact, boolean keepCopies) throws IOException {
     Path original = site;
     Path copy = takeCopies(true);
-    increment(client);
+    KvTestUtils.increment(client.log());
     restartWithout(intact, copy);
     if (!keepCopies) {
       restartWithout(intact, original);
@@ -534,12 +523,8 @@ final class ProcessProceduresTest {
         GroupConfig.load(file(), Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
   }
 
-  private void run(String... arguments) {
-    CliResult result =
-        CliResult.run(
-            Stream.concat(Stream.of(arguments), Stream.of("--config", file().toString()))
-                .toArray(String[]::new));
-    assertThat(result.code()).as("%s", result).isZero();
+  private void run(Object... arguments) {
+    CliResult.run(arguments, "--config", file()).assertSucceeds();
   }
 
   private void writeFile() throws IOException {

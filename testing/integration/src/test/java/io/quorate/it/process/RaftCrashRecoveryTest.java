@@ -12,7 +12,6 @@ import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,19 +35,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
   @Test
   void killedLoadResumes() {
     int keys = 8_000;
-    List<String> arguments =
-        List.of(
-            "kv",
-            "load",
-            "--config",
-            group.config(),
-            "--generate",
-            Integer.toString(keys),
-            "--key-prefix",
-            "c-",
-            "--timeout",
-            "90s",
-            "--json");
+    String[] arguments = group.loadCommand("c-", keys);
 
     for (int share = 1; share <= 2; share++) {
       try (TestProcess loader = QuorateJvm.current(workDir).arguments(arguments).start()) {
@@ -62,7 +49,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
             .isEqualTo(137);
       }
     }
-    CliResult last = CliResult.run(arguments.toArray(new String[0]));
+    CliResult last = CliResult.run(arguments);
 
     assertThat(last.code()).as(last.err()).isZero();
     assertThat(last.err()).contains("resuming after the first ");
@@ -95,7 +82,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
   }
 
   private CliResult put(String key, String value) {
-    return CliResult.run("kv", "put", key, value, "--config", group.config(), "--timeout", "90s");
+    return CliResult.run("kv", "put", key, value, "--config", group.config());
   }
 
   @Test
@@ -109,8 +96,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
     CliResult unconnected =
         CliResult.run(
             "kv", "put", "f", "1", "--connect", "127.0.0.1:" + unusedPort, "--timeout", "2s");
-    CliResult wrongGroup =
-        CliResult.run("kv", "put", "f", "1", "--config", otherGroup.toString(), "--timeout", "90s");
+    CliResult wrongGroup = CliResult.run("kv", "put", "f", "1", "--config", otherGroup);
 
     assertThat(unconnected.code()).isEqualTo(2);
     assertThat(unconnected.err())

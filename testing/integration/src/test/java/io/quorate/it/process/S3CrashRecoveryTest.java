@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,6 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
     endpoint = S3ServerProcess.start(workDir);
     return MultiProcessCluster.start(
         workDir,
-        List.of("n1", "n2", "n3"),
         """
         backend = s3
           s3 {

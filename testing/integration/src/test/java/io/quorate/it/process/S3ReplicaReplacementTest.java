@@ -4,7 +4,6 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.node.ClientSettings;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
@@ -13,11 +12,8 @@ import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,16 +71,10 @@ class S3ReplicaReplacementTest {
 
   private void replace(Path config) {
     String unused = start(config, 1).awaitLine(QuorateJvm.READY);
-    ClientSettings settings =
-        ClientSettings.DEFAULT
-            .withTimeout(Await.TIMEOUT)
-            .withAttemptTimeout(Duration.ofSeconds(1))
-            .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
-    try (QuorateClient client = QuorateClient.connect(List.of(address(1)), settings)) {
-      Set<Long> sums = ConcurrentHashMap.newKeySet();
-      BackgroundLoad increments =
-          BackgroundLoad.start(
-              client.log(), 4, 2, (store, number) -> store.increment("d", 1).thenAccept(sums::add));
+
+    try (QuorateClient client =
+        QuorateClient.connect(List.of(address(1)), MultiProcessCluster.LONG_TIMEOUT)) {
+      IncrementLoad increments = new IncrementLoad(client, "d");
       start(config, 2);
       start(config, 3);
       String second = processes.get(1).awaitLine(QuorateJvm.READY);
@@ -98,11 +88,7 @@ class S3ReplicaReplacementTest {
         assertThat(processes.get(gone - 1).awaitExit()).isZero();
         increments.awaitMore(50);
       }
-      increments.stop();
-
-      assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
-      assertThat(KvTestUtils.valueOf(client, "d"))
-          .isEqualTo(Long.toString(increments.acknowledged()));
+      increments.stopAndVerify();
     }
     assertMembers("n4", "n5", "n6");
   }
@@ -110,13 +96,13 @@ class S3ReplicaReplacementTest {
   private void assertMembers(String... names) {
     Await.until(
         () -> {
-          CliResult members = CliResult.run("admin", "members", "--connect", address(6).toString());
+          CliResult members = CliResult.run("admin", "members", "--connect", address(6));
           return members.out().lines().skip(1).limit(names.length + 1L).toList().stream()
               .map(line -> line.replaceFirst(" .*", ""))
               .filter(name -> name.startsWith("n"))
               .toList()
               .equals(List.of(names));
         },
-        () -> CliResult.run("admin", "members", "--connect", address(6).toString()).toString());
+        () -> CliResult.run("admin", "members", "--connect", address(6)).toString());
   }
 }

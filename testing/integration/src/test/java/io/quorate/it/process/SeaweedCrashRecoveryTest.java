@@ -39,7 +39,6 @@ class SeaweedCrashRecoveryTest extends AbstractMultiProcessTest {
     // The probe passes, but takes a minute: SeaweedFS 4.18 delays the writes that lose a race.
     return MultiProcessCluster.start(
         workDir,
-        List.of("n1", "n2", "n3"),
         """
         backend = s3
           s3 {

@@ -4,6 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.bench.TempDirectories;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
@@ -12,7 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,18 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class StartupErrorsTest {
   @TempDir private static Path tempDir;
-  private static StoppedReplicaFixture victim;
+  @AutoClose private static StoppedReplicaFixture victim;
 
   @BeforeAll
   static void start() throws IOException {
     victim = StoppedReplicaFixture.of(tempDir, "backend = raft");
-  }
-
-  @AfterAll
-  static void stop() {
-    if (victim != null) {
-      victim.close();
-    }
   }
 
   @BeforeEach
@@ -57,21 +51,14 @@ class StartupErrorsTest {
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThat(taken.isBound()).isTrue();
-      StoppedReplicaFixture.assertRefused(
-          StoppedReplicaFixture.serve(Path.of(group().config()), StoppedReplicaFixture.NODE),
-          address,
-          "in use");
+      victim.assertStartRefused(address, "in use");
     }
     victim.assertUntouched();
   }
 
   @Test
   void failsWithDataOfAnotherNode() throws IOException {
-    Path config = tempDir.resolve("renamed.conf");
-    Files.writeString(
-        config,
-        Files.readString(Path.of(group().config()))
-            .replace(StoppedReplicaFixture.NODE + " = ", "n4 = "));
+    Path config = editedConfig(StoppedReplicaFixture.NODE + " = ", "n4 = ");
     Files.move(victim.files(), group().data("n4"));
 
     StoppedReplicaFixture.assertRefused(
@@ -87,9 +74,7 @@ class StartupErrorsTest {
    */
   @Test
   void startsWithOutdatedMemberList() throws IOException {
-    String text = Files.readString(Path.of(group().config()));
-    Path config =
-        Files.writeString(tempDir.resolve("swapped.conf"), text.replace("n1 = ", "n5 = "));
+    Path config = editedConfig("n1 = ", "n5 = ");
 
     try (TestProcess started = QuorateJvm.serve(config, StoppedReplicaFixture.NODE).start()) {
       assertThat(started.awaitLine(QuorateJvm.READY)).containsPattern("(follower|leader) in epoch");
@@ -109,8 +94,7 @@ class StartupErrorsTest {
    */
   @Test
   void failsIfGroupDoesNotKnowMember() throws IOException {
-    String text = Files.readString(Path.of(group().config()));
-    Path config = Files.writeString(tempDir.resolve("grown.conf"), text.replace("n3 = ", "n4 = "));
+    Path config = editedConfig("n3 = ", "n4 = ");
 
     StoppedReplicaFixture.assertRefused(
         StoppedReplicaFixture.serve(config, "n4"),
@@ -118,15 +102,12 @@ class StartupErrorsTest {
             + " to n",
         "lists n1, n2, n4. The group's membership takes precedence",
         "Start new members with 'quorate serve --join'");
-    StoppedReplicaFixture.delete(group().data("n4"));
+    TempDirectories.delete(group().data("n4"));
   }
 
   @Test
   void failsWithDataOfAnotherGroup() throws IOException {
-    Path config = tempDir.resolve("invoices.conf");
-    Files.writeString(
-        config,
-        Files.readString(Path.of(group().config())).replace("group = orders", "group = invoices"));
+    Path config = editedConfig("group = orders", "group = invoices");
     Path wrong = tempDir.resolve("data/invoices/" + StoppedReplicaFixture.NODE);
     Directories.copy(victim.backup(), wrong);
 
@@ -138,11 +119,7 @@ class StartupErrorsTest {
 
   @Test
   void failsIfDataDirectoryIsLocked() throws IOException {
-    Path config = tempDir.resolve("second.conf");
-    Files.writeString(
-        config,
-        Files.readString(Path.of(group().config()))
-            .replace(group().address("n1"), "127.0.0.1:" + FreePorts.nextPort()));
+    Path config = editedConfig(group().address("n1"), "127.0.0.1:" + FreePorts.nextPort());
 
     StoppedReplicaFixture.assertRefused(
         StoppedReplicaFixture.serve(config, "n1"),
@@ -153,25 +130,19 @@ class StartupErrorsTest {
 
   @Test
   void failsIfDataDirectoryIsFile() throws IOException {
-    StoppedReplicaFixture.delete(victim.files());
+    TempDirectories.delete(victim.files());
     Files.writeString(victim.files(), "in the way");
 
-    StoppedReplicaFixture.assertRefused(
-        StoppedReplicaFixture.serve(Path.of(group().config()), StoppedReplicaFixture.NODE),
-        victim.files().toString());
+    victim.assertStartRefused(victim.files().toString());
     assertThat(Files.readString(victim.files())).isEqualTo("in the way");
   }
 
   @Test
   void failsWithInvalidSettings() throws IOException {
-    Path config = tempDir.resolve("mistakes.conf");
-    Files.writeString(
-        config,
-        Files.readString(Path.of(group().config()))
-            .replace(
-                "limits {",
-                "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n"
-                    + "  limits {"));
+    Path config =
+        editedConfig(
+            "limits {",
+            "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n" + "  limits {");
 
     try (TestProcess process = QuorateJvm.serve(config, StoppedReplicaFixture.NODE).start()) {
       int code = process.awaitExit();
@@ -181,5 +152,10 @@ class StartupErrorsTest {
           .contains("quorate.raft.heartbeat-interval", "with a unit")
           .doesNotContain("\tat ");
     }
+  }
+
+  private static Path editedConfig(String text, String replacement) throws IOException {
+    String edited = Files.readString(Path.of(group().config())).replace(text, replacement);
+    return Files.writeString(Files.createTempFile(tempDir, "edited", ".conf"), edited);
   }
 }

@@ -12,8 +12,6 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.node.BackendSwitchOptions;
-import io.quorate.node.LastSurvivor;
-import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
@@ -66,19 +64,8 @@ final class StopReasonsTest {
       assertThatCode(group::startAll).hasMessageContaining("admin accept --machine-name");
 
       String name = new PausableCounter(tempDir, "n1").name();
-      assertThat(
-              CliResult.run(
-                      "admin",
-                      "accept",
-                      "--config",
-                      group.config(),
-                      "--node",
-                      "n1",
-                      "--yes",
-                      "--machine-name",
-                      name)
-                  .code())
-          .isZero();
+      CliResult.on(group, "admin", "accept", "--node", "n1", "--yes", "--machine-name", name)
+          .assertSucceeds();
 
       awaitServing(group.startAll());
     }
@@ -144,13 +131,7 @@ final class StopReasonsTest {
     try (LocalCluster group = counters(3).startAll()) {
       increment(group, 1);
       group.stop("n3");
-      try (QuorateClient client = group.connect()) {
-        // The checks before a switch fail during an election.
-        Await.untilAsserted(() ->
-            assertThatCode(
-                    () -> client.switchBackend(BackendSwitchOptions.to("vsr").withForce(true)))
-                .doesNotThrowAnyException());
-      }
+      group.switchBackend(BackendSwitchOptions.to("vsr").withForce(true));
       try (QuorateNode node =
           QuorateNode.start(
               group.config("n3"),
@@ -237,9 +218,7 @@ final class StopReasonsTest {
         group.wipe("n3");
         Path unused = QuorateStorage.recover(group.config("n3"));
       } else {
-        try (LastSurvivor survivor = LastSurvivor.open(group.config("n3"))) {
-          survivor.goOnAlone();
-        }
+        group.forceRecovery("n3");
       }
       group.start("n3");
       awaitServing(group);
@@ -253,10 +232,7 @@ final class StopReasonsTest {
     Session session = group.node(group.awaitLeader()).log().openSession().join();
     Receipt last =
         Stream.generate(() -> session.submit(new byte[1]).join()).limit(times).toList().getLast();
-    for (QuorateNode node : group.nodes()) {
-      Await.until(
-          () -> node.status().appliedIndex() >= last.index(), () -> node.status().toString());
-    }
+    group.awaitEach(node -> node.status().appliedIndex() >= last.index());
     return PausableCounter.decode(last.result());
   }
 

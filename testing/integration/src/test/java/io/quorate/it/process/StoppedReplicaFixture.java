@@ -5,16 +5,13 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.bench.TempDirectories;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A stopped replica of a running three-process group. Tests can repeatedly corrupt and restore its
@@ -75,7 +72,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
   /** Kills the replica if it is running, and restores its files from the intact copy. */
   void restore() throws IOException {
     group.process(NODE).close();
-    delete(files());
+    TempDirectories.delete(files());
     Directories.copy(backup(), files());
   }
 
@@ -87,13 +84,17 @@ final class StoppedReplicaFixture implements AutoCloseable {
   }
 
   private void kill() {
-    group.process(NODE).kill();
-    int unused = group.process(NODE).awaitExit();
+    group.process(NODE).kill().awaitExit();
   }
 
   /** Runs {@code quorate serve} in this process. The start is expected to fail. */
   static CliResult serve(Path config, String node) {
-    return CliResult.run("serve", "--config", config.toString(), "--node", node);
+    return CliResult.run("serve", "--config", config, "--node", node);
+  }
+
+  /** Asserts that the replica refuses to start with the group's configuration. */
+  void assertStartRefused(String... words) {
+    assertRefused(serve(Path.of(group.config()), NODE), words);
   }
 
   /** Asserts exit status 2 and a one-line error that contains the given texts. */
@@ -132,7 +133,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
     }
     assertNothingLost();
     kill();
-    delete(backup());
+    TempDirectories.delete(backup());
     Directories.copy(files(), backup());
   }
 
@@ -140,18 +141,5 @@ final class StoppedReplicaFixture implements AutoCloseable {
   public void close() {
     client.close();
     group.close();
-  }
-
-  static void delete(Path path) throws IOException {
-    if (!Files.exists(path)) {
-      return;
-    }
-    List<Path> paths = new ArrayList<>();
-    try (Stream<Path> all = Files.walk(path)) {
-      all.sorted(Comparator.reverseOrder()).forEach(paths::add);
-    }
-    for (Path each : paths) {
-      Files.delete(each);
-    }
   }
 }

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -81,10 +80,8 @@ final class StoredGroup implements AutoCloseable {
 
   /** Runs a command that must succeed, and returns its output. */
   String run(String... command) {
-    List<String> arguments = new ArrayList<>(List.of(command));
-    arguments.add("--config=" + config);
-    CliResult result = CliResult.run(arguments.toArray(String[]::new));
-    assertThat(result.code()).as("%s", result).isZero();
+    CliResult result = CliResult.run(command, "--config", config);
+    result.assertSucceeds();
     return result.out();
   }
 

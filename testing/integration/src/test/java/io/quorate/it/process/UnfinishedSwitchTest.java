@@ -19,13 +19,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,12 +41,7 @@ final class UnfinishedSwitchTest {
   private final Set<String> sealed = ConcurrentHashMap.newKeySet();
   private final Set<String> failing = ConcurrentHashMap.newKeySet();
   @TempDir private Path directory;
-  private LocalCluster group;
-
-  @AfterEach
-  void stop() {
-    group.close();
-  }
+  @AutoClose private LocalCluster group;
 
   @ParameterizedTest(name = "from {0}, uploaded: {1}, stopped: {2}, n3 returns first: {3}")
   @CsvSource({
@@ -166,15 +160,12 @@ final class UnfinishedSwitchTest {
   }
 
   private int increment() {
-    Await.until("all are ready", () -> group.nodes().stream().allMatch(QuorateNode::isReady));
+    group.awaitReady();
     return Await.value(group.node("n1").log().submit(new byte[1])).result()[0];
   }
 
   private CliResult run(String... arguments) {
-    List<String> all = new ArrayList<>(List.of("admin"));
-    all.addAll(List.of(arguments));
-    all.addAll(List.of("--yes", "--config", group.config()));
-    return CliResult.run(all.toArray(String[]::new));
+    return CliResult.on(group, "admin", arguments, "--yes");
   }
 
   /** Passes the check before a switch, and then fails to write its snapshot. */

@@ -4,7 +4,6 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
@@ -55,10 +54,7 @@ class UnusualEnvironmentTest {
 
   private static boolean has(Path config, String key) {
     try (QuorateClient client = QuorateClient.connect(GroupConfig.load(config, Map.of()))) {
-      return KvClient.reading(client.log())
-          .get(key, ReadConsistency.LINEARIZABLE)
-          .join()
-          .isPresent();
+      return KvTestUtils.containsKey(client, key);
     }
   }
 

@@ -12,6 +12,7 @@ import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ProbeReport;
 import io.quorate.s3.probe.StoreProbe;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.ObjectStoreContract;
 import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,18 +40,11 @@ final class CephTest extends ObjectStoreContract {
   private static final AtomicInteger BUCKETS = new AtomicInteger();
 
   @TempDir private static Path tempDir;
-  private static CephGateway gateway;
+  @AutoClose private static CephGateway gateway;
 
   @BeforeAll
   static void start() throws IOException {
     gateway = CephGateway.start(tempDir.resolve("ceph"));
-  }
-
-  @AfterAll
-  static void stop() {
-    if (gateway != null) {
-      gateway.close();
-    }
   }
 
   @Override
@@ -94,9 +88,7 @@ final class CephTest extends ObjectStoreContract {
         String prefix = "crash/" + i + "/";
         writers.add(Thread.ofPlatform().start(() -> write(store, prefix, crashed, acknowledged)));
       }
-      while (acknowledged.size() < 100) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-      }
+      Await.until("100 objects are written", () -> acknowledged.size() >= 100);
       gateway.crash();
       crashed.set(true);
       for (Thread writer : writers) {

@@ -2,7 +2,6 @@
 
 package io.quorate.it.store;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.Role;
@@ -65,9 +64,7 @@ final class EmulatedStoresTest {
     try (StoreEmulator store = new StoreEmulator(behavior);
         LocalCluster cluster = cluster(store, settings).startAll();
         QuorateClient client = cluster.connect()) {
-      CliResult load =
-          CliResult.run("kv", "load", "--config", cluster.config(), "--generate", "" + KEYS);
-      assertThat(load.code()).as(load.err()).isZero();
+      CliResult.on(cluster, "kv", "load", "--generate", "" + KEYS).assertSucceeds();
       KvTestUtils.assertLoadedOnce(client, "key-", KEYS);
 
       cluster.killAll();

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ final class S3ClientToolsTest {
 
   @TempDir Path temporary;
 
-  private S3Endpoint endpoint;
+  @AutoClose private S3Endpoint endpoint;
 
   @BeforeEach
   void start() throws IOException {
@@ -42,11 +42,6 @@ final class S3ClientToolsTest {
     byte[] large = new byte[LARGE_BYTES];
     new Random(1).nextBytes(large);
     Files.write(temporary.resolve("tree/large"), large);
-  }
-
-  @AfterEach
-  void stop() {
-    endpoint.close();
   }
 
   /** Runs a script in the temporary directory and returns its output. Fails on the first error. */

@@ -3,6 +3,7 @@
 package io.quorate.it.store;
 
 import io.quorate.s3.aws.BucketConfig;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
@@ -13,12 +14,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Runs S3Proxy in a child JVM, using the jars that {@code external.sh} downloads. */
 final class S3Proxy implements AutoCloseable {
-  private static final long START_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final TestProcess process;
   private final URI endpoint;
@@ -68,33 +66,25 @@ final class S3Proxy implements AutoCloseable {
     S3Proxy proxy = new S3Proxy(process, endpoint);
     try {
       proxy.awaitBucket();
-    } catch (IOException e) {
+    } catch (AssertionError e) {
       proxy.close();
       throw e;
     }
     return proxy;
   }
 
-  private void awaitBucket() throws IOException {
+  private void awaitBucket() {
     HttpClient http = HttpClient.newHttpClient();
     HttpRequest create =
         HttpRequest.newBuilder(endpoint.resolve("/quorate"))
             .PUT(HttpRequest.BodyPublishers.noBody())
             .build();
-    long start = System.nanoTime();
-    while (System.nanoTime() - start < START_TIMEOUT_NANOS && process.isAlive()) {
-      try {
-        if (http.send(create, HttpResponse.BodyHandlers.discarding()).statusCode() == 200) {
-          return;
-        }
-      } catch (IOException e) {
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException(e);
-      }
-    }
-    throw new IOException("S3Proxy did not start: " + process.output());
+    Await.until(
+        () ->
+            http.sendAsync(create, HttpResponse.BodyHandlers.discarding())
+                .handle((response, failure) -> failure == null && response.statusCode() == 200)
+                .join(),
+        () -> "S3Proxy did not start: " + process.output());
   }
 
   BucketConfig bucket() {

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ControlState;
 import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
@@ -15,7 +13,7 @@ import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
-import java.io.InputStream;
+import io.quorate.sim.contract.EchoStateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -182,7 +180,7 @@ class SimulationFeaturesTest {
   }
 
   /** Publishes as many events as the command specifies, and fails after the third. */
-  private static final class PublishingStateMachine implements StateMachine {
+  private static final class PublishingStateMachine extends EchoStateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       for (byte i = 0; i < command[0]; i++) {
@@ -193,13 +191,5 @@ class SimulationFeaturesTest {
       }
       return new byte[0];
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 }

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.Backends;
@@ -16,9 +14,9 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +95,7 @@ final class SlowGroup {
     return call.join();
   }
 
-  private final class Machine implements StateMachine {
+  private final class Machine extends EchoStateMachine {
     private final NodeId node;
 
     Machine(NodeId node) {
@@ -115,13 +113,5 @@ final class SlowGroup {
       cluster.node(node).clock().spend(callNanos);
       return query;
     }
-
-    @Override
-    public SnapshotSource capture() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream in, int version) {}
   }
 }

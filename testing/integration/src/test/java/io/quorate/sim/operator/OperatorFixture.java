@@ -57,10 +57,7 @@ abstract class OperatorFixture {
 
   SimNode create(String backend) {
     inventory.backend = fleet.backends().newDefaultSpec(backend);
-    inventory.beginHistory();
-    SimNode first = joining("n1", "a");
-    inventory.members.put(first.id(), first);
-    fleet.setFile(first, inventory.currentFile());
+    SimNode first = provisionAlone("n1", "a");
     fleet.start(first);
     admin.awaitCaughtUp(List.of(first));
     return first;
@@ -79,8 +76,7 @@ abstract class OperatorFixture {
 
   SimNode loseDisk(SimNode old) throws Backend.CannotRecover {
     fleet.stop(old);
-    SimNode machine = fleet.provision(old.id(), address(old), inventory.currentFile());
-    inventory.members.put(machine.id(), machine);
+    SimNode machine = replaceDisk(old);
     new RecoveryTools(fleet, random).recoverLostDisk(machine, 0);
     fleet.start(machine);
     admin.awaitCaughtUp(List.of(machine));
@@ -94,5 +90,36 @@ abstract class OperatorFixture {
     inventory.members.put(survivor.id(), survivor);
     fleet.start(survivor);
     admin.awaitCaughtUp(inventory.intact());
+  }
+
+  /** Returns a stopped machine with an empty disk, which takes the place of a member. */
+  SimNode replaceDisk(SimNode lost) {
+    SimNode empty = fleet.provision(lost.id(), address(lost), inventory.currentFile());
+    inventory.members.put(empty.id(), empty);
+    return empty;
+  }
+
+  /** Returns a stopped machine with an empty disk, which stands in until the member returns. */
+  SimNode substitute(SimNode member) {
+    SimNode empty = fleet.provision(member.id(), address(member), inventory.currentFile());
+    inventory.substitutes.put(empty.id(), empty);
+    return empty;
+  }
+
+  /** Restores a backup as a new history with one member. */
+  SimNode restoreAlone(RecoveryTools.Backup backup, String name, String address) throws Exception {
+    SimNode restored = provisionAlone(name, address);
+    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
+    fleet.start(restored);
+    admin.awaitCaughtUp(List.of(restored));
+    return restored;
+  }
+
+  private SimNode provisionAlone(String name, String address) {
+    inventory.beginHistory();
+    SimNode only = joining(name, address);
+    inventory.members.put(only.id(), only);
+    fleet.setFile(only, inventory.currentFile());
+    return only;
   }
 }

@@ -61,8 +61,7 @@ final class ReusedNameTest extends OperatorFixture {
     admin.add(joining("n2", "b"), true);
     admin.awaitCaughtUp(inventory.intact());
     fleet.stop(original);
-    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
-    inventory.substitutes.put(empty.id(), empty);
+    SimNode empty = substitute(original);
     fleet.start(empty);
 
     World world = fleet.world();
@@ -167,8 +166,7 @@ final class ReusedNameTest extends OperatorFixture {
     fleet.stop(skipped);
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(original, checked));
     fleet.stop(original);
-    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
-    inventory.substitutes.put(empty.id(), empty);
+    SimNode empty = substitute(original);
     World world = fleet.world();
     for (SimNode machine : List.of(skipped, empty)) {
       fleet.start(machine);
@@ -202,8 +200,7 @@ final class ReusedNameTest extends OperatorFixture {
       admin.sleep(3 * Fleet.SECOND);
     }
     assertThat(skipped.isLeader()).isTrue();
-    SimNode empty = fleet.provision(original.id(), "a", inventory.currentFile());
-    inventory.substitutes.put(empty.id(), empty);
+    SimNode empty = substitute(original);
     fleet.cluster().network().link(checked.toString(), empty.toString()).cut();
     fleet.start(empty);
     admin.sleep(3 * Fleet.SECOND);
@@ -238,13 +235,7 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode old = create("raft");
     RecoveryTools.Backup backup = admin.backUp(old);
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
-    inventory.beginHistory();
-    SimNode restored = joining("n2", "b");
-    inventory.members.put(restored.id(), restored);
-    fleet.setFile(restored, inventory.currentFile());
-    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
-    fleet.start(restored);
-    admin.awaitCaughtUp(List.of(restored));
+    restoreAlone(backup, "n2", "b");
 
     SimNode empty = joining("n3", "c");
     ConfigFile listsBoth = fleet.file(empty).joining(old.id(), address(old));

@@ -108,8 +108,7 @@ final class SkippedVoterTest extends OperatorFixture {
     assertThat(Replicas.generation(skipped)).isEqualTo(1);
     inventory.intact().forEach(fleet::stop);
     for (SimNode lost : List.of(first, second)) {
-      SimNode empty = fleet.provision(lost.id(), Replicas.address(lost), inventory.currentFile());
-      inventory.substitutes.put(empty.id(), empty);
+      SimNode empty = substitute(lost);
       fleet.start(empty);
     }
     admin.sleep(3 * Fleet.SECOND);

@@ -80,8 +80,7 @@ final class WrongHolderTest extends OperatorFixture {
     fleet.stop(old);
     admin.remove(old);
     SimNode successor = add("n2", "d");
-    SimNode recovering = fleet.provision(lost.id(), "c", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
+    SimNode recovering = replaceDisk(lost);
     new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
     List.of(first, successor, lost).forEach(fleet::stop);
     fleet.start(old);
@@ -124,13 +123,7 @@ final class WrongHolderTest extends OperatorFixture {
     assertThat(joiner.membership().waitReason()).contains("the name is in use");
 
     inventory.intact().forEach(fleet::stop);
-    inventory.beginHistory();
-    SimNode restored = joining("n1", "a");
-    inventory.members.put(restored.id(), restored);
-    fleet.setFile(restored, inventory.currentFile());
-    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
-    fleet.start(restored);
-    admin.awaitCaughtUp(List.of(restored));
+    restoreAlone(backup, "n1", "a");
 
     assertThatCode(() -> admin.add(joiner, false)).doesNotThrowAnyException();
 
@@ -392,14 +385,8 @@ final class WrongHolderTest extends OperatorFixture {
     RecoveryTools.Backup backup = admin.backUp(first);
     admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
     inventory.intact().forEach(fleet::stop);
-    inventory.beginHistory();
     inventory.backend = fleet.backends().newDefaultSpec("raft");
-    SimNode restored = joining("n1", "a");
-    inventory.members.put(restored.id(), restored);
-    fleet.setFile(restored, inventory.currentFile());
-    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
-    fleet.start(restored);
-    admin.awaitCaughtUp(List.of(restored));
+    SimNode restored = restoreAlone(backup, "n1", "a");
     add("n2", "b");
     add("n3", "c");
     inventory.intact().forEach(fleet::stop);
@@ -407,8 +394,7 @@ final class WrongHolderTest extends OperatorFixture {
       fleet.start(old);
       run(Fleet.SECOND);
     }
-    SimNode recovering = fleet.provision(restored.id(), "a", inventory.currentFile());
-    inventory.members.put(recovering.id(), recovering);
+    SimNode recovering = replaceDisk(restored);
 
     new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)).recoverLostDisk(recovering);
     List.of(old, recovering).forEach(fleet::start);
@@ -448,8 +434,7 @@ final class WrongHolderTest extends OperatorFixture {
     force(lost);
     add("n2", "b");
     add("n3", "c");
-    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
+    SimNode recovering = replaceDisk(lost);
     new RecoveryTools(fleet, random).recoverLostDisk(recovering, 0);
 
     startApart(recovering, old.getFirst(), old.getLast());
@@ -467,13 +452,7 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode old = add("n2", "b");
     admin.remove(first);
     List.of(first, old).forEach(fleet::stop);
-    inventory.beginHistory();
-    SimNode restored = joining("n3", "c");
-    inventory.members.put(restored.id(), restored);
-    fleet.setFile(restored, inventory.currentFile());
-    new RecoveryTools(fleet, random).restore(backup, List.of(restored));
-    fleet.start(restored);
-    admin.awaitCaughtUp(List.of(restored));
+    restoreAlone(backup, "n3", "c");
     add("n2", "b");
     SimNode recovering = prepare(add("n1", "a"));
 
@@ -507,8 +486,7 @@ final class WrongHolderTest extends OperatorFixture {
     add("n2", "b");
     add("n3", "c");
     fleet.stop(lost);
-    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
+    SimNode recovering = replaceDisk(lost);
     inventory.intact().forEach(fleet::stop);
     old.forEach(fleet::start);
     run(Fleet.SECOND);
@@ -531,8 +509,7 @@ final class WrongHolderTest extends OperatorFixture {
     SimNode witness = add("n3", "c");
     List.of(lost, successor).forEach(fleet::stop);
     old.forEach(fleet::start);
-    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
-    inventory.members.put(lost.id(), recovering);
+    SimNode recovering = replaceDisk(lost);
 
     new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)).recoverLostDisk(recovering);
     fleet.start(recovering);
@@ -547,8 +524,7 @@ final class WrongHolderTest extends OperatorFixture {
 
   /** Runs {@code recover --lost-disk} while no peer can tell it the history. */
   private SimNode prepare(SimNode lost) throws Backend.CannotRecover {
-    SimNode empty = fleet.provision(lost.id(), Replicas.address(lost), inventory.currentFile());
-    inventory.members.put(lost.id(), empty);
+    SimNode empty = replaceDisk(lost);
     fleet.setPartitioned(empty, true);
     new RecoveryTools(fleet, random).recoverLostDisk(empty, 0);
     fleet.setPartitioned(empty, false);

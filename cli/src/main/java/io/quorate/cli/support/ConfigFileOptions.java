@@ -1,0 +1,48 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.NodeId;
+import io.quorate.node.QuorateConfig;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Options that load the configuration of a group that need not be running. */
+public final class ConfigFileOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "<file>",
+      description = "The group's configuration file (HOCON).")
+  private Path file;
+
+  @Option(
+      names = "--set",
+      paramLabel = "<key=value>",
+      description = "Override a configuration setting. Can be repeated.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  public Path file() {
+    return file;
+  }
+
+  public Map<String, String> overrides() {
+    return overrides;
+  }
+
+  /** Loads the configuration of a replica, and prints its warnings. */
+  public QuorateConfig load(NodeId node) {
+    QuorateConfig config = QuorateConfig.load(file, node, overrides);
+    PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
+    config.warnings().forEach(warning -> ErrorHandler.warn(err, warning));
+    return config;
+  }
+}
