@@ -25,14 +25,32 @@ import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
+import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.sim.rule.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies that some test fails whenever a protocol rule is broken. */
+/** Verifies that some test fails whenever a rule of {@code docs/protocol/s3.md} is broken. */
 final class S3MutantsTest implements MutantSuite {
+  private static final String PROTOCOL = "io.quorate.s3.protocol.";
+  private static final String CLAIM = PROTOCOL + "election.TakeoverAttempt";
+  private static final String PIPELINE = PROTOCOL + "append.AppendPipeline";
+  private static final String LEADERSHIP = PROTOCOL + "LeaderState";
+  private static final String EPOCH_END = PROTOCOL + "EpochEndResolver";
+  private static final String FOLLOWING = PROTOCOL + "FollowerState";
+  private static final String PUBLISHER = PROTOCOL + "compaction.SnapshotPublisher";
+  private static final String READS = PROTOCOL + "reads.LeaderReadHandler";
+
+  private static final SourceMutant NO_LEASE_WAIT =
+      SourceMutant.named(
+              "skip the lease wait (rule: Wait for the previous lease to expire before writing)")
+          .replace(
+              LEADERSHIP,
+              "long wait = context.config().leaseWaitNanos(leaseMillis);",
+              "long wait = 0;");
 
   /** Runs a simulation whose configuration and faults are derived from the seed. */
   static final class RandomSimulation implements LongFunction<@Nullable String> {
@@ -51,7 +69,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("write no heartbeats to the bucket")
                 .replace(
-                    "io.quorate.s3.protocol.BucketHeartbeatWriter",
+                    PROTOCOL + "BucketHeartbeatWriter",
                     "heartbeat.writeIfDue(epoch, clientRequests, now, out);",
                     ""),
             UnreachablePeersTest.class,
@@ -69,7 +87,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("wait for a hung state machine in a transfer")
                 .replace(
-                    "io.quorate.s3.protocol.LeaderState",
+                    LEADERSHIP,
                     "transfer.fencingSinceNanos() <= now.monotonicNanos() - stepDownNanos",
                     "false"),
             UnreachablePeersTest.class,
@@ -78,31 +96,26 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("prefer the clients of an isolated leader to those of a majority")
                 .replace(
-                    "io.quorate.s3.protocol.LeaderFailureDetector",
-                    "!isInMajorityWithoutLeader(now)",
-                    "true"),
+                    PROTOCOL + "LeaderFailureDetector", "!isInMajorityWithoutLeader(now)", "true"),
             UnreachablePeersTest.class,
             "majorityTakesOverFromAnIsolatedLeaderThatHasAClient",
             "the majority serves its client"),
         story(
             SourceMutant.named("keep an unreachable leader whose log grows")
-                .replace(
-                    "io.quorate.s3.protocol.LeaderFailureDetector",
-                    "clientsLackLeader ? NEVER :",
-                    ""),
+                .replace(PROTOCOL + "LeaderFailureDetector", "clientsLackLeader ? NEVER :", ""),
             UnreachablePeersTest.class,
             "majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows",
             "the majority serves its client"),
         story(
             SourceMutant.named("forget the waiting clients when the leader restarts")
-                .replace("io.quorate.s3.protocol.LeaderFailureDetector", "!stillWaiting", "true"),
+                .replace(PROTOCOL + "LeaderFailureDetector", "!stillWaiting", "true"),
             UnreachablePeersTest.class,
             "followerTakesOverFromALeaderInARestartLoop",
             "the client is served"),
         story(
             SourceMutant.named("keep a leader that no client reaches")
                 .replace(
-                    "io.quorate.s3.protocol.LeaderFailureDetector",
+                    PROTOCOL + "LeaderFailureDetector",
                     "clientWaitingSinceNanos <= lastRedirectNanos - limitNanos",
                     "false"),
             UnreachablePeersTest.class,
@@ -110,7 +123,7 @@ final class S3MutantsTest implements MutantSuite {
             "the client is served"),
         story(
             SourceMutant.named("depose an unreachable leader that has clients")
-                .replace("io.quorate.s3.protocol.BucketHeartbeatWriter", "clientRequests++;", ""),
+                .replace(PROTOCOL + "BucketHeartbeatWriter", "clientRequests++;", ""),
             UnreachablePeersTest.class,
             "leaderWithAReaderIsKeptAlthoughOthersWait",
             "the epoch"),
@@ -178,26 +191,19 @@ final class S3MutantsTest implements MutantSuite {
             "halted unexpectedly"),
         story(
             SourceMutant.named("let writes wait for their backoff after an outage")
-                .replace(
-                    "io.quorate.s3.protocol.StoreOutageDetector",
-                    "pipeline.retryNow(now, out);",
-                    ""),
+                .replace(PROTOCOL + "StoreOutageDetector", "pipeline.retryNow(now, out);", ""),
             StoreOutageScenariosTest.class,
             "writesResumeSoonAfterAnOutage",
             "resumed in time"),
         story(
             SourceMutant.named("let reads wait for their backoff after an outage")
-                .replace(
-                    "io.quorate.s3.protocol.StoreOutageDetector", "reader.retryNow(now, out);", ""),
+                .replace(PROTOCOL + "StoreOutageDetector", "reader.retryNow(now, out);", ""),
             StoreOutageScenariosTest.class,
             "readsResumeSoonAfterAnOutage",
             "resumed in time"),
         story(
             SourceMutant.named("keep the resend timer from before an outage")
-                .replace(
-                    "io.quorate.s3.protocol.append.AppendPipeline",
-                    "slot.resendNanos != dueNanos",
-                    "false"),
+                .replace(PIPELINE, "slot.resendNanos != dueNanos", "false"),
             StoreOutageScenariosTest.class,
             "outageDoesNotMultiplyTheRetriesOfAWrite",
             "retries with seed"),
@@ -210,7 +216,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("probe a throttling store")
                 .replace(
-                    "io.quorate.s3.protocol.store.StoreRequestTracker",
+                    PROTOCOL + "store.StoreRequestTracker",
                     "!(result instanceof ObjectResult.Unclear)",
                     "isDefinite(result)"),
             StoreOutageScenariosTest.class,
@@ -218,24 +224,20 @@ final class S3MutantsTest implements MutantSuite {
             "probes"),
         story(
             SourceMutant.named("probe the store of an idle group")
-                .replace(
-                    "io.quorate.s3.protocol.StoreOutageDetector", "!pipeline.isEmpty()", "true"),
+                .replace(PROTOCOL + "StoreOutageDetector", "!pipeline.isEmpty()", "true"),
             StoreOutageScenariosTest.class,
             "idleGroupSendsNoProbes",
             "probes"),
         story(
             SourceMutant.named("ignore a store outage during a transfer")
-                .replace(
-                    "io.quorate.s3.protocol.LeaderState",
-                    "!epochEndResolver.isKnown()",
-                    "isLeading()"),
+                .replace(LEADERSHIP, "!epochEndResolver.isKnown()", "isLeading()"),
             AppendTest.class,
             "leaderThatLosesTheStoreDuringATransferStalls",
             "the role without a store"),
         story(
             SourceMutant.named("download a snapshot again and again to a full disk")
                 .replace(
-                    "io.quorate.s3.protocol.replication.SnapshotDownloader",
+                    PROTOCOL + "replication.SnapshotDownloader",
                     "pauseNanos < PAUSE_MIN_NANOS",
                     "true"),
             DegradedStorageScenariosTest.class,
@@ -244,7 +246,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("count a probe as a write to the log")
                 .replace(
-                    "io.quorate.s3.protocol.store.StoreRequestTracker",
+                    PROTOCOL + "store.StoreRequestTracker",
                     "done.request.key().startsWith(probePrefix)",
                     "false"),
             DegradedStorageScenariosTest.class,
@@ -278,7 +280,7 @@ final class S3MutantsTest implements MutantSuite {
         story(
             SourceMutant.named("forget a snapshot that is taken during an outage")
                 .replace(
-                    "io.quorate.s3.protocol.LeaderState",
+                    LEADERSHIP,
                     "publisher.offer(saved);",
                     "if (isLeading()) publisher.offer(saved);"),
             ResumedEpochScenariosTest.class,
@@ -287,19 +289,44 @@ final class S3MutantsTest implements MutantSuite {
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),
+        // New inputs then get a stale timestamp.
         story(
-            S3Mutants.clockBeforeQueues(),
+            SourceMutant.named("read the clock before polling the queues")
+                .replace(
+                    "io.quorate.core.runtime.loop.ReplicaLoop",
+                    "public long turn(Now read) {",
+                    "public long turn(Now read) { gather();"),
             S3ScenariosTest.class,
             "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
-            S3Mutants.followsWallClock(),
+            SourceMutant.named("follow wall clock jumps")
+                .replace(
+                    "io.quorate.core.runtime.loop.ReplicaLoop",
+                    "Now steady = time.at(read, ",
+                    "Now steady = new ConsensusClock(read).at(read, "),
             S3ScenariosTest.class,
             "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
-        swarm(S3Mutants.haltWithoutConfirmation(), 1),
+        swarm(
+            SourceMutant.named(
+                    "halt as soon as the root appears missing (rule: Confirm a fault before"
+                        + " halting)")
+                .replace(
+                    PROTOCOL + "store.FatalErrorVerifier",
+                    "return observationCount > 1 && sentNanos - firstObservedNanos >="
+                        + " CONFIRMATION_NANOS;",
+                    "return true;"),
+            1),
+        // S3 Express refuses such a prefix.
         new MutantCase(
-            S3Mutants.listsPartialName(), new Worlds(RandomSimulation.class, 1, 20), "final slash"),
+            SourceMutant.named("list a prefix without a final slash")
+                .replace(
+                    PROTOCOL + "compaction.SnapshotAuditor",
+                    "keys.snapshot(location)",
+                    "keys.snapshot(location) + \"part-\""),
+            new Worlds(RandomSimulation.class, 1, 20),
+            "final slash"),
         story(
             SourceMutant.named("restart a store check after one failed write")
                 .replace(
@@ -314,98 +341,298 @@ final class S3MutantsTest implements MutantSuite {
             "timedOutWriteRestartsTheLongestCheck",
             "the result after a timeout"),
         story(
-            S3Mutants.undiscoveredLeaderSuspected(),
+            SourceMutant.named(
+                    "suspect the leader before discovering it (rule: Discover the leader before"
+                        + " suspecting it)")
+                .replace(
+                    PROTOCOL + "LeaderFailureDetector",
+                    "long timeoutStartNanos = Math.max(lastContactNanos,"
+                        + " registry.discoveryFinishedNanos());",
+                    "long timeoutStartNanos = lastContactNanos;"),
             S3MembersTest.class,
             "newMemberDoesNotSuspectUndiscoveredLeader",
             "expected: 1L"),
+        // The leader may have crashed since it published the snapshot.
         story(
-            S3Mutants.rootCountsAsHeartbeat(),
+            SourceMutant.named(
+                    "treat a new root as a heartbeat (rule: Take over only from an unresponsive"
+                        + " leader)")
+                .replace(
+                    FOLLOWING,
+                    "if (root.epoch() > state.epoch()) {",
+                    "onLeaderAlive(\"a new root\", now); if (root.epoch() > state.epoch()) {"),
             S3ScenariosTest.class,
             "publishedSnapshotDoesNotDelayFailover",
             "a new leader replaces"),
+        // The collector has a limited number of reads for each pass.
         story(
-            S3Mutants.collectorReadsFenceMarkers(),
+            SourceMutant.named("read retained fence markers during garbage collection")
+                .replace(
+                    PROTOCOL + "compaction.GarbageCollector",
+                    "if (isFenceMarker(item)) {",
+                    "if (isFenceMarker(item)) { reads++;"),
             CompactionTest.class,
             "collectsLeftoverEntryAfterManyEpochs",
             "the leftover entry exists"),
         story(
-            S3Mutants.takeoverHaltsWithoutConfirmation(),
+            SourceMutant.named(
+                    "halt a takeover after one corrupt read (rule: Confirm a fault before halting)")
+                .replace(CLAIM, "errorVerifier.isConfirmed(key, now.monotonicNanos())", "true"),
             TakeoverTest.class,
             "takeoverToleratesOneCorruptRead",
             "checksum mismatch"),
         story(
             SourceMutant.named("delete the snapshot that a follower is reading")
-                .replace(
-                    "io.quorate.s3.protocol.compaction.SnapshotPublisher",
-                    "waitsForFollower(published, snapshot)",
-                    "false"),
+                .replace(PUBLISHER, "waitsForFollower(published, snapshot)", "false"),
             CompactionTest.class,
             "laggingFollowerPostponesSnapshotForOneSweepInterval",
             "expected: 10L"),
-        loss(S3Mutants.gapEndsTheLog(), 1),
-        loss(S3Mutants.createsAmongObjects(), 1),
-        loss(S3Mutants.forgetsCommitSlot(), 1),
+        // The first missing slot of the open epoch is taken for the end of the log.
+        loss(
+            SourceMutant.named("fence a gap (rule: Audit the log before fencing or sweeping it)")
+                .replace(FOLLOWING, "takeover.audit(then, effects);", ""),
+            1),
+        loss(
+            SourceMutant.named(
+                    "ignore old objects (rule: Create a group only in an empty location)")
+                .replace(PROTOCOL + "election.GroupBootstrap", "evidence == null", "true"),
+            1),
+        loss(
+            SourceMutant.named("forget the commit slot at a restart")
+                .replace(PROTOCOL + "S3Replica", "durable.committed()", "0"),
+            1),
         story(
-            S3Mutants.ignoresPeers(),
+            SourceMutant.named("ignore the commit slots of peers")
+                .replace(PROTOCOL + "PeerCommitPoll", "pong.committed()", "0"),
             LostObjectTest.class,
             "runningPeerRevealsLostLastEntry",
             "the gap is fenced"),
         story(
-            S3Mutants.trustsAnySnapshot(),
+            SourceMutant.named("take any local snapshot as proof of a commit")
+                .replace(PROTOCOL + "S3Replica", "unprovenSlot = snapshot.slot();", ""),
             LostObjectTest.class,
             "snapshotOfAnUnknownLogIsNoEvidence",
             "the halts of the intact replica"),
         story(
-            S3Mutants.ignoresVerifiedSnapshot(),
+            SourceMutant.named("take no verified snapshot as proof of a commit")
+                .replace(
+                    PROTOCOL + "replication.LogFetcher",
+                    "rootCache.recordCommit(position.epoch(), position.slot());",
+                    ""),
             LostObjectTest.class,
             "snapshotThatMatchedTheLogIsEvidence",
             "the halts of the restarted leader"),
-        swarm(S3Mutants.noFencing(), 1),
-        swarm(S3Mutants.fenceMarkersDeleted(), 3),
-        swarm(S3Mutants.deletedBeforeWatermark(), 2),
-        swarm(S3Mutants.anyDurableSlot(), 1),
-        swarm(S3Mutants.failure412(), 5),
-        swarm(S3Mutants.noLeaseWait(), 1),
-        swarm(S3Mutants.otherBytes(), 3),
-        swarm(S3Mutants.noNonce(), 3),
-        swarm(S3Mutants.oldEpoch(), 2),
+        swarm(RuleMutants.without(Rule.SEAL), 1),
+        swarm(
+            SourceMutant.named(
+                    "delete fence markers (rule: Keep the fence marker that ends an epoch)")
+                .replace(
+                    PUBLISHER,
+                    "deletions.add(context.keys().slot(segment.epoch(), slot), now, out);",
+                    """
+                    deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
+                            if (slot + 1 == segment.end()) {
+                              deletions.add(context.keys().slot(segment.epoch(), slot + 1), now, out);
+                            }
+                    """),
+            3),
+        swarm(
+            SourceMutant.named(
+                    "delete before watermark (rule: Raise the watermark before deleting)")
+                .replace(
+                    PUBLISHER,
+                    "    rootUpdate = started;\n    started.send(now, out);",
+                    """
+                        rootUpdate = started;
+                        for (long slot = before.truncateSlot(); slot < next.truncateSlot(); slot++) {
+                          EpochSlotRange segment = before.segmentOf(slot);
+                          if (segment != null) {
+                            deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
+                          }
+                        }
+                        started.send(now, out);
+                    """),
+            2),
+        // A durable slot is acknowledged without waiting for earlier slots.
+        swarm(RuleMutants.without(Rule.NO_GAPS), 1),
+        // A 412 response is taken as proof that another writer owns the slot.
+        swarm(RuleMutants.without(Rule.READ_BACK), 5),
+        swarm(NO_LEASE_WAIT, 1),
+        swarm(
+            SourceMutant.named(
+                    "retry with different content (rule: Retry writes with identical content)")
+                .replace(
+                    PIPELINE,
+                    "new ObjectRequest.Create(slot.key, slot.bytes),",
+                    "new ObjectRequest.Create(slot.key, slot.attempts == 1 ? slot.bytes :"
+                        + " other(slot)),")
+                .replace(
+                    PIPELINE,
+                    "  private boolean isResolved(InFlightSlot slot) {",
+                    """
+                      private byte[] other(InFlightSlot slot) {
+                        try {
+                          Entry entry =
+                              ((LogObject.Data)
+                                      LogObject.decode(slot.key, group, epoch, slot.slot, slot.bytes))
+                                  .entry();
+                          Entry later =
+                              Entry.seal(
+                                  entry.frame().clone(),
+                                  entry.kind(),
+                                  entry.slot(),
+                                  entry.epoch(),
+                                  entry.firstIndex(),
+                                  entry.count(),
+                                  entry.timeNanos() + slot.attempts,
+                                  entry.parentHash());
+                          return new LogObject.Data(later, context.runId()).encode(group);
+                        } catch (CorruptObjectException e) {
+                          throw new IllegalStateException(e);
+                        }
+                      }
+
+                      private boolean isResolved(InFlightSlot slot) {
+                    """),
+            3),
+        swarm(
+            SourceMutant.named("no nonce (rule: Give each root a new nonce)")
+                .replace(
+                    CLAIM,
+                    "            context.randomId(),\n",
+                    "            new java.util.UUID(0, 0),\n")
+                .replace(PUBLISHER, "context.randomId()", "new java.util.UUID(0, 0)"),
+            3),
+        swarm(
+            SourceMutant.named(
+                    "restart into the old epoch (rule: Claim a new epoch after every restart)")
+                .replace(
+                    PROTOCOL + "store.ReplicaContext",
+                    "        randomId(seat.random()),\n",
+                    "        new UUID(0, seat.self().value().hashCode()),\n")
+                .replace(
+                    FOLLOWING,
+                    "startTakeover(\"epoch \" + root.epoch() + \" was previously led by this"
+                        + " node\", now, out);",
+                    "becomeFollower(reason, now, out);")
+                .replace(
+                    FOLLOWING,
+                    "    reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);\n",
+                    """
+                        if (rootCache.requireRoot().leader().runId().equals(context.runId())
+                            && takeover == null
+                            && !fenced) {
+                          becomeLeader(0, now, out);
+                          return;
+                        }
+                        reads.onEndOfLog(sentNanos, log.committed().slot(), now, out);
+                    """)
+                .replace(
+                    LEADERSHIP,
+                    "            && log.head().slot() + 1 == root.openSegment().start(),",
+                    ","),
+            2),
         story(
-            S3Mutants.freshEtag(),
+            SourceMutant.named(
+                    "take over with a fresh ETag (rule: Take over only if the root is unchanged"
+                        + " since before the log scan)")
+                .replace(CLAIM, "return !ended && rootCache.isCurrent(baseRoot);", "return !ended;")
+                .replace(
+                    CLAIM,
+                    "if (!ended && !rootCache.isCurrent(baseRoot) && !wroteCurrentRoot()) {",
+                    "if (!ended && rootCache.requireRoot().epoch() != baseRoot.epoch() &&"
+                        + " !wroteCurrentRoot()) {")
+                .replace(
+                    CLAIM,
+                    "    fencer.stop();\n    RootManifest next =\n        baseRoot.withNewLeader(",
+                    """
+                        fencer.stop();
+                        reader.read((sentNanos, later, more) -> replaceNow(later, more), now, out);
+                      }
+
+                      private void replaceNow(Now now, Effects out) {
+                        RootManifest next =
+                            rootCache.requireRoot().withNewLeader(
+                    """)
+                .replace(
+                    CLAIM,
+                    "new RootManifestUpdate(store, baseRoot, etag, next, this);",
+                    "new RootManifestUpdate(store, rootCache.requireRoot(),"
+                        + " String.valueOf(rootCache.etag()), next, this);"),
             TakeoverInterleavingsTest.class,
             "truncationAbortsSlowTakeover",
             "epoch 2 begins at"),
         story(
-            S3Mutants.unconfirmedFenceMarker(),
+            SourceMutant.named(
+                    "trust a marker without reading the root (rule: Reread the root object after"
+                        + " finding a fence marker or a log gap)")
+                .replace(
+                    EPOCH_END,
+                    "    confirming = true;\n",
+                    """
+                        if (!confirming) {
+                          resolveAt(fencedAt, now, out);
+                          return;
+                        }
+                    """),
             TakeoverInterleavingsTest.class,
             "lateFenceMarkerOnDeletedData",
             "a committed entry as not committed"),
         story(
-            S3Mutants.readWithoutRoot(),
+            SourceMutant.named(
+                    "serve a read without the root (rule: Check the root after a read arrives)")
+                .replace(
+                    READS,
+                    "case ReadConsistency.Linearizable linearizable -> false;",
+                    "case ReadConsistency.Linearizable linearizable -> true;"),
             ReaderInterleavingsTest.class,
             "partitionedLeaderServesNoStaleRead",
             "stale read"),
         story(
-            S3Mutants.noLeaseWait(),
+            NO_LEASE_WAIT,
             ReaderInterleavingsTest.class,
             "partitionedLeaderServesNoStaleLeaseRead",
             "Wait for the previous lease to expire before writing"),
         story(
-            S3Mutants.leaseFromRetry(),
+            SourceMutant.named(
+                    "renew a lease from a retry (rule: Measure a lease from the first attempt to"
+                        + " renew it)")
+                .replace(
+                    PIPELINE,
+                    "leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);",
+                    "leader.onStored(oldest.slot, now.monotonicNanos(), now, out);"),
             ReaderInterleavingsTest.class,
             "lateWriteConfirmationDoesNotRenewLease",
             "stale read"),
+        // Followers may already have served the entries in flight to clients.
         story(
-            S3Mutants.noBarrier(),
+            SourceMutant.named(
+                    "read without the barrier (rule: Wait for pending writes before serving a"
+                        + " read)")
+                .replace(
+                    READS,
+                    "return sent ? sentSlot.getAsLong() :",
+                    "return sent && false ? sentSlot.getAsLong() :"),
             ReaderInterleavingsTest.class,
             "leaderReadSeesEntryServedByFollower",
             "stale read"),
+        // A slow write may already be stored, so a read can exceed its staleness bound.
         story(
-            S3Mutants.boundedWithoutBarrier(),
+            SourceMutant.named(
+                    "serve bounded reads without the barrier (rule: Wait for pending writes before"
+                        + " serving a read)")
+                .replace(READS, "|| isOlderThanBound(consistency, now));", ");"),
             ReaderInterleavingsTest.class,
             "boundedReadSeesEntryServedByFollower",
             "stale read"),
         story(
-            S3Mutants.pullBelowEpoch(),
+            SourceMutant.named(
+                    "accept an entry from an older epoch (rule: Validate the parent hash and epoch"
+                        + " of each entry)")
+                .replace(
+                    PROTOCOL + "log.LogPosition",
+                    "&& entry.epoch() >= epoch && entry.parentHash().equals(hash)",
+                    ""),
             ReaderInterleavingsTest.class,
             "ignoresOrphanAfterPushFromNewEpoch",
             "chain breaks"));
