@@ -2,8 +2,6 @@
 
 package io.quorate.s3.scenario;
 
-import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -12,7 +10,6 @@ import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.StoreOptions;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests races between reads, snapshots and deletes, as well as clock jumps and bucket rollbacks.
  */
-public final class ReaderInterleavingsTest {
+public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
 
   /**
    * A follower that lags behind the truncation watermark finds that slots are missing, rereads the
@@ -29,14 +26,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void slowReaderInstallsSnapshot() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode slow = s.follower(2);
-    final long n = b.nextSlot();
-    isolateFromPeersAndStore(s, slow);
-    b.truncateAbove(1, n + 4, 1);
-    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
-    b.bucket().heal();
+    startWithFollowerBelowWatermark();
     s.until(() -> s.count("snapshot.installed") > 0, TIMEOUT, "the follower installs the snapshot");
     s.heal();
     s.untilEqual();
@@ -49,25 +39,32 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void slowReaderToleratesRecreatedSlot() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     SimNode slow = s.follower(2);
-    final long n = b.nextSlot();
-    isolateFromPeersAndStore(s, slow);
-    Hold duplicate = b.bucket().hold(b.data().and(b.slot(n)), 1);
+    final long n = nextSlot();
+    isolateFromPeersAndStore(slow);
+    Hold duplicate = bucket().hold(data().and(slot(n)), 1);
     // The first PUT is delayed, so the write succeeds when the leader retries it.
     s.await(s.client(1).put(1, 11));
     assertThat(duplicate.holds()).isTrue();
-    b.truncateAbove(1, n + 4, 1);
+    truncateAbove(1, n + 4, 1);
     duplicate.release();
-    assertThat(b.isData(1, n)).as("the slot was recreated").isTrue();
+    assertThat(isData(1, n)).as("the slot was recreated").isTrue();
     assertThat(s.count("s3.late data below the watermark")).isEqualTo(1);
     s.heal();
     s.untilEqual();
     s.check();
   }
 
-  private static void isolateFromPeersAndStore(Scenario s, SimNode node) {
+  private void startWithFollowerBelowWatermark() {
+    start(3);
+    isolateFromPeersAndStore(s.follower(2));
+    truncateAbove(1, nextSlot() + 4, 1);
+    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
+    bucket().heal();
+  }
+
+  private void isolateFromPeersAndStore(SimNode node) {
     s.isolate(node);
     s.happens("store-cut " + node.id());
   }
@@ -78,16 +75,9 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void downloadRestartsWhenSnapshotIsDeleted() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode slow = s.follower(2);
-    final long n = b.nextSlot();
-    isolateFromPeersAndStore(s, slow);
-    b.truncateAbove(1, n + 4, 1);
-    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
-    b.bucket().heal();
+    startWithFollowerBelowWatermark();
     Hold parts =
-        b.bucket()
+        bucket()
             .hold(
                 r -> r.request() instanceof ObjectRequest.Get && r.key().contains("/part-"), 1_000);
     s.until(parts::holds, TIMEOUT, "the follower reads a snapshot part");
@@ -95,9 +85,9 @@ public final class ReaderInterleavingsTest {
     String part = parts.caught().getFirst().key();
     for (int i = 0; i < 3; i++) {
       s.puts(1, 3, 10);
-      b.publishSnapshot();
+      publishSnapshot();
     }
-    s.until(() -> b.bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
+    s.until(() -> bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
     parts.release();
     s.untilEqual();
     s.check();
@@ -110,30 +100,27 @@ public final class ReaderInterleavingsTest {
   @Test
   public void delayedSnapshotOfDeposedLeaderIsDiscarded() {
     S3Config sweeping =
-        S3ScenarioFixture.config()
-            .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofMillis(700)));
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, sweeping, StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+        config().with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofMillis(700)));
+    SimNode old = start(3, sweeping);
     s.puts(1, 4, 10);
-    Hold late = b.bucket().hold(b.snapshotUpdate().and(sentBy(old)), 100);
-    b.triggerSnapshot();
+    Hold late = bucket().hold(snapshotUpdate().and(sentBy(old)), 100);
+    triggerSnapshot();
     s.until(late::holds, TIMEOUT, "the snapshot's root update is in flight");
-    final long slot = b.nextSlot() - 1;
+    final long slot = nextSlot() - 1;
     s.pause(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     late.release();
-    assertThat(b.snapshotSlot()).isZero();
+    assertThat(snapshotSlot()).isZero();
     s.resume(old);
     s.puts(2, 4, 10);
-    b.publishSnapshot();
-    s.until(() -> !hasSnapshot(b, slot), TIMEOUT, "the old leader's snapshot is deleted");
+    publishSnapshot();
+    s.until(() -> !hasSnapshot(slot), TIMEOUT, "the old leader's snapshot is deleted");
     s.check();
   }
 
-  private static boolean hasSnapshot(S3ScenarioFixture b, long slot) {
-    String prefix = b.keys().snapshots() + String.format("%016x-", slot);
-    return b.bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(prefix));
+  private boolean hasSnapshot(long slot) {
+    String prefix = keys().snapshots() + String.format("%016x-", slot);
+    return bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(prefix));
   }
 
   /**
@@ -142,19 +129,18 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void snapshotCasBeforeTakeoverCas() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     SimNode candidate = s.follower(1);
     s.puts(1, 4, 10);
-    final long n = b.nextSlot();
-    Hold claim = b.bucket().hold(b.takeoverUpdate().and(sentBy(candidate)), 1);
+    final long n = nextSlot();
+    Hold claim = bucket().hold(takeoverUpdate().and(sentBy(candidate)), 1);
     s.isolate(candidate);
     s.until(claim::holds, TIMEOUT, "the candidate sends its root update");
-    b.publishSnapshot();
+    publishSnapshot();
     claim.release();
     assertThat(s.count("s3.root replacement lost")).isPositive();
-    s.until(() -> b.root().epoch() > 1, TIMEOUT, "a second takeover succeeds");
-    assertThat(b.endOf(1)).isEqualTo(n);
+    s.until(() -> root().epoch() > 1, TIMEOUT, "a second takeover succeeds");
+    assertThat(endOf(1)).isEqualTo(n);
     s.await(s.client(1).put(1, 11));
     s.check();
   }
@@ -165,17 +151,15 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void snapshotCasAfterTakeoverCas() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3);
     s.puts(1, 4, 10);
-    Hold publication = b.bucket().hold(b.snapshotUpdate().and(sentBy(old)), 100);
-    b.triggerSnapshot();
+    Hold publication = bucket().hold(snapshotUpdate().and(sentBy(old)), 100);
+    triggerSnapshot();
     s.until(publication::holds, TIMEOUT, "the leader publishes a snapshot");
     s.isolate(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     publication.release();
-    assertThat(b.snapshotSlot()).isZero();
+    assertThat(snapshotSlot()).isZero();
     s.until(() -> !old.isLeader(), TIMEOUT, "the old leader steps down");
     s.check();
   }
@@ -186,23 +170,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void partitionedLeaderServesNoStaleRead() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    s.isolate(old);
-    pinClient(s, "c1", old);
-    s.happens("cut-client c2 " + old.id());
-    final Pending write = s.client(2).put(1, 12);
-    for (int i = 0; i < 300; i++) {
-      s.client(1).get(1);
-      s.run(Duration.ofMillis(10));
-    }
-    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
-    s.heal();
-    Pending read = s.client(1).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(12);
-    s.check();
+    readFromPartitionedLeader(start(3), ReadConsistency.LINEARIZABLE, 300);
   }
 
   /**
@@ -211,29 +179,27 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void partitionedLeaderServesNoStaleLeaseRead() {
-    S3ScenarioFixture b =
-        S3ScenarioFixture.start(
-            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, configWithLease(Duration.ofSeconds(1)));
     s.await(s.client(1).put(1, 11));
+    readFromPartitionedLeader(old, ReadConsistency.LEASE, 500);
+  }
+
+  private void readFromPartitionedLeader(SimNode old, ReadConsistency consistency, int reads) {
     s.isolate(old);
-    pinClient(s, "c1", old);
+    pinClient("c1", old);
     s.happens("cut-client c2 " + old.id());
     final Pending write = s.client(2).put(1, 12);
-    for (int i = 0; i < 500; i++) {
-      s.client(1).get(1, new ReadConsistency.Lease());
+    for (int i = 0; i < reads; i++) {
+      s.client(1).get(1, consistency);
       s.run(Duration.ofMillis(10));
     }
     assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
     s.heal();
-    Pending read = s.client(1).get(1, new ReadConsistency.Lease());
-    s.await(read);
-    assertThat(read.value()).isEqualTo(12);
+    assertThat(read(1, 1, consistency)).isEqualTo(12);
     s.check();
   }
 
-  private static void pinClient(Scenario s, String client, SimNode only) {
+  private void pinClient(String client, SimNode only) {
     for (SimNode node : s.cluster().nodes()) {
       if (node != only) {
         s.happens("cut-client " + client + " " + node.id());
@@ -244,31 +210,26 @@ public final class ReaderInterleavingsTest {
   /** A late confirmation of an old write must not renew the leader's lease. */
   @Test
   public void lateWriteConfirmationDoesNotRenewLease() {
-    S3ScenarioFixture b =
-        S3ScenarioFixture.start(
-            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, configWithLease(Duration.ofSeconds(1)));
     // Send a request first so that the client discovers the leader.
     s.await(s.client(3).put(3, 10));
-    final long n = b.nextSlot();
-    Hold writes = b.bucket().hold(b.data().and(sentBy(old)), 1_000);
+    final long n = nextSlot();
+    Hold writes = bucket().hold(data().and(sentBy(old)), 1_000);
     Hold reads =
-        b.bucket().hold(sentBy(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(writes::holds, TIMEOUT, "the write is in flight");
+        bucket().hold(sentBy(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
+    final Pending first = writeUntilHeld(writes);
     writes.releaseSilently();
     s.isolate(old);
     s.happens("cut-client c2 " + old.id());
-    pinClient(s, "c3", old);
-    b.awaitNewLeader(old);
-    assertThat(b.isData(1, n)).isTrue();
+    pinClient("c3", old);
+    awaitNewLeader(old);
+    assertThat(isData(1, n)).isTrue();
     s.await(s.client(2).put(1, 12));
     s.until(
-        () -> reads.caught().stream().anyMatch(b.slot(n).and(r -> !r.answered())),
+        () -> reads.caught().stream().anyMatch(slot(n).and(r -> !r.answered())),
         TIMEOUT,
         "the old leader reads back its slot");
-    reads.release(b.slot(n)); // The old leader's write is confirmed long after the takeover.
+    reads.release(slot(n)); // The old leader's write is confirmed long after the takeover.
     for (int i = 0; i < 50; i++) {
       s.client(3).get(1, new ReadConsistency.Lease());
       s.run(Duration.ofMillis(10));
@@ -297,21 +258,17 @@ public final class ReaderInterleavingsTest {
     readFromFollowerThenLeader(ReadConsistency.bounded(Duration.ofMillis(60)));
   }
 
-  private static void readFromFollowerThenLeader(ReadConsistency consistency) {
+  private void readFromFollowerThenLeader(ReadConsistency consistency) {
     S3Config barrier =
-        S3ScenarioFixture.config()
-            .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, barrier, StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
-    pinClient(s, "c1", leader);
+        config().with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
+    SimNode leader = start(3, barrier);
+    pinClient("c1", leader);
     // Send a request first so that the client discovers the leader.
     s.await(s.client(1).get(1, consistency));
-    final long n = b.nextSlot();
-    Hold write = b.bucket().hold(b.data().and(sentBy(leader)), 1);
-    Hold readBack = b.bucket().hold(sentBy(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(write::holds, TIMEOUT, "the write is in flight");
+    final long n = nextSlot();
+    Hold write = bucket().hold(data().and(sentBy(leader)), 1);
+    Hold readBack = bucket().hold(sentBy(leader).and(slot(n)).and(r -> !r.mutates()), 1_000);
+    final Pending first = writeUntilHeld(write);
     write.releaseSilently();
     Pending shown = null;
     for (int i = 0; i < 40 && (shown == null || !shown.isDone() || shown.value() != 11); i++) {
@@ -335,20 +292,18 @@ public final class ReaderInterleavingsTest {
   /** Deletes that are delayed until after a takeover are harmless. */
   @Test
   public void toleratesDelayedDeletes() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3);
     s.puts(1, 6, 10);
-    b.publishSnapshot();
+    publishSnapshot();
     s.puts(1, 6, 10);
-    Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
-    b.publishSnapshot();
+    Hold deletes = bucket().hold(deletesSlot(), 1_000);
+    publishSnapshot();
     s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
     s.crash(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     s.restart(old);
     s.puts(2, 6, 10);
-    b.publishSnapshot();
+    publishSnapshot();
     deletes.release();
     s.puts(2, 2, 10);
     s.check();
@@ -361,7 +316,7 @@ public final class ReaderInterleavingsTest {
   @Test
   public void toleratesConcurrentHedgedWrites() {
     S3Config hedging =
-        S3ScenarioFixture.config()
+        config()
             .with(
                 new S3Config.Requests(
                     Duration.ofMillis(200),
@@ -375,8 +330,7 @@ public final class ReaderInterleavingsTest {
                     Duration.ofMillis(100)));
     StoreOptions tails =
         new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000, false);
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, hedging, tails);
-    Scenario s = b.scenario();
+    start(3, hedging, tails);
     s.puts(1, 120, 10);
     assertThat(s.count("s3.412 on own data")).isPositive();
     assertThat(s.count("store.409")).isPositive();
@@ -389,34 +343,32 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void ignoresOrphanAfterPushFromNewEpoch() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     s.run(Duration.ofMillis(200)); // Let the followers finish their first read of the log.
     SimNode old = s.leader();
     SimNode successor = s.follower(1);
     SimNode reader = s.follower(2);
-    final long n = b.nextSlot();
-    Hold lost = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(lost::holds, TIMEOUT, "slot n is in flight");
+    final long n = nextSlot();
+    Hold lost = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
+    final Pending first = writeUntilHeld(lost);
     final Pending second = s.client(2).put(2, 12);
-    s.until(() -> b.isData(1, n + 1), TIMEOUT, "the orphan is stored");
+    s.until(() -> isData(1, n + 1), TIMEOUT, "the orphan is stored");
     // The partitioned successor takes over. The reader stays connected to the old leader but cannot
     // reach the bucket.
-    Hold roots = b.bucket().hold(sentBy(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
+    Hold roots = bucket().hold(sentBy(reader).and(r -> r.key().equals(keys().root())), 1_000);
     s.happens("store-cut " + reader.id());
     s.partition(successor);
-    b.bucket().hold(b.data().and(sentBy(successor)).and(b.slot(n + 1)), 1_000);
-    b.awaitNewLeader(old);
+    bucket().hold(data().and(sentBy(successor)).and(slot(n + 1)), 1_000);
+    awaitNewLeader(old);
     assertThat(s.leader()).isSameAs(successor);
-    healLink(s, successor, reader);
+    healLink(successor, reader);
     s.until(() -> reader.commitSlot() >= n, TIMEOUT, "the follower receives slot n of epoch 2");
     assertThat(reader.commitSlot()).isEqualTo(n);
     s.isolate(reader);
-    Hold orphan = b.bucket().hold(sentBy(reader).and(b.slot(n + 1)), 1);
-    b.bucket().faults().mend(reader.id());
+    Hold orphan = bucket().hold(sentBy(reader).and(slot(n + 1)), 1);
+    bucket().faults().mend(reader.id());
     s.until(orphan::holds, TIMEOUT, "the follower reads the next slot using its stale root");
-    assertThat(orphan.caught().getFirst().key()).isEqualTo(b.keys().slot(1, n + 1));
+    assertThat(orphan.caught().getFirst().key()).isEqualTo(keys().slot(1, n + 1));
     orphan.release();
     s.run(Duration.ofMillis(100));
     assertThat(reader.commitSlot()).isEqualTo(n);
@@ -427,7 +379,7 @@ public final class ReaderInterleavingsTest {
     s.check();
   }
 
-  private static void healLink(Scenario s, SimNode one, SimNode other) {
+  private void healLink(SimNode one, SimNode other) {
     s.cluster().network().link(one.id().value(), other.id().value()).mend();
     s.cluster().network().link(other.id().value(), one.id().value()).mend();
   }
@@ -438,20 +390,15 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void toleratesClockJumps() {
-    S3ScenarioFixture b =
-        S3ScenarioFixture.start(
-            3, S3ScenarioFixture.configWithLease(Duration.ofMillis(500)), StoreOptions.CALM);
-    Scenario s = b.scenario();
+    start(3, configWithLease(Duration.ofMillis(500)));
     for (int i = 1; i <= 3; i++) {
       s.node(i).clock().step(i == 2 ? -3_600_000_000_000L : 7_200_000_000_000L);
       s.await(s.client(1).put(1, 20 + i));
-      Pending read = s.client(2).get(1, new ReadConsistency.Lease());
-      s.await(read);
-      assertThat(read.value()).isEqualTo(20 + i);
+      assertThat(read(2, 1, ReadConsistency.LEASE)).isEqualTo(20 + i);
     }
     SimNode old = s.leader();
     s.crash(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     s.await(s.client(1).put(1, 30));
     s.check();
   }
@@ -461,27 +408,26 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void haltsOnRootRollback() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    String key = b.keys().root();
-    byte[] backup = Arrays.copyOf(b.bucket().get(key), b.bucket().get(key).length);
+    start(3);
+    String key = keys().root();
+    byte[] backup = Arrays.copyOf(bucket().get(key), bucket().get(key).length);
     SimNode old = s.leader();
     s.crash(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     s.restart(old);
     s.await(s.client(1).put(1, 11));
     s.untilEqual();
     s.run(Duration.ofSeconds(3));
-    final byte[] newest = b.bucket().get(key);
+    final byte[] newest = bucket().get(key);
     s.cluster().nodes().forEach(SimNode::expectHalt);
-    b.bucket().plant(key, backup);
-    s.until(() -> allHalted(s), TIMEOUT, "all replicas reject the root");
-    b.bucket().plant(key, newest);
+    bucket().plant(key, backup);
+    s.until(() -> allHalted(), TIMEOUT, "all replicas reject the root");
+    bucket().plant(key, newest);
     s.await(s.client(1).put(1, 12));
     s.check();
   }
 
-  private static boolean allHalted(Scenario s) {
+  private boolean allHalted() {
     return s.cluster().nodes().stream().noneMatch(SimNode::isLive);
   }
 }

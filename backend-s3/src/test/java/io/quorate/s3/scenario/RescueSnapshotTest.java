@@ -5,21 +5,18 @@ package io.quorate.s3.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.scenario.Scenario;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests the snapshot that a replica saves when it halts for a loss in the bucket. */
-class RescueSnapshotTest {
-  private final S3ScenarioFixture fixture = S3ScenarioFixture.start(1);
-  private final Scenario scenario = fixture.scenario();
-  private final SimNode node = scenario.leader();
+class RescueSnapshotTest extends S3ScenarioTestBase {
+  private final SimNode node = start(1);
 
   @Test
   void survivesRestartsAndLaterSnapshots() {
 
-    scenario.puts(1, 4, 10);
+    s.puts(1, 4, 10);
     long committed = node.commitSlot();
 
     damageRootForAWhile();
@@ -28,11 +25,11 @@ class RescueSnapshotTest {
     assertThat(saved.getFirst()).isGreaterThanOrEqualTo(committed);
 
     for (int i = 0; i < 4; i++) {
-      scenario.puts(1, 4, 10);
-      fixture.publishSnapshot();
+      s.puts(1, 4, 10);
+      publishSnapshot();
     }
     assertThat(node.disk().snapshotSlots()).containsAll(saved).hasSizeLessThan(5);
-    scenario.check();
+    s.check();
   }
 
   @Test
@@ -45,15 +42,15 @@ class RescueSnapshotTest {
   }
 
   private void damageRootForAWhile() {
-    String key = fixture.keys().root();
-    byte[] root = Objects.requireNonNull(fixture.bucket().get(key));
-    fixture.bucket().plant(key, new byte[1]);
+    String key = keys().root();
+    byte[] root = Objects.requireNonNull(bucket().get(key));
+    bucket().plant(key, new byte[1]);
     for (int halts = 0; halts < 2; halts++) {
-      scenario.until(node::isLive, S3ScenarioFixture.TIMEOUT, "the replica runs");
+      s.until(node::isLive, TIMEOUT, "the replica runs");
       node.expectHalt();
-      scenario.until(() -> !node.isLive(), S3ScenarioFixture.TIMEOUT, "the replica halts");
+      s.until(() -> !node.isLive(), TIMEOUT, "the replica halts");
     }
-    fixture.bucket().plant(key, root);
-    scenario.await(scenario.client(1).put(1, 12));
+    bucket().plant(key, root);
+    s.await(s.client(1).put(1, 12));
   }
 }

@@ -2,8 +2,6 @@
 
 package io.quorate.s3.scenario;
 
-import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -11,7 +9,6 @@ import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.StoreOptions;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Objects;
@@ -20,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single-fault scenarios that cover the backend's guarantees and past bugs. */
-final class S3FailureScenariosTest {
+final class S3FailureScenariosTest extends S3ScenarioTestBase {
 
   /**
    * Tests failover with the default settings after the leader loses power. No connection is reset,
@@ -28,9 +25,7 @@ final class S3FailureScenariosTest {
    */
   @Test
   void failsOverAfterLeaderLosesPower() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, S3Config.defaults());
     s.run(Duration.ofSeconds(2));
     s.crash(old);
     s.untilAnotherLeads(Duration.ofMillis(2_500), old);
@@ -46,9 +41,7 @@ final class S3FailureScenariosTest {
   void unreachableLeaderIsReplacedWithinThreeSeconds(int afterMs) {
     StoreOptions amazon =
         new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000, false);
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), amazon);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, S3Config.defaults(), amazon);
     s.run(Duration.ofMillis(2_000 + afterMs));
     final Pending inFlight = s.client(1).put(1, 11);
     s.run(Duration.ofMillis(10));
@@ -65,9 +58,7 @@ final class S3FailureScenariosTest {
    */
   @Test
   void toleratesSlowStore() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, S3Config.defaults());
     s.happens("store-slow - by 3s for 1000s");
     s.crash(old);
     s.restart(old);
@@ -79,9 +70,7 @@ final class S3FailureScenariosTest {
   /** A full store blocks writes but not reads, and does not cause a takeover. */
   @Test
   void servesReadsWhenBucketIsFull() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
+    SimNode leader = start(3, S3Config.defaults());
     s.await(s.client(1).put(1, 11));
     s.happens("store-full");
     final Pending stuck = s.client(1).put(1, 12);
@@ -91,9 +80,7 @@ final class S3FailureScenariosTest {
         "the leader reports the full bucket");
     final Pending refused = s.client(2).put(1, 13);
     for (int i = 0; i < 15; i++) {
-      Pending read = s.client(3).get(1);
-      s.await(read);
-      assertThat(read.value()).isEqualTo(11);
+      assertThat(read(3, 1, ReadConsistency.LINEARIZABLE)).isEqualTo(11);
       s.run(Duration.ofSeconds(1));
     }
     assertThat(stuck.succeeded() || refused.succeeded()).isFalse();
@@ -106,8 +93,7 @@ final class S3FailureScenariosTest {
   /** Unlike the quorum backends, the S3 backend needs no recovery after a disk loss. */
   @Test
   void replicaRestartsAfterDiskLoss() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
+    start(3, S3Config.defaults());
     s.await(s.client(1).put(1, 11));
     s.happens("lose-disk " + s.follower(1).id() + " for 1ms");
     s.await(s.client(1).put(1, 12));
@@ -121,9 +107,7 @@ final class S3FailureScenariosTest {
    */
   @Test
   void fullLocalDiskDoesNotBlockWrites() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
+    SimNode leader = start(3, S3Config.defaults());
     s.happens("fill-disk n1+n2+n3 for 20s");
     s.puts(1, 20, 0);
     assertThat(s.leader()).isSameAs(leader);
@@ -136,11 +120,9 @@ final class S3FailureScenariosTest {
    */
   @Test
   void leadershipTransferTakesLessThanASecond() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, S3Config.defaults());
     s.run(Duration.ofSeconds(1));
-    b.transfer(null);
+    transfer(null);
     s.untilAnotherLeads(Duration.ofSeconds(1), old);
     s.await(s.client(1).put(1, 11));
     s.check();
@@ -152,12 +134,10 @@ final class S3FailureScenariosTest {
    */
   @Test
   void recoversFromTransferToPausedSuccessor() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(5);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(5);
     SimNode frozen = s.follower(2);
     s.pause(frozen);
-    b.transfer(frozen);
+    transfer(frozen);
     s.until(() -> !old.isLeader(), TIMEOUT, "the leader has fenced its epoch");
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "another replica takes over");
     s.await(s.client(1).put(1, 11));
@@ -171,16 +151,12 @@ final class S3FailureScenariosTest {
   @Test
   void followerLinearizableReadsRequireSentBarrier() {
     S3Config config =
-        S3ScenarioFixture.config()
-            .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
-    final long n = b.nextSlot();
-    Hold write = b.bucket().hold(b.data().and(sentBy(leader)), 1);
-    Hold readBack = b.bucket().hold(sentBy(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(write::holds, TIMEOUT, "the write is in flight");
+        config().with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
+    SimNode leader = start(3, config);
+    final long n = nextSlot();
+    Hold write = bucket().hold(data().and(sentBy(leader)), 1);
+    Hold readBack = bucket().hold(sentBy(leader).and(slot(n)).and(r -> !r.mutates()), 1_000);
+    final Pending first = writeUntilHeld(write);
     write.releaseSilently();
     for (int i = 0; i < 20; i++) {
       s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
@@ -204,31 +180,24 @@ final class S3FailureScenariosTest {
    */
   @Test
   void leaseWaitDoesNotTriggerTakeover() {
-    S3ScenarioFixture b =
-        S3ScenarioFixture.start(
-            3, S3ScenarioFixture.configWithLease(Duration.ofSeconds(2)), StoreOptions.CALM);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3, configWithLease(Duration.ofSeconds(2)));
     s.isolate(old);
-    b.awaitNewLeader(old);
-    assertThat(b.root().epoch()).isEqualTo(2);
+    awaitNewLeader(old);
+    assertThat(root().epoch()).isEqualTo(2);
     s.check();
   }
 
   /** Local disks are only caches, so losing all of them at once loses no data. */
   @Test
   void survivesLossOfAllDisks() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     s.puts(1, 20, 10);
-    b.publishSnapshot();
+    publishSnapshot();
     s.puts(1, 5, 10);
     s.happens("wipe n1+n2+n3 for 100ms");
     s.run(Duration.ofMillis(200));
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
-    Pending read = s.client(1).get(5);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(1_005);
+    assertThat(read(1, 5, ReadConsistency.LINEARIZABLE)).isEqualTo(1_005);
     s.check();
   }
 
@@ -238,8 +207,7 @@ final class S3FailureScenariosTest {
    */
   @Test
   void resumesAfterStoreOutage() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     s.happens("store-outage for 20s");
     final Pending write = s.client(1).put(1, 11);
     s.run(Duration.ofSeconds(19));
@@ -254,11 +222,9 @@ final class S3FailureScenariosTest {
    */
   @Test
   void replacesLeaderThatCannotReachStore() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3);
     s.happens("store-cut " + old.id());
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     s.await(s.client(2).put(1, 12));
     s.check();
   }

@@ -2,7 +2,6 @@
 
 package io.quorate.s3.scenario;
 
-import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -11,28 +10,23 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.objectstore.StoreOptions;
-import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests that replicas join the group when they start and leave it when they stop. */
-public final class S3MembersTest {
+public final class S3MembersTest extends S3ScenarioTestBase {
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(5);
   private static final NodeId NEW_MEMBER = NodeId.of("n4");
 
-  private static S3ScenarioFixture start() {
-    S3Config config =
-        S3ScenarioFixture.config()
-            .with(new S3Config.Members(Duration.ofMinutes(1), MEMBER_TIMEOUT));
-    S3ScenarioFixture started = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
-    started.scenario().run(Duration.ofSeconds(1)); // let the replicas discover each other
-    return started;
+  private SimNode start() {
+    start(3, config().with(new S3Config.Members(Duration.ofMinutes(1), MEMBER_TIMEOUT)));
+    s.run(Duration.ofSeconds(1)); // let the replicas discover each other
+    return s.leader();
   }
 
-  private static List<String> membersKnownTo(Scenario s, SimNode node) {
+  private List<String> membersKnownTo(SimNode node) {
     var known = s.cluster().oracle().configurationOf(node.id());
     return known == null
         ? List.of()
@@ -40,12 +34,12 @@ public final class S3MembersTest {
   }
 
   /** Waits until all live replicas report the given members. */
-  private static void awaitMembers(Scenario s, Duration bound, String... names) {
+  private void awaitMembers(Duration bound, String... names) {
     s.until(
         () ->
             s.cluster().nodes().stream()
                 .filter(SimNode::isLive)
-                .allMatch(node -> membersKnownTo(s, node).equals(List.of(names))),
+                .allMatch(node -> membersKnownTo(node).equals(List.of(names))),
         bound,
         "the members are " + List.of(names));
   }
@@ -56,14 +50,12 @@ public final class S3MembersTest {
    */
   @Test
   public void newMemberFollowsLeaderOfIdleGroup() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
+    SimNode leader = start();
     s.cluster().join(NEW_MEMBER);
-    awaitMembers(s, Duration.ofSeconds(1), "n1", "n2", "n3", "n4");
+    awaitMembers(Duration.ofSeconds(1), "n1", "n2", "n3", "n4");
     s.run(Duration.ofSeconds(20));
     assertThat(s.leader()).isSameAs(leader);
-    assertThat(b.root().epoch()).isEqualTo(1);
+    assertThat(root().epoch()).isEqualTo(1);
     s.check();
   }
 
@@ -73,28 +65,25 @@ public final class S3MembersTest {
    */
   @Test
   public void newMemberDoesNotSuspectUndiscoveredLeader() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
-    b.bucket()
-        .hold(r -> r.node().equals(NEW_MEMBER) && r.request() instanceof ObjectRequest.List, 2);
+    start();
+    bucket().hold(r -> r.node().equals(NEW_MEMBER) && r.request() instanceof ObjectRequest.List, 2);
     s.cluster().join(NEW_MEMBER);
     s.run(Duration.ofSeconds(3));
-    assertThat(b.root().epoch()).isEqualTo(1);
+    assertThat(root().epoch()).isEqualTo(1);
     s.check();
   }
 
   /** Checks the documented request cost of member discovery with the default settings. */
   @Test
   public void memberDiscoveryIsCheapWhenIdle() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = b.scenario();
+    start(3, S3Config.defaults());
     s.run(Duration.ofMinutes(2));
     AtomicInteger lists = new AtomicInteger();
     AtomicInteger reads = new AtomicInteger();
-    b.bucket()
+    bucket()
         .hold(
             request -> {
-              boolean members = request.key().startsWith(b.keys().nodes());
+              boolean members = request.key().startsWith(keys().nodes());
               boolean list = request.request() instanceof ObjectRequest.List;
               (list ? lists : reads).addAndGet(members ? 1 : 0);
               return false;
@@ -112,59 +101,54 @@ public final class S3MembersTest {
    */
   @Test
   public void isolatedNewMemberTakesOver() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start();
     s.await(s.client(1).put(1, 11));
     s.cluster().join(NEW_MEMBER);
     s.isolate(s.cluster().node(NEW_MEMBER));
-    b.awaitNewLeader(old);
-    assertThat(b.root().leader().node()).isEqualTo(NEW_MEMBER);
+    awaitNewLeader(old);
+    assertThat(root().leader().node()).isEqualTo(NEW_MEMBER);
     s.check();
   }
 
   @Test
   public void cleanShutdownRemovesMemberImmediately() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
+    start();
     SimNode going = s.follower(1);
     going.order(new AdminCommand.Leave());
     s.until(
-        () -> b.bucket().get(b.keys().node(going.id())) == null,
+        () -> bucket().get(keys().node(going.id())) == null,
         TIMEOUT,
         "the member has deregistered");
     going.retire();
-    awaitMembers(s, Duration.ofSeconds(2), membersExcept(s, going));
+    awaitMembers(Duration.ofSeconds(2), membersExcept(going));
     s.check();
   }
 
   @Test
   public void crashedMemberExpires() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
+    start();
     SimNode going = s.follower(1);
     going.retire();
     s.run(MEMBER_TIMEOUT.minusSeconds(1));
-    assertThat(membersKnownTo(s, s.leader())).contains(going.id().value());
-    awaitMembers(s, Duration.ofSeconds(3), membersExcept(s, going));
-    assertThat(b.bucket().get(b.keys().node(going.id()))).isNull();
+    assertThat(membersKnownTo(s.leader())).contains(going.id().value());
+    awaitMembers(Duration.ofSeconds(3), membersExcept(going));
+    assertThat(bucket().get(keys().node(going.id()))).isNull();
     s.check();
   }
 
   /** A live member whose registration expires during a network partition must be able to rejoin. */
   @Test
   public void partitionedMemberRegistersAgain() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
+    start();
     SimNode cut = s.follower(1);
     s.isolate(cut);
     s.happens("store-cut " + cut.id());
     s.until(
-        () -> !membersKnownTo(s, s.leader()).contains(cut.id().value()),
+        () -> !membersKnownTo(s.leader()).contains(cut.id().value()),
         TIMEOUT,
         "the member has expired");
     s.heal();
-    awaitMembers(s, TIMEOUT, "n1", "n2", "n3");
+    awaitMembers(TIMEOUT, "n1", "n2", "n3");
     s.check();
   }
 
@@ -174,20 +158,19 @@ public final class S3MembersTest {
    */
   @Test
   public void survivesReplacementOfAllNodes() {
-    S3ScenarioFixture b = start();
-    Scenario s = b.scenario();
+    start();
     for (int i = 4; i <= 6; i++) {
       SimNode old = s.leader();
       s.cluster().join(NodeId.of("n" + i));
       s.puts(1, 5, 10);
       old.retire();
-      b.awaitNewLeader(old);
+      awaitNewLeader(old);
       s.puts(1, 5, 10);
     }
     s.check();
   }
 
-  private static String[] membersExcept(Scenario s, SimNode excluded) {
+  private String[] membersExcept(SimNode excluded) {
     return s.cluster().members().stream()
         .filter(id -> !id.equals(excluded.id()))
         .map(NodeId::value)
@@ -196,16 +179,14 @@ public final class S3MembersTest {
 
   @Test
   void frequentRestartsLeadToASnapshot() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(1);
-    Scenario s = b.scenario();
-    SimNode node = s.leader();
+    SimNode node = start(1);
     for (int epoch = 1; epoch < 16; epoch++) {
-      assertThat(b.root().snapshot()).isNull();
+      assertThat(root().snapshot()).isNull();
       s.crash(node);
       s.restart(node);
       s.run(Duration.ofSeconds(2));
     }
-    assertThat(b.root().snapshot()).isNotNull();
+    assertThat(root().snapshot()).isNotNull();
     s.check();
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.s3.world.S3SimPlugin;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.BackendContract;
-import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Runs the backend-independent scenarios on the S3 backend, along with related S3-specific
  * scenarios.
  */
-public final class S3ScenariosTest implements BackendContract {
+public final class S3ScenariosTest extends S3ScenarioTestBase implements BackendContract {
   @Override
   public SimBackend backend() {
     return new S3SimPlugin().backend();
@@ -26,7 +25,7 @@ public final class S3ScenariosTest implements BackendContract {
 
   @Override
   public SimBackend withDefaults() {
-    return S3SimBackends.with(S3ScenarioFixture.config());
+    return S3SimBackends.with(config());
   }
 
   @Override
@@ -36,12 +35,13 @@ public final class S3ScenariosTest implements BackendContract {
 
   @Override
   public SimBackend withLeases() {
-    return S3SimBackends.with(S3ScenarioFixture.configWithLease(Duration.ofSeconds(1)));
+    return S3SimBackends.with(configWithLease(Duration.ofSeconds(1)));
   }
 
   @Override
   public Scenario group() {
-    return S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM).scenario();
+    start(3, S3Config.defaults());
+    return s;
   }
 
   @Override
@@ -55,11 +55,10 @@ public final class S3ScenariosTest implements BackendContract {
    */
   @Test
   public void publishedSnapshotDoesNotDelayFailover() {
-    S3ScenarioFixture group = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-    Scenario s = group.scenario();
+    start(3, S3Config.defaults());
     s.await(s.client(1).put(1, 10));
     s.run(Duration.ofSeconds(5));
-    group.publishSnapshot();
+    publishSnapshot();
     SimNode old = s.leader();
     List<SimNode> followers = List.of(s.follower(1), s.follower(2));
 

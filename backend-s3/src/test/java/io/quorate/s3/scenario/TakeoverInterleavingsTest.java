@@ -2,14 +2,11 @@
 
 package io.quorate.s3.scenario;
 
-import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
-import static io.quorate.s3.scenario.S3ScenarioFixture.sentBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimRequest;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,27 +14,24 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests races between writes, fence markers and takeovers. */
-public final class TakeoverInterleavingsTest {
+public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
 
   /** The old leader's write arrives long after its slot was fenced, and must be rejected. */
   @Test
   public void latePutAfterTakeover() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
-    final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "the write is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data().and(sentBy(old)), 1);
+    final Pending write = writeUntilHeld(late);
     s.pause(old);
-    b.awaitNewLeader(old);
+    awaitNewLeader(old);
     Pending other = s.client(2).put(1, 12);
     s.await(other);
-    assertThat(b.endOf(1)).isEqualTo(n);
-    assertThat(b.isData(2, n)).isTrue();
+    assertThat(endOf(1)).isEqualTo(n);
+    assertThat(isData(2, n)).isTrue();
 
     late.release();
-    assertThat(b.isFenceMarker(1, n)).isTrue();
+    assertThat(isFenceMarker(1, n)).isTrue();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
     s.resume(old);
     s.until(
@@ -52,18 +46,15 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void latePutAfterTruncation() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
-    final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "the write is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data().and(sentBy(old)), 1);
+    final Pending write = writeUntilHeld(late);
     s.pause(old);
-    b.awaitNewLeader(old);
-    b.truncateAbove(2, n + 4, 2);
+    awaitNewLeader(old);
+    truncateAbove(2, n + 4, 2);
     s.run(Duration.ofSeconds(2));
-    assertThat(b.isFenceMarker(1, n)).as("the fence marker survives truncation").isTrue();
+    assertThat(isFenceMarker(1, n)).as("the fence marker survives truncation").isTrue();
 
     late.release();
     assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
@@ -78,17 +69,14 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void timedOutWriteWasExecuted() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
-    final long n = b.nextSlot();
-    Hold lost = b.bucket().holdNext(b.data().and(sentBy(leader)));
-    Pending write = s.client(1).put(1, 11);
-    s.until(lost::holds, TIMEOUT, "the write is in flight");
+    SimNode leader = start(3);
+    final long n = nextSlot();
+    Hold lost = bucket().holdNext(data().and(sentBy(leader)));
+    final Pending write = writeUntilHeld(lost);
     lost.releaseSilently();
     s.await(write);
-    assertThat(b.isData(1, n)).isTrue();
-    assertThat(b.root().epoch()).isEqualTo(1);
+    assertThat(isData(1, n)).isTrue();
+    assertThat(root().epoch()).isEqualTo(1);
     assertThat(s.leader()).isSameAs(leader);
     s.check();
   }
@@ -99,19 +87,16 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void gapEndsTheEpoch() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold lost = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(lost::holds, TIMEOUT, "slot n is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold lost = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
+    final Pending first = writeUntilHeld(lost);
     final Pending second = s.client(2).put(2, 12);
-    s.until(() -> b.isData(1, n + 1), TIMEOUT, "slot n + 1 is durable");
+    s.until(() -> isData(1, n + 1), TIMEOUT, "slot n + 1 is durable");
     s.crash(old);
     lost.drop();
-    b.awaitNewLeader(old);
-    assertThat(b.endOf(1)).isEqualTo(n);
+    awaitNewLeader(old);
+    assertThat(endOf(1)).isEqualTo(n);
     assertThat(s.count("s3.orphan above a seal")).isEqualTo(1);
     s.restart(old);
     s.await(first);
@@ -125,33 +110,26 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void gapIsFilledDuringFencing() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "slot n is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
+    Hold markers = bucket().hold(fenceMarker(), 100);
+    final Pending first = writeUntilHeld(late);
     s.pause(old);
     s.until(
-        () -> isMarkerHeld(markers, b, n) && isMarkerHeld(markers, b, n + 1),
+        () -> isHeld(markers, slot(n)) && isHeld(markers, slot(n + 1)),
         TIMEOUT,
         "fence markers are sent");
-    markers.release(b.slot(n + 1));
+    markers.release(slot(n + 1));
     late.release(request -> true);
     markers.release();
-    b.awaitNewLeader(old);
-    assertThat(b.endOf(1)).isEqualTo(n + 1);
-    assertThat(b.isData(1, n)).isTrue();
+    awaitNewLeader(old);
+    assertThat(endOf(1)).isEqualTo(n + 1);
+    assertThat(isData(1, n)).isTrue();
     s.resume(old);
     s.await(first);
     assertThat(s.count("s3.outcome not committed")).isZero();
     s.check();
-  }
-
-  private static boolean isMarkerHeld(Hold markers, S3ScenarioFixture b, long slot) {
-    return markers.caught().stream().anyMatch(b.slot(slot));
   }
 
   /**
@@ -160,32 +138,27 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void lateFenceMarkerOnDeletedData() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data().and(sentBy(old)).and(b.slot(n)), 100);
-    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
-    final Pending first = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "slot n is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
+    Hold markers = bucket().hold(fenceMarker(), 100);
+    final Pending first = writeUntilHeld(late);
     s.pause(old);
     s.until(
-        () -> isMarkerHeld(markers, b, n) && isMarkerHeld(markers, b, n + 1),
+        () -> isHeld(markers, slot(n)) && isHeld(markers, slot(n + 1)),
         TIMEOUT,
         "fence markers are sent");
     late.releaseSilently();
-    markers.release(b.slot(n).negate());
+    markers.release(slot(n).negate());
     markers.close();
-    b.awaitNewLeader(old);
-    assertThat(b.endOf(1)).isEqualTo(n + 1);
-    b.truncateAbove(1, n, 2);
+    awaitNewLeader(old);
+    assertThat(endOf(1)).isEqualTo(n + 1);
+    truncateAbove(1, n, 2);
     markers.release();
-    assertThat(b.isFenceMarker(1, n))
-        .as("a stale fence marker exists below the watermark")
-        .isTrue();
+    assertThat(isFenceMarker(1, n)).as("a stale fence marker exists below the watermark").isTrue();
     // The old leader finds the fence marker before it sees the new root.
     late.close();
-    Hold roots = b.bucket().hold(sentBy(old).and(r -> r.key().equals(b.keys().root())), 1_000);
+    Hold roots = bucket().hold(sentBy(old).and(r -> r.key().equals(keys().root())), 1_000);
     s.resume(old);
     s.run(Duration.ofMillis(500));
     roots.close();
@@ -202,17 +175,15 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void truncationAbortsSlowTakeover() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode leader = s.leader();
+    SimNode leader = start(3);
     SimNode slow = s.follower(1);
-    final long n = b.nextSlot();
-    Hold markers = b.bucket().hold(b.fenceMarker().and(sentBy(slow)), 100);
+    final long n = nextSlot();
+    Hold markers = bucket().hold(fenceMarker().and(sentBy(slow)), 100);
     s.isolate(slow);
     s.until(markers::holds, TIMEOUT, "the slow follower starts a takeover");
-    b.truncateAbove(1, n + 8, 2);
-    assertThat(b.root().epoch()).isEqualTo(1);
-    Hold claims = b.bucket().hold(b.takeoverUpdate().and(sentBy(slow)), 100);
+    truncateAbove(1, n + 8, 2);
+    assertThat(root().epoch()).isEqualTo(1);
+    Hold claims = bucket().hold(takeoverUpdate().and(sentBy(slow)), 100);
     markers.release();
     assertThat(s.count("s3.junk seal below the watermark")).isPositive();
     s.run(Duration.ofSeconds(1));
@@ -229,14 +200,13 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void watermarkBeforeDelete() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
+    start(3);
     s.puts(1, 6, 10);
-    b.publishSnapshot();
+    publishSnapshot();
     s.puts(1, 6, 10);
-    Hold root = b.bucket().hold(b.snapshotUpdate(), 100);
-    Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
-    b.triggerSnapshot();
+    Hold root = bucket().hold(snapshotUpdate(), 100);
+    Hold deletes = bucket().hold(deletesSlot(), 1_000);
+    triggerSnapshot();
     s.until(root::holds, TIMEOUT, "the watermark update is in flight");
     s.run(Duration.ofSeconds(2));
     assertThat(deletes.holds()).isFalse();
@@ -253,22 +223,20 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void onlyOneOfTwoCandidatesWins() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
+    SimNode old = start(3);
     final SimNode first = s.follower(1);
     final SimNode second = s.follower(2);
-    final long n = b.nextSlot();
-    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
-    Hold claims = b.bucket().hold(b.takeoverUpdate(), 100);
+    final long n = nextSlot();
+    Hold markers = bucket().hold(fenceMarker(), 100);
+    Hold claims = bucket().hold(takeoverUpdate(), 100);
     s.partition(first);
     s.crash(old);
     s.until(
-        () -> markers.caught().stream().anyMatch(sentBy(first)) && isHeld(markers, sentBy(second)),
+        () -> isHeld(markers, sentBy(first)) && isHeld(markers, sentBy(second)),
         TIMEOUT,
         "both candidates send fence markers");
-    markers.release(sentBy(first).and(b.slot(n + 1)));
-    markers.release(sentBy(second).and(b.slot(n)));
+    markers.release(sentBy(first).and(slot(n + 1)));
+    markers.release(sentBy(second).and(slot(n)));
     markers.release();
     s.until(
         () -> isHeld(claims, sentBy(first)) && isHeld(claims, sentBy(second)),
@@ -277,7 +245,7 @@ public final class TakeoverInterleavingsTest {
     claims.release();
     s.heal();
     s.await(s.client(1).put(1, 11));
-    assertThat(b.endOf(1)).isEqualTo(n);
+    assertThat(endOf(1)).isEqualTo(n);
     assertThat(s.count("s3.root replacement lost")).isPositive();
     s.check();
   }
@@ -292,16 +260,14 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void ambiguousTakeoverCas() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
+    SimNode old = start(3);
+    Hold claim = bucket().holdNext(takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     claim.releaseSilently();
-    b.awaitNewLeader(old);
-    assertThat(b.root().epoch()).isEqualTo(2);
-    assertThat(b.root().leader().node()).isEqualTo(s.leader().id());
+    awaitNewLeader(old);
+    assertThat(root().epoch()).isEqualTo(2);
+    assertThat(root().leader().node()).isEqualTo(s.leader().id());
     s.check();
   }
 
@@ -311,21 +277,19 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void ambiguousTakeoverCasOfADeadCandidate() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
+    SimNode old = start(3);
+    Hold claim = bucket().holdNext(takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     claim.releaseSilently();
     s.crash(candidate);
-    SimNode third = b.awaitNewLeader(candidate);
+    SimNode third = awaitNewLeader(candidate);
     assertThat(third).isNotSameAs(old);
-    assertThat(b.root().epoch()).isEqualTo(3);
-    assertThat(b.root().segments()).noneMatch(segment -> segment.epoch() == 2);
-    assertThat(b.isFenceMarker(2, b.endOf(2))).isTrue();
+    assertThat(root().epoch()).isEqualTo(3);
+    assertThat(root().segments()).noneMatch(segment -> segment.epoch() == 2);
+    assertThat(isFenceMarker(2, endOf(2))).isTrue();
     s.check();
   }
 
@@ -335,19 +299,17 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void lateTakeoverCas() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    Hold claim = b.bucket().holdNext(b.takeoverUpdate());
+    SimNode old = start(3);
+    Hold claim = bucket().holdNext(takeoverUpdate());
     s.crash(old);
     s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
     SimRequest held = Objects.requireNonNull(claim.first());
     SimNode candidate = s.cluster().node(held.node());
     s.crash(candidate);
-    SimNode third = b.awaitNewLeader(candidate);
-    assertThat(b.root().epoch()).isEqualTo(2);
+    SimNode third = awaitNewLeader(candidate);
+    assertThat(root().epoch()).isEqualTo(2);
     claim.release();
-    assertThat(b.root().leader().node()).isEqualTo(third.id());
+    assertThat(root().leader().node()).isEqualTo(third.id());
     s.await(s.client(1).put(1, 11));
     s.check();
   }
@@ -355,20 +317,17 @@ public final class TakeoverInterleavingsTest {
   /** A restarted leader starts a new epoch, which fences off its own earlier writes. */
   @Test
   public void restartedLeaderFencesItsOldWrites() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(1);
-    Scenario s = b.scenario();
-    SimNode only = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data(), 1);
-    final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "the write is in flight");
+    SimNode only = start(1);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data(), 1);
+    final Pending write = writeUntilHeld(late);
     s.crash(only);
     s.restart(only);
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
-    assertThat(b.root().epoch()).isEqualTo(2);
-    assertThat(b.endOf(1)).isEqualTo(n);
+    assertThat(root().epoch()).isEqualTo(2);
+    assertThat(endOf(1)).isEqualTo(n);
     late.release();
-    assertThat(b.isFenceMarker(1, n)).isTrue();
+    assertThat(isFenceMarker(1, n)).isTrue();
     s.await(write);
     s.check();
   }
@@ -379,21 +338,18 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void restartedLeaderKeepsWriteStoredBeforeFenceMarker() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(1);
-    Scenario s = b.scenario();
-    SimNode only = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data(), 1);
-    Hold markers = b.bucket().hold(b.fenceMarker(), 100);
-    final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "the write is in flight");
+    SimNode only = start(1);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data(), 1);
+    Hold markers = bucket().hold(fenceMarker(), 100);
+    final Pending write = writeUntilHeld(late);
     s.crash(only);
     s.restart(only);
     s.until(markers::holds, TIMEOUT, "the node sends fence markers");
     late.release();
     markers.release();
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
-    assertThat(b.endOf(1)).isEqualTo(n + 1);
+    assertThat(endOf(1)).isEqualTo(n + 1);
     s.await(write);
     s.check();
   }
@@ -404,24 +360,21 @@ public final class TakeoverInterleavingsTest {
    */
   @Test
   public void pausedLeaderStaysFencedAcrossEpochs() {
-    S3ScenarioFixture b = S3ScenarioFixture.start(3);
-    Scenario s = b.scenario();
-    SimNode old = s.leader();
-    final long n = b.nextSlot();
-    Hold late = b.bucket().hold(b.data().and(sentBy(old)), 1);
-    final Pending write = s.client(1).put(1, 11);
-    s.until(late::holds, TIMEOUT, "the write is in flight");
+    SimNode old = start(3);
+    final long n = nextSlot();
+    Hold late = bucket().hold(data().and(sentBy(old)), 1);
+    final Pending write = writeUntilHeld(late);
     s.pause(old);
     for (int i = 0; i < 4; i++) {
-      SimNode leader = b.awaitNewLeader(old);
+      SimNode leader = awaitNewLeader(old);
       s.puts(2, 2, 10);
       s.crash(leader);
-      b.awaitNewLeader(leader);
+      awaitNewLeader(leader);
       s.restart(leader);
     }
-    assertThat(b.root().epoch()).isGreaterThanOrEqualTo(5);
+    assertThat(root().epoch()).isGreaterThanOrEqualTo(5);
     late.release();
-    assertThat(b.isFenceMarker(1, n)).isTrue();
+    assertThat(isFenceMarker(1, n)).isTrue();
     s.resume(old);
     s.await(write);
     s.check();

@@ -4,12 +4,11 @@ package io.quorate.s3.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.ReadConsistency;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
-import io.quorate.sim.objectstore.StoreOptions;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,19 +17,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that reach the bucket but not each other, with the default settings. */
-public final class UnreachablePeersTest {
+public final class UnreachablePeersTest extends S3ScenarioTestBase {
   private static final Duration SETTLE = Duration.ofSeconds(20);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final S3ScenarioFixture b =
-      S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
-  private final Scenario s = b.scenario();
+  public UnreachablePeersTest() {
+    start(3, S3Config.defaults());
+  }
 
   /** Cuts all links, and waits until the first leader has learned of its successor. */
   private SimNode cutAllLinks() {
     s.cluster().nodes().forEach(s::isolate);
     s.run(SETTLE);
-    assertThat(b.root().epoch()).as("the epoch after the links were cut").isEqualTo(2);
+    assertThat(root().epoch()).as("the epoch after the links were cut").isEqualTo(2);
     return s.leader();
   }
 
@@ -39,7 +38,7 @@ public final class UnreachablePeersTest {
   }
 
   private void assertLeaderKept() {
-    assertThat(b.root().epoch()).as("the epoch").isEqualTo(2);
+    assertThat(root().epoch()).as("the epoch").isEqualTo(2);
     s.check();
   }
 
@@ -63,9 +62,7 @@ public final class UnreachablePeersTest {
     for (int client = 3; client < 9; client++) {
       s.await(s.client(client).put(1, client));
       s.run(SETTLE);
-      Pending read = s.client(client + 6).get(1);
-      s.await(read);
-      assertThat(read.value()).isEqualTo(client);
+      assertThat(read(client + 6, 1, ReadConsistency.LINEARIZABLE)).isEqualTo(client);
       s.run(SETTLE);
     }
     assertLeaderKept();
@@ -101,7 +98,7 @@ public final class UnreachablePeersTest {
     s.happens(fault + " " + leader.id() + " for 1000s");
     s.untilAnotherLeads(Duration.ofSeconds(3), leader);
     s.run(MINUTE);
-    assertThat(b.root().epoch()).isEqualTo(3);
+    assertThat(root().epoch()).isEqualTo(3);
     s.check();
   }
 
@@ -142,7 +139,7 @@ public final class UnreachablePeersTest {
       s.client(client).put(client, 11);
       s.run(Duration.ofSeconds(1));
     }
-    b.transfer(s.follower(1));
+    transfer(s.follower(1));
     s.untilAnotherLeads(SETTLE, leader);
     s.await(s.client(3).put(3, 11));
   }
@@ -200,8 +197,8 @@ public final class UnreachablePeersTest {
     assertLeaderKept();
   }
 
-  @Test
-  void majorityTakesOverFromAnIsolatedLeaderThatHasAClient() {
+  /** Lets an isolated replica take over. Client 2 reaches only it, and client 1 only the others. */
+  private void electIsolatedLeader() {
     SimNode isolated = s.follower(1);
     s.isolate(isolated);
     s.run(SETTLE);
@@ -209,6 +206,11 @@ public final class UnreachablePeersTest {
     s.happens("cut-client c1 " + isolated.id());
     s.happens("cut-client c2 " + s.follower(1).id());
     s.happens("cut-client c2 " + s.follower(2).id());
+  }
+
+  @Test
+  void majorityTakesOverFromAnIsolatedLeaderThatHasAClient() {
+    electIsolatedLeader();
 
     for (int i = 0; i < 12; i++) {
       Pending write = s.client(1).put(1, i);
@@ -216,18 +218,12 @@ public final class UnreachablePeersTest {
       s.run(Duration.ofSeconds(5));
       assertThat(i < 4 || write.succeeded()).as("the majority serves its client").isTrue();
     }
-    assertThat(b.root().epoch()).as("the epoch").isEqualTo(3);
+    assertThat(root().epoch()).as("the epoch").isEqualTo(3);
   }
 
   @Test
   void majorityTakesOverFromAnIsolatedLeaderWhoseLogGrows() {
-    SimNode isolated = s.follower(1);
-    s.isolate(isolated);
-    s.run(SETTLE);
-    assertThat(s.leader()).isEqualTo(isolated);
-    s.happens("cut-client c1 " + isolated.id());
-    s.happens("cut-client c2 " + s.follower(1).id());
-    s.happens("cut-client c2 " + s.follower(2).id());
+    electIsolatedLeader();
 
     for (int i = 0; i < 8; i++) {
       Pending write = s.client(1).put(1, i);
@@ -238,15 +234,15 @@ public final class UnreachablePeersTest {
       assertThat(i < 5 || write.succeeded()).as("the majority serves its client").isTrue();
     }
 
-    assertThat(b.root().epoch()).as("the epoch").isEqualTo(3);
+    assertThat(root().epoch()).as("the epoch").isEqualTo(3);
   }
 
   @Test
   void connectedGroupDoesNotSignalThroughTheBucket() {
-    Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
+    Hold signals = bucket().hold(sent -> sent.key().contains("/probe/"), 1);
     SimNode old = s.leader();
-    b.transfer(null);
-    b.awaitNewLeader(old);
+    transfer(null);
+    awaitNewLeader(old);
     s.run(MINUTE);
     s.crash(s.follower(1));
     s.run(MINUTE);
@@ -258,7 +254,7 @@ public final class UnreachablePeersTest {
     cutAllLinks();
     s.heal();
     s.run(SETTLE);
-    Hold signals = b.bucket().hold(sent -> sent.key().contains("/probe/"), 1);
+    Hold signals = bucket().hold(sent -> sent.key().contains("/probe/"), 1);
     s.run(MINUTE);
     assertThat(signals.holds()).isFalse();
   }

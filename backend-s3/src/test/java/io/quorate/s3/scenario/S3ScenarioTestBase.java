@@ -3,6 +3,7 @@
 package io.quorate.s3.scenario;
 
 import io.quorate.api.GroupId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
@@ -14,29 +15,24 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.world.S3BucketInvariant;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimRequest;
 import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated group for scenario tests, with helpers that decode its bucket and match its requests.
- */
-final class S3ScenarioFixture {
+/** Starts a simulated group for a scenario test, decodes its bucket and matches its requests. */
+abstract class S3ScenarioTestBase {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final Scenario scenario;
-  private final S3BucketInvariant invariant;
-
-  private S3ScenarioFixture(Scenario scenario, S3BucketInvariant invariant) {
-    this.scenario = scenario;
-    this.invariant = invariant;
-  }
+  Scenario s;
+  private S3BucketInvariant invariant;
 
   /** Returns a configuration with short timeouts and no automatic snapshots or hedging. */
   static S3Config config() {
@@ -70,31 +66,31 @@ final class S3ScenarioFixture {
     return config().with(new S3Config.Reads(lease, 0.01, S3Config.ReadBarrier.COMMITTED));
   }
 
-  static S3ScenarioFixture start(int nodes) {
-    return start(nodes, config(), StoreOptions.CALM);
+  /** Starts a group, and returns its leader once all replicas have applied two writes. */
+  SimNode start(int nodes) {
+    return start(nodes, config());
   }
 
-  static S3ScenarioFixture start(int nodes, S3Config config, StoreOptions store) {
-    S3BucketInvariant invariant = new S3BucketInvariant(config.prefix());
-    Scenario scenario =
+  SimNode start(int nodes, S3Config config) {
+    return start(nodes, config, StoreOptions.CALM);
+  }
+
+  SimNode start(int nodes, S3Config config, StoreOptions store) {
+    invariant = new S3BucketInvariant(config.prefix());
+    s =
         Scenario.of(S3SimBackends.with(config, invariant))
             .nodes(nodes)
             .seed(7)
             .store(store)
             .start();
-    S3ScenarioFixture fixture = new S3ScenarioFixture(scenario, invariant);
-    scenario.await(scenario.client(1).put(1, 10));
-    scenario.await(scenario.client(2).put(2, 10));
-    scenario.untilEqual();
-    return fixture;
-  }
-
-  Scenario scenario() {
-    return scenario;
+    s.await(s.client(1).put(1, 10));
+    s.await(s.client(2).put(2, 10));
+    s.untilEqual();
+    return s.leader();
   }
 
   SimBucket bucket() {
-    return scenario.bucket();
+    return s.bucket();
   }
 
   ObjectKeys keys() {
@@ -196,21 +192,35 @@ final class S3ScenarioFixture {
 
   // Common scenario steps.
 
+  /** Writes 11 to key 1 as client 1, and waits until {@code hold} has caught the request. */
+  Pending writeUntilHeld(Hold hold) {
+    Pending write = s.client(1).put(1, 11);
+    s.until(hold::holds, TIMEOUT, "the write is in flight");
+    return write;
+  }
+
+  /** Reads a key, and waits for its value. */
+  long read(int client, int key, ReadConsistency consistency) {
+    Pending read = s.client(client).get(key, consistency);
+    s.await(read);
+    return read.value();
+  }
+
   /** Waits until another replica leads a later epoch and can serve requests. */
   SimNode awaitNewLeader(SimNode old) {
-    return scenario.untilAnotherLeads(TIMEOUT, old);
+    return s.untilAnotherLeads(TIMEOUT, old);
   }
 
   /** Triggers a snapshot on the leader and waits until it is published. */
   void publishSnapshot() {
     long version = snapshotSlot();
     triggerSnapshot();
-    scenario.until(() -> snapshotSlot() > version, TIMEOUT, "a snapshot is published");
+    s.until(() -> snapshotSlot() > version, TIMEOUT, "a snapshot is published");
   }
 
   /** Triggers a snapshot on the leader without waiting. */
   void triggerSnapshot() {
-    SimNode leader = scenario.leader();
+    SimNode leader = s.leader();
     leader.order(new AdminCommand.TakeSnapshot());
   }
 
@@ -222,20 +232,20 @@ final class S3ScenarioFixture {
   /** Writes entries and publishes snapshots until the given slot is truncated and deleted. */
   void truncateAbove(long epoch, long slot, int client) {
     for (int round = 0; root().truncateSlot() <= slot; round++) {
-      scenario.puts(client, 4, 10);
+      s.puts(client, 4, 10);
       publishSnapshot();
       if (round > 50) {
         throw new AssertionError("the watermark is stuck at " + root().truncateSlot());
       }
     }
-    scenario.until(() -> !isData(epoch, slot), TIMEOUT, "slot " + slot + " is deleted");
+    s.until(() -> !isData(epoch, slot), TIMEOUT, "slot " + slot + " is deleted");
   }
 
   /**
    * Requests a leadership transfer. If {@code target} is null, the leader chooses its successor.
    */
   void transfer(@Nullable SimNode target) {
-    SimNode leader = scenario.leader();
+    SimNode leader = s.leader();
     AdminCommand command = new AdminCommand.TransferLeadership(target == null ? null : target.id());
     leader.order(command);
   }
