@@ -15,6 +15,7 @@ import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
@@ -36,17 +37,11 @@ public final class BackupCleanupTest {
    * Returns a store that executes all requests. For requests of the given type, it interrupts the
    * calling thread instead of responding.
    */
-  private ObjectStore interruptingStore(Class<? extends ObjectRequest> type) {
+  private StubObjectStore interruptingStore(Class<? extends ObjectRequest> type) {
     ObjectStore store = bucket.open();
-    return new ObjectStore() {
-      @Override
-      public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-        Listener interrupt = result -> Thread.currentThread().interrupt();
-        store.submit(request, timeoutNanos, type.isInstance(request) ? interrupt : listener);
-      }
-
-      @Override
-      public void close() {}
+    return (request, timeoutNanos, listener) -> {
+      ObjectStore.Listener interrupt = result -> Thread.currentThread().interrupt();
+      store.submit(request, timeoutNanos, type.isInstance(request) ? interrupt : listener);
     };
   }
 

@@ -18,6 +18,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
 import io.quorate.s3.inspect.InspectionReport;
 import io.quorate.s3.layout.CorruptObjectException;
@@ -396,16 +397,8 @@ public final class S3RemoteLogManagerTest {
   }
 
   private RemoteLogManager intercepted(Function<ObjectRequest, ObjectResult> handler) {
-    ObjectStore store =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            listener.onDone(handler.apply(request));
-          }
-
-          @Override
-          public void close() {}
-        };
+    StubObjectStore store =
+        (request, timeoutNanos, listener) -> listener.onDone(handler.apply(request));
     return new S3RemoteLogManager(new WithoutPauses(store), "p", GROUP, PART_BYTES, random);
   }
 

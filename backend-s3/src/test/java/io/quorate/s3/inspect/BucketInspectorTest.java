@@ -10,9 +10,9 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
@@ -58,7 +58,7 @@ class BucketInspectorTest {
   void createGroup() throws IOException, NoSuchAlgorithmException {
     store = DirectoryObjectStore.open(directory);
     LeaderId leader = new LeaderId(NodeId.of("n1"), WRITER);
-    RootManifest root = RootManifest.initial(NAME, GROUP, new UUID(0, 1), leader, 0, 1);
+    RootManifest root = RootManifest.initial(NAME, GROUP, new UUID(0, 1), 1, leader, 0, 1);
     SnapshotLocation location = null;
     for (long slot = 1; slot <= 4; slot++) {
       writeEntry(1, slot, NOW - 2 * HOUR_NANOS);
@@ -211,21 +211,15 @@ class BucketInspectorTest {
 
   @Test
   void toleratesLogGrowthDuringInspection() throws IOException {
-    ObjectStore growing =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            // The leader appends entries after the log was scanned and before it is listed.
-            if (request instanceof ObjectRequest.List && request.key().equals(KEYS.log())) {
-              for (long slot = 9; slot <= 25; slot++) {
-                writeEntry(2, slot, NOW);
-              }
+    StubObjectStore growing =
+        (request, timeoutNanos, listener) -> {
+          // The leader appends entries after the log was scanned and before it is listed.
+          if (request instanceof ObjectRequest.List && request.key().equals(KEYS.log())) {
+            for (long slot = 9; slot <= 25; slot++) {
+              writeEntry(2, slot, NOW);
             }
-            store.submit(request, timeoutNanos, listener);
           }
-
-          @Override
-          public void close() {}
+          store.submit(request, timeoutNanos, listener);
         };
     InspectionReport report = BucketInspector.inspect(growing, "base", NAME, NOW);
     assertThat(report.damage()).isEmpty();

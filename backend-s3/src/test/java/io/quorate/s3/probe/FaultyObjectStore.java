@@ -2,20 +2,19 @@
 
 package io.quorate.s3.probe;
 
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /** An object store with one selectable defect, modeled on defects of real stores. */
-final class FaultyObjectStore implements ObjectStore {
+final class FaultyObjectStore implements StubObjectStore {
   /** The defect to simulate. */
   enum Defect {
     NONE,
@@ -78,15 +77,9 @@ final class FaultyObjectStore implements ObjectStore {
   private void checkThenAct(ObjectRequest request, Listener listener) {
     ObjectResult existing = call(new ObjectRequest.Get(request.key(), null));
     boolean holds =
-        switch (request) {
-          case ObjectRequest.Create create -> existing instanceof ObjectResult.Absent;
-          case ObjectRequest.Replace replace ->
-              existing instanceof ObjectResult.Found found && found.etag().equals(replace.etag());
-          case ObjectRequest.Get get -> false;
-          case ObjectRequest.Put put -> false;
-          case ObjectRequest.Delete delete -> false;
-          case ObjectRequest.List list -> false;
-        };
+        request instanceof ObjectRequest.Replace replace
+            ? existing instanceof ObjectResult.Found found && found.etag().equals(replace.etag())
+            : existing instanceof ObjectResult.Absent;
     if (!holds) {
       executeChecked();
       listener.onDone(
@@ -95,7 +88,7 @@ final class FaultyObjectStore implements ObjectStore {
               : new ObjectResult.PreconditionFailed());
       return;
     }
-    Runnable act = () -> listener.onDone(call(new ObjectRequest.Put(request.key(), body(request))));
+    Runnable act = () -> listener.onDone(call(unconditional(request)));
     if (isFromConcurrencyCheck(request)) {
       checked.add(act);
       if (checked.size() == 2) {
@@ -222,18 +215,7 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   private static ObjectRequest unconditional(ObjectRequest request) {
-    return new ObjectRequest.Put(request.key(), body(request));
-  }
-
-  private static byte[] body(ObjectRequest request) {
-    return switch (request) {
-      case ObjectRequest.Create create -> create.bytes();
-      case ObjectRequest.Replace replace -> replace.bytes();
-      case ObjectRequest.Put put -> put.bytes();
-      case ObjectRequest.Get get -> new byte[0];
-      case ObjectRequest.Delete delete -> new byte[0];
-      case ObjectRequest.List list -> new byte[0];
-    };
+    return new ObjectRequest.Put(request.key(), request.bytes());
   }
 
   /** Returns the keys of all stored objects. */
@@ -243,11 +225,6 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   private ObjectResult call(ObjectRequest request) {
-    CompletableFuture<@Nullable ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, Long.MAX_VALUE, result::complete);
-    return result.join();
+    return Await.call(store, request);
   }
-
-  @Override
-  public void close() {}
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.probe.FaultyObjectStore.Defect;
 import io.quorate.s3.probe.ProbeReport.CheckResult;
@@ -163,19 +164,13 @@ public final class StoreProbeTest {
   public void timedOutWriteRestartsTheLongestCheck() {
     FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
     AtomicLong clock = new AtomicLong();
-    ObjectStore hangsOnce =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            if (request.mutates() && clock.compareAndSet(0, timeoutNanos)) {
-              listener.onDone(new ObjectResult.Unclear("timed out"));
-            } else {
-              store.submit(request, timeoutNanos, listener);
-            }
+    StubObjectStore hangsOnce =
+        (request, timeoutNanos, listener) -> {
+          if (request.mutates() && clock.compareAndSet(0, timeoutNanos)) {
+            listener.onDone(new ObjectResult.Unclear("timed out"));
+          } else {
+            store.submit(request, timeoutNanos, listener);
           }
-
-          @Override
-          public void close() {}
         };
     var client = new ProbeClient(hangsOnce, "probe/", SHORT, clock::get);
     assertThat(catchThrowable(new SequentialRequestChecks(client)::checkReadAfterWrite))
@@ -228,16 +223,9 @@ public final class StoreProbeTest {
 
   @Test
   void timeoutReportsUnderlyingError() {
-    ObjectStore unreachable =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+    StubObjectStore unreachable =
+        (request, timeoutNanos, listener) ->
             listener.onDone(new ObjectResult.Unclear("connection refused"));
-          }
-
-          @Override
-          public void close() {}
-        };
     ProbeReport report =
         StoreProbe.run(
             unreachable,
@@ -266,16 +254,10 @@ public final class StoreProbeTest {
   private static ProbeReport probeWithLatency(Defect defect, Duration latency) {
     AtomicLong clock = new AtomicLong();
     ObjectStore store = new FaultyObjectStore(defect);
-    ObjectStore slow =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            clock.addAndGet(latency.toNanos());
-            store.submit(request, timeoutNanos, listener);
-          }
-
-          @Override
-          public void close() {}
+    StubObjectStore slow =
+        (request, timeoutNanos, listener) -> {
+          clock.addAndGet(latency.toNanos());
+          store.submit(request, timeoutNanos, listener);
         };
     return StoreProbe.run(slow, "probe/", SHORT, requirement -> {}, clock::get);
   }
@@ -300,24 +282,17 @@ public final class StoreProbeTest {
     Set<Thread> writers = ConcurrentHashMap.newKeySet();
     var allHaveWritten =
         new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
-    ObjectStore waiting =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            if (!request.mutates() || request.key().endsWith("/present")) {
-              store.submit(request, timeoutNanos, listener);
-              return;
-            }
-            var unused =
-                allHaveWritten.thenRun(() -> store.submit(request, timeoutNanos, listener));
-            writers.add(Thread.currentThread());
-            if (writers.size() == StoreRequirement.values().length) {
-              allHaveWritten.complete(true);
-            }
+    StubObjectStore waiting =
+        (request, timeoutNanos, listener) -> {
+          if (!request.mutates() || request.key().endsWith("/present")) {
+            store.submit(request, timeoutNanos, listener);
+            return;
           }
-
-          @Override
-          public void close() {}
+          var unused = allHaveWritten.thenRun(() -> store.submit(request, timeoutNanos, listener));
+          writers.add(Thread.currentThread());
+          if (writers.size() == StoreRequirement.values().length) {
+            allHaveWritten.complete(true);
+          }
         };
 
     assertThat(StoreProbe.run(waiting, "probe/", SHORT).passed()).isTrue();
@@ -330,26 +305,20 @@ public final class StoreProbeTest {
     ObjectStore store = new FaultyObjectStore(Defect.NONE);
     var racing = new CompletableFuture<Boolean>();
     var readBack = new CompletableFuture<Boolean>().completeOnTimeout(false, 20, TimeUnit.SECONDS);
-    ObjectStore slowRaces =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            if (request.key().contains("/race-")) {
-              racing.complete(true);
-              readBack.join();
-            }
-            if (!request.key().contains("/read-")) {
-              store.submit(request, timeoutNanos, listener);
-              return;
-            }
-            var unused = racing.thenRun(() -> store.submit(request, timeoutNanos, listener));
-            if (request instanceof ObjectRequest.Delete) {
-              readBack.complete(true);
-            }
+    StubObjectStore slowRaces =
+        (request, timeoutNanos, listener) -> {
+          if (request.key().contains("/race-")) {
+            racing.complete(true);
+            readBack.join();
           }
-
-          @Override
-          public void close() {}
+          if (!request.key().contains("/read-")) {
+            store.submit(request, timeoutNanos, listener);
+            return;
+          }
+          var unused = racing.thenRun(() -> store.submit(request, timeoutNanos, listener));
+          if (request instanceof ObjectRequest.Delete) {
+            readBack.complete(true);
+          }
         };
 
     assertThat(StoreProbe.run(slowRaces, "probe/", SHORT).passed()).isTrue();
@@ -360,20 +329,14 @@ public final class StoreProbeTest {
   void laterErrorDoesNotHideAViolation() {
     ObjectStore store = new FaultyObjectStore(Defect.NONE);
     AtomicInteger racers = new AtomicInteger();
-    ObjectStore rarelyUnsafe =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            switch (request.key().contains("race-create") ? racers.incrementAndGet() : 0) {
-              case 2 -> listener.onDone(new ObjectResult.Stored("second winner"));
-              case 30 -> listener.onDone(new ObjectResult.Unclear("500 InternalError"));
-              case 50 -> listener.onDone(new ObjectResult.Throttled());
-              default -> store.submit(request, timeoutNanos, listener);
-            }
+    StubObjectStore rarelyUnsafe =
+        (request, timeoutNanos, listener) -> {
+          switch (request.key().contains("race-create") ? racers.incrementAndGet() : 0) {
+            case 2 -> listener.onDone(new ObjectResult.Stored("second winner"));
+            case 30 -> listener.onDone(new ObjectResult.Unclear("500 InternalError"));
+            case 50 -> listener.onDone(new ObjectResult.Throttled());
+            default -> store.submit(request, timeoutNanos, listener);
           }
-
-          @Override
-          public void close() {}
         };
 
     assertThat(StoreProbe.run(rarelyUnsafe, "probe/", SHORT).failed()).isTrue();

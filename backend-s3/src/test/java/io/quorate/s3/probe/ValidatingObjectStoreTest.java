@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.probe.FaultyObjectStore.Defect;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,16 +28,13 @@ final class ValidatingObjectStoreTest {
       new ProbeOptions(4, 10, Duration.ofSeconds(9), Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   /** A store that is unresponsive until the test replaces its delegate. */
-  private static final class InitiallyUnavailableStore implements ObjectStore {
+  private static final class InitiallyUnavailableStore implements StubObjectStore {
     private volatile FaultyObjectStore store = new FaultyObjectStore(Defect.NOTHING_IS_ANSWERED);
 
     @Override
     public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
       store.submit(request, timeoutNanos, listener);
     }
-
-    @Override
-    public void close() {}
   }
 
   private static ValidatingObjectStore probing(ObjectStore store) {
@@ -125,19 +123,13 @@ final class ValidatingObjectStoreTest {
     FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
     assertThat(new ProbeMarker(store, "orders/probe/").tryCreate()).isTrue();
     List<String> keys = new ArrayList<>();
-    ObjectStore observed =
-        new ObjectStore() {
-          @Override
-          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-            keys.add(request.key());
-            if (keys.size() == 6) {
-              call(store, CREATE_ROOT);
-            }
-            store.submit(request, timeoutNanos, listener);
+    StubObjectStore observed =
+        (request, timeoutNanos, listener) -> {
+          keys.add(request.key());
+          if (keys.size() == 6) {
+            call(store, CREATE_ROOT);
           }
-
-          @Override
-          public void close() {}
+          store.submit(request, timeoutNanos, listener);
         };
 
     assertThat(probing(observed).checkAtStartup()).isEmpty();

@@ -15,7 +15,6 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,9 +27,7 @@ public class AppendTest {
   private final S3TestHarness harness = new S3TestHarness(A);
 
   private TestReplica leader() {
-    TestReplica leader = harness.start(A);
-    leader.runUntilIdle();
-    assertThat(leader.isLeader()).isTrue();
+    TestReplica leader = harness.startLeader();
     // Slot 1 holds the entry that the leader appended at the start of its epoch.
     assertThat(leader.committed()).isEqualTo(1);
     return leader;
@@ -96,8 +93,7 @@ public class AppendTest {
   void executedWriteCommitsDespiteError(String name, ObjectResult result) {
     TestReplica leader = leader();
     leader.submit();
-    RecordingProtocolOutput.StoreRequest create =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var create = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(create.request());
     leader.respond(create, result);
     harness.run(Duration.ofSeconds(10));
@@ -110,8 +106,7 @@ public class AppendTest {
   void unexecutedWriteIsRetriedWithSameBytes(String name, ObjectResult result) {
     TestReplica leader = leader();
     leader.submit();
-    RecordingProtocolOutput.StoreRequest create =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var create = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     leader.respond(create, result);
     harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
@@ -158,8 +153,7 @@ public class AppendTest {
   void haltsOnUnexpectedDataInOwnSlot() {
     TestReplica leader = leader();
     leader.submit();
-    RecordingProtocolOutput.StoreRequest create =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var create = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     byte[] bytes = ((ObjectRequest.Create) create.request()).bytes().clone();
     bytes[bytes.length - 1] ^= 1;
     harness.bucket.put(create.request().key(), bytes);
@@ -167,8 +161,7 @@ public class AppendTest {
     leader.runUntilIdle();
     assertThat(leader.out.halts).as("halts after one read").isEmpty();
     harness.run(Duration.ofSeconds(20));
-    assertThat(leader.out.halts).isNotEmpty();
-    assertThat(leader.out.halts.getFirst()).contains(create.request().key()).contains("restart");
+    assertThat(leader.out.halts).first().asString().contains(create.request().key(), "restart");
     assertThat(leader.committed()).isEqualTo(1);
   }
 
@@ -184,20 +177,24 @@ public class AppendTest {
     assertThat(leader.core.saturated(true, harness.now())).isFalse();
   }
 
-  @Test
-  void hedgesOldestSlotWhenSlow() {
+  /** Returns a leader that has measured enough writes of 20 ms to recognize a slow one. */
+  private TestReplica leaderThatHedges() {
     TestReplica leader = leader();
     for (int i = 0; i < 40; i++) {
       leader.submit();
       harness.advance(Duration.ofMillis(20));
       leader.runUntilIdle();
     }
+    return leader;
+  }
+
+  @Test
+  void hedgesOldestSlotWhenSlow() {
+    TestReplica leader = leaderThatHedges();
     long slot = leader.submit();
-    RecordingProtocolOutput.StoreRequest first =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
+    var first = leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
     leader.wait(Duration.ofMillis(50));
-    RecordingProtocolOutput.StoreRequest second =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
+    var second = leader.takeRequest(ObjectRequest.Create.class, slot(1, slot));
     assertThat(((ObjectRequest.Create) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
     leader.execute(second);
@@ -212,12 +209,7 @@ public class AppendTest {
 
   @Test
   void hedgesRepeatedlyWhenResponsesAreLost() {
-    TestReplica leader = leader();
-    for (int i = 0; i < 40; i++) {
-      leader.submit();
-      harness.advance(Duration.ofMillis(20));
-      leader.runUntilIdle();
-    }
+    TestReplica leader = leaderThatHedges();
     long slot = leader.submit();
     leader.wait(Duration.ofSeconds(3));
     assertThat(leader.out.storeRequests)
@@ -234,8 +226,7 @@ public class AppendTest {
   @Test
   void throttledLeaderStallsAfterOneMinute() {
     S3TestHarness two = new S3TestHarness(A, B);
-    TestReplica leader = two.start(A);
-    leader.runUntilIdle();
+    TestReplica leader = two.startLeader();
     leader.held = true;
     leader.submit();
     Duration passed = Duration.ZERO;
@@ -253,12 +244,10 @@ public class AppendTest {
   @Test
   void leaderStallsUntilStoreResponds() {
     S3TestHarness two = new S3TestHarness(A, B);
-    TestReplica leader = two.start(A);
-    leader.runUntilIdle();
+    TestReplica leader = two.startLeader();
     leader.held = true;
     leader.submit();
-    RecordingProtocolOutput.StoreRequest create =
-        leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var create = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     leader.wait(Duration.ofSeconds(11));
     assertThat(leader.phase()).isEqualTo("STALLED");
     assertThat(leader.submit()).isEqualTo(-1);
@@ -279,8 +268,7 @@ public class AppendTest {
   @Test
   void leaderThatLosesTheStoreDuringATransferStalls() {
     S3TestHarness two = new S3TestHarness(A, B);
-    TestReplica leader = two.start(A);
-    leader.runUntilIdle();
+    TestReplica leader = two.startLeader();
     leader.held = true;
     leader.step(new Event.Admin(1, new AdminCommand.TransferLeadership(B)));
     var marker = leader.takeRequest(ObjectRequest.Create.class, slot(1, 2));
@@ -317,8 +305,7 @@ public class AppendTest {
 
   @Test
   void stalledLargeWriteIsAnOutage() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
+    TestReplica a = leader();
     a.step(new Event.Submitted(new S3TestHarness.Batch(1 << 20)));
     a.wait(Duration.ofSeconds(11));
     a.respond(
@@ -329,8 +316,7 @@ public class AppendTest {
 
   @Test
   void corruptReadBackIsRepeated() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
+    TestReplica a = leader();
     long slot = a.submit();
     a.loseResponse(a.takeRequest(ObjectRequest.Create.class, "log/"));
     a.respond(

@@ -66,8 +66,7 @@ final class BackendSwitchLogTest {
   void replicaWithALaterSnapshotTakesOverWithoutADownload() throws IOException {
     create(LOG_ID);
     TestReplica a = startFrom(A, SNAPSHOT);
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     harness.running.clear();
 
     TestReplica b = startFrom(B, TestSnapshots.after(a.out.proposed.getLast(), 100));
@@ -101,7 +100,7 @@ final class BackendSwitchLogTest {
 
   @Test
   void lastLeaderCommitsNothingAfterRetirement() throws IOException {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     retire();
 
     a.submit();
@@ -114,8 +113,8 @@ final class BackendSwitchLogTest {
 
   @Test
   void deposedLeaderStaysFencedAfterRetirement() throws IOException {
-    TestReplica deposed = leader();
-    assertThat(leader().isLeader()).isTrue();
+    TestReplica deposed = harness.startLeader();
+    harness.startLeader();
     retire();
 
     deposed.submit();
@@ -127,7 +126,7 @@ final class BackendSwitchLogTest {
 
   @Test
   void replicaWithAnEmptyDiskWritesNothingToARetiredLog() throws IOException {
-    leader();
+    harness.startLeader();
     retire();
     harness.bucket.executed.clear();
 
@@ -140,7 +139,7 @@ final class BackendSwitchLogTest {
 
   @Test
   void staleLeaderDoesNotModifyALaterLog() throws IOException {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     retire();
     create(LOG_ID);
     RootManifest created = harness.root();
@@ -167,7 +166,7 @@ final class BackendSwitchLogTest {
 
   @Test
   void switchedReplicaHaltsOnTheLogOfAnUnrelatedGroup() {
-    leader();
+    harness.startLeader();
 
     TestReplica b = startFrom(B, SNAPSHOT);
 
@@ -179,7 +178,7 @@ final class BackendSwitchLogTest {
   void rejectsProposalsAfterMissedSwitchUntilRestart() throws IOException {
     create(LOG_ID);
     TestReplica a = harness.start(A);
-    TestSnapshots.completePendingIo(harness, a);
+    a.completeSnapshotIo();
 
     assertThat(a.isLeader()).isTrue();
     assertThat(a.submit()).isEqualTo(-1);
@@ -194,8 +193,7 @@ final class BackendSwitchLogTest {
             S3TestHarness.CONFIG.with(new S3Config.Reads(Duration.ofSeconds(5), 0.01, barrier)),
             A,
             B);
-    TestReplica a = group.start(A);
-    group.runUntilIdle();
+    TestReplica a = group.startLeader();
     a.step(new Event.Submitted(new S3TestHarness.Batch(16, true)));
     group.bucket.execute(a.takeRequest(ObjectRequest.Create.class, "/log/").request());
     TestReplica b = group.start(B);
@@ -226,12 +224,6 @@ final class BackendSwitchLogTest {
         seal.prependTo(members.encode()),
         100,
         new byte[32]);
-  }
-
-  private TestReplica leader() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
-    return a;
   }
 
   private TestReplica startFrom(NodeId node, SnapshotRef snapshot) {

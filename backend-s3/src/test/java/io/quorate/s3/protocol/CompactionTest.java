@@ -18,7 +18,6 @@ import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,32 +27,19 @@ public class CompactionTest {
       S3TestHarness.CONFIG.with(new S3Config.Snapshots(1000, 64, 2, Duration.ofMinutes(10)));
 
   private final S3TestHarness harness = new S3TestHarness(SMALL, A, B);
-  private final List<SnapshotRef> snapshots = new ArrayList<>();
 
-  private TestReplica leader() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
+  /** Returns a leader with 20 entries and a snapshot at slot 5. */
+  private TestReplica leaderWithOneSnapshot() {
+    TestReplica a = harness.startLeader();
+    a.append(19);
+    a.publish(5);
     return a;
   }
 
-  private SnapshotRef snapshotAt(long slot) {
-    return TestSnapshots.after(((LogObject.Data) harness.object(1, slot)).entry(), 200);
-  }
-
-  /** Appends entries and prepares a snapshot reference for each slot. */
-  private void append(TestReplica a, int slots) {
-    if (snapshots.isEmpty()) {
-      snapshots.add(snapshotAt(1));
-    }
-    for (int i = 0; i < slots; i++) {
-      long slot = a.submit();
-      harness.runUntilIdle();
-      snapshots.add(snapshotAt(slot));
-    }
-  }
-
-  private SnapshotRef snapshotOf(int slot) {
-    return snapshots.get(slot - 1);
+  private TestReplica leaderWithTwoSnapshots() {
+    TestReplica a = leaderWithOneSnapshot();
+    a.publish(10);
+    return a;
   }
 
   private boolean hasSlot(long epoch, long slot) {
@@ -62,9 +48,9 @@ public class CompactionTest {
 
   @Test
   void firstSnapshotDoesNotAdvanceWatermark() {
-    TestReplica a = leader();
-    append(a, 9);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestReplica a = harness.startLeader();
+    a.append(9);
+    a.publish(5);
     assertThat(harness.root().snapshot().slot()).isEqualTo(5);
     assertThat(harness.root().truncateSlot()).isEqualTo(1);
     assertThat(hasSlot(1, 1)).isTrue();
@@ -73,15 +59,12 @@ public class CompactionTest {
 
   @Test
   void secondSnapshotTruncatesUpToTheFirst() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestReplica a = leaderWithTwoSnapshots();
     assertThat(harness.root().truncateSlot()).isEqualTo(6);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(hasSlot(1, 6)).isTrue();
     assertThat(harness.root().previousSnapshot().slot()).isEqualTo(5);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+    a.publish(15);
     assertThat(harness.root().truncateSlot()).isEqualTo(11);
     // Only the oldest of the three snapshots has been deleted.
     assertThat(harness.bucket.keys().stream().filter(k -> k.endsWith("/manifest"))).hasSize(2);
@@ -89,11 +72,9 @@ public class CompactionTest {
 
   @Test
   void persistsWatermarkBeforeDeleting() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestReplica a = leaderWithOneSnapshot();
     harness.bucket.executed.clear();
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    a.publish(10);
     List<ObjectRequest> executed = harness.bucket.executed;
     int replaced = -1;
     int deleted = -1;
@@ -110,19 +91,16 @@ public class CompactionTest {
 
   @Test
   void nothingIsDeletedUntilRootUpdateIsConfirmed() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestReplica a = leaderWithOneSnapshot();
     a.held = true;
-    a.step(new Event.SnapshotSaved(snapshotOf(10)));
+    a.step(new Event.SnapshotSaved(harness.snapshotAt(10)));
     while (!a.hasPending(ObjectRequest.Replace.class, "root")) {
-      TestSnapshots.completePendingIo(harness, a);
+      a.completeSnapshotIo();
       while (!a.out.storeRequests.isEmpty() && !a.hasPending(ObjectRequest.Replace.class, "root")) {
         a.execute(a.out.storeRequests.removeFirst());
       }
     }
-    RecordingProtocolOutput.StoreRequest replace =
-        a.takeRequest(ObjectRequest.Replace.class, "root");
+    var replace = a.takeRequest(ObjectRequest.Replace.class, "root");
     a.respond(replace, new ObjectResult.Unclear("timeout"));
     a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
     assertThat(a.hasPending(ObjectRequest.Delete.class, "")).isFalse();
@@ -139,22 +117,16 @@ public class CompactionTest {
 
   @Test
   void neverDeletesEpochEndFenceMarker() {
-    TestReplica a = leader();
-    append(a, 4);
+    TestReplica a = harness.startLeader();
+    a.append(4);
     harness.running.clear();
-    TestReplica again = harness.start(A);
-    harness.runUntilIdle();
+    TestReplica again = harness.startLeader();
     assertThat(harness.root().endOf(1).end()).isEqualTo(6);
     // The takeover also wrote a redundant fence marker after the end of the epoch.
     assertThat(hasSlot(1, 7)).isTrue();
-    List<SnapshotRef> second = new ArrayList<>();
-    for (int i = 0; i < 20; i++) {
-      long slot = again.submit();
-      harness.runUntilIdle();
-      second.add(TestSnapshots.after(((LogObject.Data) harness.object(2, slot)).entry(), 200));
-    }
-    TestSnapshots.notifySaved(harness, again, second.get(8));
-    TestSnapshots.notifySaved(harness, again, second.get(18));
+    again.append(20);
+    again.publish(15);
+    again.publish(25);
     assertThat(harness.root().truncateSlot()).isGreaterThan(10);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(hasSlot(1, 6)).isTrue();
@@ -166,11 +138,8 @@ public class CompactionTest {
 
   @Test
   void collectsUnreferencedObjects() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+    TestReplica a = leaderWithTwoSnapshots();
+    a.publish(15);
     byte[] left = harness.bucket.get(harness.keys.slot(1, 12));
     harness.bucket.put(
         harness.keys.snapshots() + "0000000000000003-0000000000000001-0000000000000009/part-00000",
@@ -194,18 +163,16 @@ public class CompactionTest {
   void collectsLeftoverEntryAfterManyEpochs() {
     harness.bucket.listsInKeyOrder = true;
     int epochs = 170;
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     for (int epoch = 2; epoch <= epochs; epoch++) {
-      a = leader();
+      a = harness.startLeader();
     }
     // Each epoch holds only its takeover entry, so epoch n is fenced at slot n + 1.
     String leftover = harness.keys.slot(epochs, epochs);
     byte[] entry = harness.bucket.get(leftover);
     for (int i = 0; i < 3; i++) {
-      long slot = a.submit();
-      harness.runUntilIdle();
-      LogObject.Data data = (LogObject.Data) harness.object(epochs, slot);
-      TestSnapshots.notifySaved(harness, a, TestSnapshots.after(data.entry(), 200));
+      a.append(1);
+      a.publish(a.committed());
     }
     assertThat(harness.bucket.has(leftover)).isFalse();
     // A delayed write recreates the truncated entry.
@@ -219,12 +186,9 @@ public class CompactionTest {
 
   @Test
   void followerBelowWatermarkInstallsSnapshot() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    leaderWithTwoSnapshots();
     TestReplica b = harness.start(B);
-    TestSnapshots.completePendingIo(harness, b);
+    b.completeSnapshotIo();
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
     assertThat(b.committed()).isEqualTo(20);
@@ -233,22 +197,19 @@ public class CompactionTest {
 
   @Test
   void downloadRestartsWhenSnapshotIsReplaced() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestReplica a = leaderWithTwoSnapshots();
     TestReplica b = harness.start(B);
     b.held = true;
     b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
     b.execute(b.takeRequest(ObjectRequest.Get.class, "/manifest"));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(18));
+    a.publish(15);
+    a.publish(18);
     b.runUntilIdle();
     assertThat(trouble(b)).contains("the leader deleted the snapshot at slot 10");
     b.held = false;
-    TestSnapshots.completePendingIo(harness, b);
+    b.completeSnapshotIo();
     harness.run(Duration.ofSeconds(1));
-    TestSnapshots.completePendingIo(harness, b);
+    b.completeSnapshotIo();
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(18L);
     assertThat(trouble(b)).isEmpty();
@@ -257,10 +218,7 @@ public class CompactionTest {
 
   @Test
   void downloadThatEndsDuringTakeoverDoesNotRepeatRootUpdate() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    TestReplica a = leaderWithTwoSnapshots();
     TestReplica b = harness.start(B);
     b.runUntilIdle();
     // B catches up from the leader's memory while it writes the first snapshot part to its disk.
@@ -287,19 +245,13 @@ public class CompactionTest {
 
   @Test
   void corruptSnapshotFallsBackToPrevious() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
-    String part = harness.keys.part(harness.root().snapshot(), 1);
-    byte[] bytes = harness.bucket.get(part).clone();
-    bytes[80] ^= 1;
-    harness.bucket.put(part, bytes);
+    leaderWithTwoSnapshots();
+    harness.bucket.flipBit(harness.keys.part(harness.root().snapshot(), 1), 80);
     TestReplica b = harness.start(B);
     // Partition B, because the leader would otherwise send it the entries from memory.
     b.partitioned = true;
     for (int i = 0; i < 3; i++) {
-      TestSnapshots.completePendingIo(harness, b);
+      b.completeSnapshotIo();
       harness.run(Duration.ofMillis(400));
     }
     assertThat(b.out.halts).isEmpty();
@@ -310,10 +262,7 @@ public class CompactionTest {
 
   @Test
   void snapshotsWithAWrongHashHaltTheReplica() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5)); // The hash of a test snapshot is zero.
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    leaderWithTwoSnapshots(); // The hash of a test snapshot is zero.
     TestReplica b = harness.start(B);
     b.partitioned = true;
     for (int i = 0; i < 600 && b.out.halts.isEmpty(); i++) {
@@ -331,10 +280,7 @@ public class CompactionTest {
   @Test
   void readsSnapshotWithLocaleSpecificPartNumbers() {
     harness.bucket.firstPageIsEmpty = true;
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    leaderWithTwoSnapshots();
     SnapshotLocation location = harness.root().snapshot();
     for (int part = 0; harness.bucket.has(harness.keys.part(location, part)); part++) {
       byte[] bytes = harness.bucket.get(harness.keys.part(location, part));
@@ -344,7 +290,7 @@ public class CompactionTest {
     TestReplica b = harness.start(B);
     // Partition B, because the leader would otherwise send it the entries from memory.
     b.partitioned = true;
-    TestSnapshots.completePendingIo(harness, b);
+    b.completeSnapshotIo();
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
     assertThat(b.committed()).isEqualTo(20);
@@ -352,10 +298,7 @@ public class CompactionTest {
 
   @Test
   void abandonsDownloadWhenLogCatchesUp() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
+    leaderWithTwoSnapshots();
     TestReplica b = harness.start(B);
     b.held = true;
     b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
@@ -376,10 +319,10 @@ public class CompactionTest {
 
   @Test
   void restartResumesFromLocalSnapshot() {
-    TestReplica a = leader();
-    append(a, 9);
+    TestReplica a = harness.startLeader();
+    a.append(9);
     harness.running.clear();
-    TestReplica again = harness.start(A, S3TestHarness.disk(null, snapshotOf(7)));
+    TestReplica again = harness.start(A, S3TestHarness.disk(null, harness.snapshotAt(7)));
     harness.runUntilIdle();
     assertThat(again.isLeader()).isTrue();
     assertThat(again.committed()).isEqualTo(11);
@@ -392,22 +335,14 @@ public class CompactionTest {
   @Test
   void takeoverRetriesAfterConcurrentSnapshot() {
     // The candidate reads the root manifest before the leader advances the truncation watermark.
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
+    TestReplica a = leaderWithOneSnapshot();
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     a.partitioned = true;
     b.held = true;
-    while (!b.hasPending(ObjectRequest.Create.class, "log/")) {
-      harness.advance(Duration.ofMillis(100));
-      b.wait(Duration.ZERO);
-      while (!b.out.storeRequests.isEmpty() && !b.hasPending(ObjectRequest.Create.class, "log/")) {
-        b.execute(b.out.storeRequests.removeFirst());
-      }
-    }
-    append(a, 1); // The leader writes slot 21 before the candidate can fence it.
-    TestSnapshots.notifySaved(harness, a, snapshotOf(21));
+    b.runUntil(() -> b.hasPending(ObjectRequest.Create.class, "log/"));
+    a.append(1); // The leader writes slot 21 before the candidate can fence it.
+    a.publish(21);
     List<RecordingProtocolOutput.StoreRequest> fencing = List.copyOf(b.out.storeRequests);
     b.out.storeRequests.clear();
     for (RecordingProtocolOutput.StoreRequest marker : fencing) {
@@ -425,14 +360,6 @@ public class CompactionTest {
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 22);
   }
 
-  private TestReplica leaderWithTwoSnapshots() {
-    TestReplica a = leader();
-    append(a, 19);
-    TestSnapshots.notifySaved(harness, a, snapshotOf(5));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(10));
-    return a;
-  }
-
   private static String trouble(TestReplica replica) {
     return replica.core.status().details().getOrDefault("trouble", "");
   }
@@ -441,12 +368,12 @@ public class CompactionTest {
   void transfersABoundedNumberOfPartsInParallel() {
     TestReplica a = leaderWithTwoSnapshots();
     a.held = true;
-    TestSnapshots.notifySaved(
-        harness, a, TestSnapshots.after(((LogObject.Data) harness.object(1, 15)).entry(), 640));
+    a.step(new Event.SnapshotSaved(TestSnapshots.after(harness.entry(1, 15), 640)));
+    a.completeSnapshotIo();
     assertThat(a.out.storeRequests).hasSize(4);
     var first = a.out.storeRequests.removeFirst();
     a.held = false;
-    TestSnapshots.completePendingIo(harness, a);
+    a.completeSnapshotIo();
     assertThat(harness.root().snapshot().slot()).as("one part is outstanding").isEqualTo(10);
     a.execute(first);
     a.runUntilIdle();
@@ -462,7 +389,7 @@ public class CompactionTest {
     assertThat(b.out.chunkWrites).isEmpty();
     // A corrupt response costs only one more read of that part.
     b.respond(b.out.storeRequests.removeFirst(), new ObjectResult.Found(new byte[9], "x"));
-    TestSnapshots.completePendingIo(harness, b);
+    b.completeSnapshotIo();
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(15L);
   }
 
@@ -472,7 +399,7 @@ public class CompactionTest {
     for (int second = 0; second < 610; second++) {
       a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0)));
       harness.run(Duration.ofSeconds(1));
-      TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+      a.publish(15);
       if (second < 590) {
         assertThat(harness.root().snapshot().slot()).isEqualTo(10);
       }
@@ -485,7 +412,7 @@ public class CompactionTest {
     TestReplica a = leaderWithTwoSnapshots();
     a.step(new Event.Received(B, new S3Message.PushCredit(1, 0, 0)));
     harness.run(Duration.ofSeconds(2));
-    TestSnapshots.notifySaved(harness, a, snapshotOf(15));
+    a.publish(15);
     assertThat(harness.root().snapshot().slot()).isEqualTo(15);
   }
 
@@ -515,7 +442,7 @@ public class CompactionTest {
     TestReplica b = harness.start(B);
     for (int i = 0; i < 100 && b.out.halts.isEmpty(); i++) {
       harness.run(Duration.ofMillis(200));
-      TestSnapshots.completePendingIo(harness, b);
+      b.completeSnapshotIo();
     }
     assertThat(b.out.halts.toString()).contains(newest, previous);
   }

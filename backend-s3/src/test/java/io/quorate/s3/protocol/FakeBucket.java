@@ -2,9 +2,9 @@
 
 package io.quorate.s3.protocol;
 
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -69,16 +69,8 @@ final class FakeBucket {
   }
 
   /** Returns a store that executes requests on the calling thread. */
-  ObjectStore open() {
-    return new ObjectStore() {
-      @Override
-      public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-        listener.onDone(execute(request));
-      }
-
-      @Override
-      public void close() {}
-    };
+  StubObjectStore open() {
+    return (request, timeoutNanos, listener) -> listener.onDone(execute(request));
   }
 
   private ObjectResult store(String key, byte[] bytes) {
@@ -106,6 +98,13 @@ final class FakeBucket {
 
   void put(String key, byte[] bytes) {
     objects.put(key, bytes);
+  }
+
+  /** Flips a bit of an object, so that a second call restores it. */
+  void flipBit(String key, int offset) {
+    byte[] bytes = get(key).clone();
+    bytes[offset] ^= 1;
+    put(key, bytes);
   }
 
   void remove(String key) {

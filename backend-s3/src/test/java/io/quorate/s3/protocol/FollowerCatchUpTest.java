@@ -25,13 +25,6 @@ import org.junit.jupiter.api.Test;
 class FollowerCatchUpTest {
   private final S3TestHarness harness = new S3TestHarness(A, B, C);
 
-  private TestReplica leader() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
-    assertThat(a.isLeader()).isTrue();
-    return a;
-  }
-
   private TestReplica follower() {
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(2));
@@ -47,7 +40,7 @@ class FollowerCatchUpTest {
 
   @Test
   void pushedEntriesAreNotReadFromBucket() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = follower();
     long before = countReads("log/");
     for (int i = 0; i < 20; i++) {
@@ -60,11 +53,8 @@ class FollowerCatchUpTest {
 
   @Test
   void missingEntriesAreReadFromBucket() {
-    TestReplica a = leader();
-    for (int i = 0; i < 40; i++) {
-      a.submit();
-      harness.runUntilIdle();
-    }
+    TestReplica a = harness.startLeader();
+    a.append(40);
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.committed()).isEqualTo(41);
@@ -72,14 +62,12 @@ class FollowerCatchUpTest {
 
   @Test
   void recoversFromLostPush() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = follower();
     b.partitioned = true;
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     b.partitioned = false;
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     assertThat(b.committed()).isEqualTo(1);
     harness.run(Duration.ofSeconds(2));
     assertThat(b.committed()).isEqualTo(3);
@@ -87,9 +75,9 @@ class FollowerCatchUpTest {
 
   @Test
   void duplicatePushIsAppliedOnce() {
-    leader();
+    harness.startLeader();
     TestReplica b = follower();
-    Entry second = entryAfter((LogObject.Data) harness.object(1, 1), 1, EntryKind.TAKEOVER);
+    Entry second = takeoverAfter(harness.entry(1, 1), 1);
     S3Message.Push push = new S3Message.Push(1, 1, second);
     b.step(new Event.Received(A, push));
     b.step(new Event.Received(A, push));
@@ -97,10 +85,9 @@ class FollowerCatchUpTest {
     assertThat(b.out.commits).containsOnlyOnce(2L);
   }
 
-  private static Entry entryAfter(LogObject.Data parent, long epoch, EntryKind kind) {
-    Entry before = parent.entry();
+  private static Entry takeoverAfter(Entry before, long epoch) {
     return Entry.control(
-        kind,
+        EntryKind.TAKEOVER,
         before.slot() + 1,
         epoch,
         before.lastIndex() + 1,
@@ -113,25 +100,17 @@ class FollowerCatchUpTest {
   void ignoresOrphanFromEarlierEpoch() {
     // The follower receives an entry from epoch 2 while its cached root manifest still shows epoch
     // 1 as the current epoch.
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = follower();
     b.held = true;
     a.submit();
     harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
-    Entry ofNext = entryAfter((LogObject.Data) harness.object(1, 1), 2, EntryKind.TAKEOVER);
+    Entry ofNext = takeoverAfter(harness.entry(1, 1), 2);
     harness.bucket.remove(harness.keys.slot(1, 2));
     b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
     assertThat(b.committed()).isEqualTo(2);
     // Slot 3 of epoch 1 holds an uncommitted entry whose parent hash matches the pushed entry.
-    Entry orphan =
-        Entry.control(
-            EntryKind.TAKEOVER,
-            3,
-            1,
-            ofNext.lastIndex() + 1,
-            ofNext.timeFloorNanos(),
-            ofNext.hash(),
-            new byte[0]);
+    Entry orphan = takeoverAfter(ofNext, 1);
     harness.bucket.put(
         harness.keys.slot(1, 3),
         new LogObject.Data(orphan, new UUID(1, 1)).encode(harness.root().group()));
@@ -146,7 +125,7 @@ class FollowerCatchUpTest {
 
   @Test
   void missingSlotTriggersRootRead() {
-    leader();
+    harness.startLeader();
     TestReplica b = harness.start(B);
     b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
     b.execute(b.takeRequest(ObjectRequest.Get.class, slot(1, 1)));
@@ -159,12 +138,11 @@ class FollowerCatchUpTest {
 
   @Test
   void continuesInNextSegmentAfterFenceMarker() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = follower();
     b.partitioned = true;
     b.held = true;
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     a.transferLeadership(1, C);
     harness.start(C);
     harness.run(Duration.ofSeconds(1));
@@ -179,7 +157,7 @@ class FollowerCatchUpTest {
 
   @Test
   void haltsOnMissingSlotInFencedSegment() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     a.submit();
     a.submit();
     harness.runUntilIdle();
@@ -191,16 +169,15 @@ class FollowerCatchUpTest {
     harness.bucket.remove(harness.keys.slot(1, 2));
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(20));
-    assertThat(b.out.halts).isNotEmpty();
-    assertThat(b.out.halts.getFirst())
-        .contains(harness.keys.slot(1, 2))
-        .contains("is missing")
-        .contains("Restore the object");
+    assertThat(b.out.halts)
+        .first()
+        .asString()
+        .contains(harness.keys.slot(1, 2), "is missing", "Restore the object");
   }
 
   @Test
   void toleratesBrieflyMissingSlot() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     a.submit();
     a.submit();
     harness.runUntilIdle();
@@ -221,23 +198,19 @@ class FollowerCatchUpTest {
 
   @Test
   void haltsOnCorruptSlot() {
-    TestReplica a = leader();
-    a.submit();
-    harness.runUntilIdle();
-    byte[] bytes = harness.bucket.get(harness.keys.slot(1, 2)).clone();
-    bytes[100] ^= 4;
-    harness.bucket.put(harness.keys.slot(1, 2), bytes);
+    TestReplica a = harness.startLeader();
+    a.append(1);
+    harness.bucket.flipBit(harness.keys.slot(1, 2), 100);
     TestReplica b = harness.start(B);
     b.partitioned = true;
     harness.run(Duration.ofSeconds(20));
-    assertThat(b.out.halts).isNotEmpty();
-    assertThat(b.out.halts.getFirst()).contains(harness.keys.slot(1, 2));
+    assertThat(b.out.halts).first().asString().contains(harness.keys.slot(1, 2));
     assertThat(b.committed()).isEqualTo(1);
   }
 
   @Test
   void partitionedFollowerPollsBucket() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = follower();
     b.partitioned = true;
     a.submit();
@@ -247,7 +220,7 @@ class FollowerCatchUpTest {
 
   @Test
   void retriesFailedReads() {
-    leader();
+    harness.startLeader();
     TestReplica b = harness.start(B);
     b.held = true;
     for (ObjectResult result :
@@ -272,14 +245,12 @@ class FollowerCatchUpTest {
 
   @Test
   void haltsOnLocalSnapshotFromAnotherLog() {
-    TestReplica a = leader();
-    a.submit();
-    harness.runUntilIdle();
+    TestReplica a = harness.startLeader();
+    a.append(1);
     TestReplica b =
         harness.start(
             B, S3TestHarness.disk(null, TestSnapshots.at(2, 1, new ChainHash(1, 2), 5, 1L, 10)));
     harness.run(Duration.ofSeconds(20));
-    assertThat(b.out.halts).isNotEmpty();
-    assertThat(b.out.halts.getFirst()).contains("another log");
+    assertThat(b.out.halts).first().asString().contains("another log");
   }
 }

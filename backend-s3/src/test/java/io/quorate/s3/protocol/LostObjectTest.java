@@ -36,11 +36,10 @@ public final class LostObjectTest {
           B);
   private final FakeBucket bucket = harness.bucket;
   private final ObjectKeys keys = harness.keys;
-  private final TestReplica leader = harness.start(A);
+  private final TestReplica leader = harness.startLeader();
 
   public LostObjectTest() {
-    harness.runUntilIdle();
-    append(leader, 29);
+    leader.append(29);
   }
 
   @Test
@@ -65,12 +64,12 @@ public final class LostObjectTest {
       for (int i = 0; i < restarts; i++) {
         last = harness.start(A);
         harness.runUntilIdle();
-        TestSnapshots.completePendingIo(harness, last);
+        last.completeSnapshotIo();
         harness.runUntilIdle();
       }
-      append(last, 30);
-      publish(last, last.committed() - 1);
-      publish(last, last.committed());
+      last.append(30);
+      last.publish(last.committed() - 1);
+      last.publish(last.committed());
       harness.run(Duration.ofMinutes(2));
       assertThat(last.out.halts).isEmpty();
       assertThat(bucket.keys())
@@ -90,7 +89,7 @@ public final class LostObjectTest {
   @Test
   void unreferencedSnapshotRevealsLostLastEntry() {
     byte[] root = bucket.get(keys.root());
-    publish(leader, 30);
+    leader.publish(30);
     bucket.put(keys.root(), root);
     bucket.remove(keys.slot(1, 30));
     assertRefusesToStart(keys.slot(1, 30));
@@ -128,7 +127,7 @@ public final class LostObjectTest {
   @Test
   void snapshotThatMatchedTheLogIsEvidence() {
     harness.addresses.putAll(Map.of(A, "a:1", B, "b:1"));
-    var own = TestSnapshots.after(((LogObject.Data) harness.object(1, 30)).entry(), 200);
+    var own = harness.snapshotAt(30);
     leader.partitioned = true;
     leader.held = true;
     harness.start(B, S3TestHarness.disk(null, own));
@@ -171,7 +170,7 @@ public final class LostObjectTest {
 
   @Test
   void createsNoGroupAmongSnapshots() {
-    publish(leader, 30);
+    leader.publish(30);
     bucket.keys().stream().filter(key -> !key.startsWith(keys.snapshots())).forEach(bucket::remove);
     assertRefusesToStart(keys.root() + " is missing");
   }
@@ -205,11 +204,11 @@ public final class LostObjectTest {
 
   @Test
   void snapshotReplacesLostEntry() {
-    publish(leader, 20);
+    leader.publish(20);
     bucket.remove(keys.slot(1, 5));
     TestReplica again = harness.start(A);
     harness.run(Duration.ofSeconds(20));
-    TestSnapshots.completePendingIo(harness, again);
+    again.completeSnapshotIo();
     harness.runUntilIdle();
     assertThat(again.out.halts).isEmpty();
     assertThat(again.committed()).isEqualTo(31);
@@ -219,11 +218,10 @@ public final class LostObjectTest {
   @ParameterizedTest
   @ValueSource(longs = {10, 20})
   void snapshotCoversLostLastEntryOfLocalSnapshot(long slot) {
-    var last = (LogObject.Data) harness.object(1, slot);
-    publish(leader, 20);
+    var last = harness.snapshotAt(slot);
+    leader.publish(20);
     bucket.remove(keys.slot(1, slot));
-    TestReplica again =
-        harness.start(A, S3TestHarness.disk(null, TestSnapshots.after(last.entry(), 200)));
+    TestReplica again = harness.start(A, S3TestHarness.disk(null, last));
     harness.run(Duration.ofSeconds(20));
     assertThat(again.out.halts).isEmpty();
     assertThat(again.committed()).isEqualTo(31);
@@ -231,7 +229,7 @@ public final class LostObjectTest {
 
   @Test
   void rejectsLocalSnapshotThatDiffersFromPublishedOne() {
-    publish(leader, 30);
+    leader.publish(30);
     bucket.remove(keys.slot(1, 30));
     var other = TestSnapshots.at(30, 1, ChainHash.ROOT, 29, 0, 200);
     TestReplica again = harness.start(A, S3TestHarness.disk(null, other));
@@ -257,8 +255,8 @@ public final class LostObjectTest {
   @Test
   void directoryRevealsRollbackAfterRootVersionHasCaughtUp() {
     var seen = new HardState(harness.root().group(), 2, new UUID(7, 7), 2);
-    publish(leader, 1);
-    publish(leader, 2);
+    leader.publish(1);
+    leader.publish(2);
     TestReplica returned = harness.start(B, S3TestHarness.disk(seen.encode(), null));
     harness.run(Duration.ofSeconds(20));
     assertThat(returned.out.halts).first().asString().contains(keys.root() + " was rolled back");
@@ -304,7 +302,7 @@ public final class LostObjectTest {
     leader.step(new Event.Persisted(leader.out.writes.getLast().token()));
     leader.out.writes.clear();
     bucket.executed.clear();
-    append(leader, 1);
+    leader.append(1);
     assertThat(bucket.executed).hasSize(1);
     assertThat(leader.out.writes)
         .singleElement()
@@ -317,18 +315,6 @@ public final class LostObjectTest {
     harness.run(Duration.ofSeconds(20));
     assertThat(again.out.halts.getFirst()).contains(message, "quorate admin rebuild");
     assertThat(bucket.executed).noneMatch(ObjectRequest::mutates);
-  }
-
-  private void append(TestReplica replica, int entries) {
-    for (int i = 0; i < entries; i++) {
-      replica.submit();
-      harness.runUntilIdle();
-    }
-  }
-
-  private void publish(TestReplica replica, long slot) {
-    var data = (LogObject.Data) harness.object(harness.root().epoch(), slot);
-    TestSnapshots.notifySaved(harness, replica, TestSnapshots.after(data.entry(), 200));
   }
 
   private void removeCommitDistances() {

@@ -4,43 +4,47 @@ package io.quorate.s3.protocol;
 
 import static io.quorate.s3.protocol.S3TestHarness.A;
 import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.CONFIG;
 import static io.quorate.s3.protocol.S3TestHarness.slot;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests reads on leaders and followers. */
 class ReadTest {
   private static final S3Config LEASED =
-      S3TestHarness.CONFIG.with(
-          new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
+      CONFIG.with(new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
 
   private static final S3Config COMMITTED =
-      S3TestHarness.CONFIG.with(
-          new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
+      CONFIG.with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
 
-  private static TestReplica leader(S3TestHarness harness) {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
-    assertThat(a.isLeader()).isTrue();
-    return a;
+  private S3TestHarness harness;
+
+  private TestReplica leader(S3Config config, NodeId... members) {
+    harness = new S3TestHarness(config, members);
+    return harness.startLeader();
+  }
+
+  private TestReplica follower() {
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    return b;
   }
 
   @Test
   void readWaitsForNewRootRead() {
-    S3TestHarness harness = new S3TestHarness(A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(CONFIG, A);
     a.held = true;
     long first = a.read(ReadConsistency.LINEARIZABLE);
-    RecordingProtocolOutput.StoreRequest get = a.takeRequest(ObjectRequest.Get.class, "root");
+    var get = a.takeRequest(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
     // No new request is sent, because a read of the root manifest is already in flight.
@@ -54,12 +58,10 @@ class ReadTest {
 
   @Test
   void slowRootReadIsHedged() {
-    S3TestHarness harness = new S3TestHarness(A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(CONFIG, A);
     a.held = true;
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    final RecordingProtocolOutput.StoreRequest lost =
-        a.takeRequest(ObjectRequest.Get.class, "root");
+    final var lost = a.takeRequest(ObjectRequest.Get.class, "root");
     a.wait(Duration.ofMillis(200));
     a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
     assertThat(a.out.readSlots).containsOnlyKeys(read);
@@ -74,8 +76,7 @@ class ReadTest {
 
   @Test
   void readSeesAcknowledgedWrites() {
-    S3TestHarness harness = new S3TestHarness(COMMITTED, A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(COMMITTED, A);
     a.submit();
     a.submit();
     a.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
@@ -86,12 +87,8 @@ class ReadTest {
 
   @Test
   void sentBarrierWaitsForInFlightWrites() {
-    S3TestHarness harness =
-        new S3TestHarness(
-            S3TestHarness.CONFIG.with(
-                new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT)),
-            A);
-    TestReplica a = leader(harness);
+    TestReplica a =
+        leader(CONFIG.with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT)), A);
     a.submit();
     long read = a.read(ReadConsistency.LINEARIZABLE);
     a.execute(a.takeRequest(ObjectRequest.Get.class, "root"));
@@ -104,8 +101,7 @@ class ReadTest {
    */
   @Test
   void boundedReadWaitsForWritesOlderThanBound() {
-    S3TestHarness harness = new S3TestHarness(A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(CONFIG, A);
     a.submit();
     harness.advance(Duration.ofMillis(100));
     long lenient = a.read(ReadConsistency.bounded(Duration.ofMillis(101)));
@@ -116,10 +112,8 @@ class ReadTest {
 
   @Test
   void deposedLeaderRejectsReads() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    TestReplica a = leader(harness);
-    harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    TestReplica a = leader(CONFIG, A, B);
+    follower();
     a.partitioned = true;
     a.held = true;
     harness.run(Duration.ofSeconds(8));
@@ -132,24 +126,20 @@ class ReadTest {
 
   @Test
   void leaseReadsAreOffUnlessConfigured() {
-    S3TestHarness harness = new S3TestHarness(A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(CONFIG, A);
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
   @Test
   void leaseIsMeasuredFromFirstAttempt() {
-    S3TestHarness harness = new S3TestHarness(LEASED, A);
-    TestReplica a = leader(harness);
+    TestReplica a = leader(LEASED, A);
     a.held = true;
     a.submit();
-    RecordingProtocolOutput.StoreRequest create =
-        a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var create = a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     // The store executes the write, but the leader sees a timeout.
     a.loseResponse(create);
-    RecordingProtocolOutput.StoreRequest readBack =
-        a.takeRequest(ObjectRequest.Get.class, slot(1, 2));
+    var readBack = a.takeRequest(ObjectRequest.Get.class, slot(1, 2));
     harness.advance(Duration.ofMillis(5_100));
     a.execute(readBack);
     assertThat(a.committed()).isEqualTo(2);
@@ -163,10 +153,8 @@ class ReadTest {
 
   @Test
   void leaseReadSendsNoRequest() {
-    S3TestHarness harness = new S3TestHarness(LEASED, A);
-    TestReplica a = leader(harness);
-    a.submit();
-    harness.runUntilIdle();
+    TestReplica a = leader(LEASED, A);
+    a.append(1);
     harness.advance(Duration.ofSeconds(4));
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.readSlots).containsEntry(read, 2L);
@@ -179,10 +167,8 @@ class ReadTest {
 
   @Test
   void followerGetsReadIndexFromLeader() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    TestReplica a = leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    TestReplica a = leader(CONFIG, A, B);
+    TestReplica b = follower();
     a.submit();
     a.runUntilIdle();
     long read = b.read(ReadConsistency.LINEARIZABLE);
@@ -194,10 +180,8 @@ class ReadTest {
   void followerRedirectsReadsWithCommittedBarrier() {
     // The follower may have read a slot from the bucket that the leader does not yet know is
     // durable.
-    S3TestHarness harness = new S3TestHarness(COMMITTED, A, B);
-    leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    leader(COMMITTED, A, B);
+    TestReplica b = follower();
     long read = b.read(ReadConsistency.LINEARIZABLE);
     harness.runUntilIdle();
     assertThat(b.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -206,10 +190,8 @@ class ReadTest {
 
   @Test
   void followerReadTimesOutWithoutLeader() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    TestReplica a = leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    TestReplica a = leader(CONFIG, A, B);
+    TestReplica b = follower();
     a.partitioned = true;
     a.held = true;
     long read = b.read(ReadConsistency.LINEARIZABLE);
@@ -219,13 +201,10 @@ class ReadTest {
 
   @Test
   void boundedReadReusesRecentLogPoll() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    TestReplica a = leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    TestReplica a = leader(CONFIG, A, B);
+    TestReplica b = follower();
     b.partitioned = true;
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     harness.advance(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
     assertThat(b.out.readSlots).doesNotContainKey(read);
@@ -239,10 +218,8 @@ class ReadTest {
 
   @Test
   void rejectsBoundedReadWhenStoreIsUnresponsive() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    leader(CONFIG, A, B);
+    TestReplica b = follower();
     b.held = true;
     harness.advance(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(500)));
@@ -252,10 +229,8 @@ class ReadTest {
 
   @Test
   void readsWriteNothing() {
-    S3TestHarness harness = new S3TestHarness(A, B);
-    TestReplica a = leader(harness);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
+    TestReplica a = leader(CONFIG, A, B);
+    TestReplica b = follower();
     harness.bucket.executed.clear();
     for (int i = 0; i < 100; i++) {
       a.read(ReadConsistency.LINEARIZABLE);

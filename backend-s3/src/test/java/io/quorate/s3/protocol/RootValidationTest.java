@@ -22,12 +22,6 @@ import org.junit.jupiter.api.Test;
 class RootValidationTest {
   private final S3TestHarness harness = new S3TestHarness(A, B);
 
-  private TestReplica leader() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
-    return a;
-  }
-
   private static byte[] hardStateOf(TestReplica member) {
     DurableWrite last = member.out.writes.getLast();
     byte[] state = last.hardState();
@@ -39,14 +33,14 @@ class RootValidationTest {
 
   @Test
   void persistsLatestRoot() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     assertThat(a.out.writes).hasSize(1);
     assertThat(a.out.writes.getLast().append()).isEmpty();
   }
 
   @Test
   void rejectsRolledBackRootAfterRestart() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     byte[] first = harness.bucket.get(harness.keys.root());
     harness.running.clear();
     TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
@@ -57,18 +51,17 @@ class RootValidationTest {
     harness.bucket.put(harness.keys.root(), first);
     TestReplica third = harness.start(A, S3TestHarness.disk(state, null));
     third.runUntilIdle();
-    assertThat(third.out.halts).isNotEmpty();
-    assertThat(third.out.halts.getFirst())
-        .contains(harness.keys.root())
-        .contains("rolled back to version 1")
-        .contains("has seen version 2");
+    assertThat(third.out.halts)
+        .first()
+        .asString()
+        .contains(harness.keys.root(), "rolled back to version 1", "has seen version 2");
     // The root manifest was not modified.
     assertThat(harness.root().epoch()).isEqualTo(1);
   }
 
   @Test
   void rejectsRolledBackRootWhileRunning() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     byte[] first = harness.bucket.get(harness.keys.root());
     harness.running.clear();
     TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
@@ -82,42 +75,32 @@ class RootValidationTest {
 
   @Test
   void rejectsRootOfAnotherGroup() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     byte[] state = hardStateOf(a);
     harness.running.clear();
     S3TestHarness other = new S3TestHarness(A, B);
-    other.start(B);
-    other.start(A);
-    other.runUntilIdle();
-    harness.bucket.put(harness.keys.root(), other.bucket.get(other.keys.root()));
-    if (other.root().group().equals(new UUID(0, 0))) {
-      throw new AssertionError("the group id must not be zero");
-    }
-    S3TestHarness fresh = new S3TestHarness(A, B);
     // A different seed creates a different group with the same name.
-    fresh.start(B);
-    TestReplica otherCreator = fresh.start(A);
-    otherCreator.runUntilIdle();
-    harness.bucket.put(harness.keys.root(), fresh.bucket.get(fresh.keys.root()));
+    other.start(B);
+    other.start(A).runUntilIdle();
+    assertThat(other.root().group()).isNotEqualTo(new UUID(0, 0));
+    harness.bucket.put(harness.keys.root(), other.bucket.get(other.keys.root()));
     TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
     again.runUntilIdle();
-    assertThat(again.out.halts).isNotEmpty();
-    assertThat(again.out.halts.getFirst())
-        .contains(harness.keys.root())
-        .contains("another group")
-        .contains("quorate.s3.prefix");
+    assertThat(again.out.halts)
+        .first()
+        .asString()
+        .contains(harness.keys.root(), "another group", "quorate.s3.prefix");
   }
 
   @Test
   void missingRootIsNotRecreated() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     byte[] state = hardStateOf(a);
     harness.running.clear();
     harness.bucket.remove(harness.keys.root());
     TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
     harness.run(Duration.ofSeconds(20));
-    assertThat(again.out.halts).isNotEmpty();
-    assertThat(again.out.halts.getFirst()).contains(harness.keys.root()).contains("is missing");
+    assertThat(again.out.halts).first().asString().contains(harness.keys.root(), "is missing");
     assertThat(harness.bucket.has(harness.keys.root())).isFalse();
   }
 
@@ -126,7 +109,7 @@ class RootValidationTest {
    */
   @Test
   void toleratesBrieflyMissingRoot() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     byte[] root = harness.bucket.get(harness.keys.root());
     harness.bucket.remove(harness.keys.root());
     long read = a.read(ReadConsistency.LINEARIZABLE);
@@ -143,21 +126,18 @@ class RootValidationTest {
 
   @Test
   void haltsOnCorruptRootWithoutModifyingIt() {
-    leader();
+    harness.startLeader();
     harness.running.clear();
-    byte[] bytes = harness.bucket.get(harness.keys.root()).clone();
-    bytes[90] ^= 1;
-    harness.bucket.put(harness.keys.root(), bytes);
+    harness.bucket.flipBit(harness.keys.root(), 90);
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(20));
-    assertThat(b.out.halts).isNotEmpty();
-    assertThat(b.out.halts.getFirst()).contains(harness.keys.root());
+    assertThat(b.out.halts).first().asString().contains(harness.keys.root());
     assertThat(harness.bucket.executed.getLast()).isInstanceOf(ObjectRequest.Get.class);
   }
 
   @Test
   void takeoverRaisesTheFormatOfTheRoot() {
-    leader();
+    harness.startLeader();
     harness.running.clear();
     String key = harness.keys.root();
     harness.bucket.put(key, TestObjects.withFormat(harness.bucket.get(key), 1));
@@ -172,7 +152,7 @@ class RootValidationTest {
 
   @Test
   void haltsOnRootOfLaterReleaseWithoutReportingDamage() {
-    leader();
+    harness.startLeader();
     harness.running.clear();
     String key = harness.keys.root();
     byte[] later = TestObjects.withFormat(harness.bucket.get(key), 3);
@@ -187,7 +167,7 @@ class RootValidationTest {
 
   @Test
   void delayedRequestsDoNotHaltReplica() {
-    TestReplica a = leader();
+    TestReplica a = harness.startLeader();
     TestReplica b = harness.start(B);
     harness.run(Duration.ofSeconds(1));
     b.held = true;
@@ -199,13 +179,10 @@ class RootValidationTest {
 
   @Test
   void logSurvivesDiskLoss() {
-    TestReplica a = leader();
-    a.submit();
-    harness.runUntilIdle();
+    TestReplica a = harness.startLeader();
+    a.append(1);
     harness.running.clear();
-    TestReplica again = harness.start(A);
-    harness.runUntilIdle();
-    assertThat(again.isLeader()).isTrue();
+    TestReplica again = harness.startLeader();
     assertThat(again.committed()).isEqualTo(3);
   }
 }

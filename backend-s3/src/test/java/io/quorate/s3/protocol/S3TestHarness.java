@@ -2,6 +2,8 @@
 
 package io.quorate.s3.protocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
@@ -26,13 +28,16 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.sim.contract.RecordingProtocolOutput;
+import io.quorate.sim.contract.RecordingProtocolOutput.StoreRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +129,14 @@ final class S3TestHarness {
     return member;
   }
 
+  /** Starts replica A with an empty disk, and lets it create or take over the group. */
+  TestReplica startLeader() {
+    TestReplica leader = start(A);
+    runUntilIdle();
+    assertThat(leader.isLeader()).isTrue();
+    return leader;
+  }
+
   static DurableState disk(byte @Nullable [] hardState, @Nullable SnapshotRef snapshot) {
     return new DurableState(
         hardState,
@@ -150,6 +163,15 @@ final class S3TestHarness {
     } catch (CorruptObjectException e) {
       throw new AssertionError(e);
     }
+  }
+
+  Entry entry(long epoch, long slot) {
+    return ((LogObject.Data) object(epoch, slot)).entry();
+  }
+
+  /** Returns a snapshot of 200 bytes that ends at a slot of the current epoch. */
+  SnapshotRef snapshotAt(long slot) {
+    return TestSnapshots.after(entry(root().epoch(), slot), 200);
   }
 
   /** Writes a fence marker to the given slot, as if another replica had started a takeover. */
@@ -275,6 +297,47 @@ final class S3TestHarness {
       return out.proposed.size() > before ? out.proposed.getLast().slot() : -1;
     }
 
+    /** Commits entries one at a time. */
+    void append(int entries) {
+      for (int i = 0; i < entries; i++) {
+        submit();
+        S3TestHarness.this.runUntilIdle();
+      }
+    }
+
+    /** Saves a snapshot at a slot of the current epoch, and lets this leader upload it. */
+    void publish(long slot) {
+      step(new Event.SnapshotSaved(snapshotAt(slot)));
+      completeSnapshotIo();
+    }
+
+    /**
+     * Executes all pending local snapshot I/O and bucket requests. A snapshot's bytes all equal its
+     * slot number.
+     */
+    void completeSnapshotIo() {
+      boolean more = true;
+      while (more) {
+        S3TestHarness.this.runUntilIdle();
+        more = !out.chunkReads.isEmpty() || !out.chunkWrites.isEmpty();
+        while (!out.chunkReads.isEmpty()) {
+          RecordingProtocolOutput.ChunkRead read = out.chunkReads.removeFirst();
+          byte[] bytes =
+              new byte
+                  [(int) Math.min(read.bytesMax(), read.snapshot().sizeBytes() - read.offset())];
+          Arrays.fill(bytes, (byte) read.snapshot().slot());
+          step(new Event.SnapshotChunk(read.to(), read.snapshot(), read.offset(), bytes));
+        }
+        while (!out.chunkWrites.isEmpty()) {
+          RecordingProtocolOutput.ChunkWrite write = out.chunkWrites.removeFirst();
+          long next = write.offset() + write.bytes().length;
+          step(
+              new Event.SnapshotReceived(
+                  write.snapshot(), next, next == write.snapshot().sizeBytes()));
+        }
+      }
+    }
+
     long read(ReadConsistency consistency) {
       readId++;
       step(new Event.ReadRequested(readId, consistency));
@@ -298,9 +361,8 @@ final class S3TestHarness {
     /**
      * Removes and returns the oldest pending request of this kind whose key contains {@code part}.
      */
-    RecordingProtocolOutput.StoreRequest takeRequest(
-        Class<? extends ObjectRequest> kind, String part) {
-      for (RecordingProtocolOutput.StoreRequest pending : out.storeRequests) {
+    StoreRequest takeRequest(Class<? extends ObjectRequest> kind, String part) {
+      for (StoreRequest pending : out.storeRequests) {
         if (kind.isInstance(pending.request()) && pending.request().key().contains(part)) {
           out.storeRequests.remove(pending);
           return pending;
@@ -316,20 +378,31 @@ final class S3TestHarness {
     }
 
     /** Executes a request and delivers the response. */
-    ObjectResult execute(RecordingProtocolOutput.StoreRequest pending) {
+    ObjectResult execute(StoreRequest pending) {
       ObjectResult result = bucket.execute(pending.request());
       respond(pending, result);
       return result;
     }
 
-    void respond(RecordingProtocolOutput.StoreRequest pending, ObjectResult result) {
+    void respond(StoreRequest pending, ObjectResult result) {
       step(new Event.ObjectDone(pending.id(), result));
     }
 
     /** Executes a request but reports a timeout. */
-    void loseResponse(RecordingProtocolOutput.StoreRequest pending) {
+    void loseResponse(StoreRequest pending) {
       bucket.execute(pending.request());
       respond(pending, new ObjectResult.Unclear("timeout"));
+    }
+
+    /** Fires this replica's timers and executes its requests, one at a time, until it is done. */
+    void runUntil(BooleanSupplier done) {
+      while (!done.getAsBoolean()) {
+        advance(Duration.ofMillis(100));
+        wait(Duration.ZERO);
+        while (!out.storeRequests.isEmpty() && !done.getAsBoolean()) {
+          execute(out.storeRequests.removeFirst());
+        }
+      }
     }
 
     /** Executes this replica's requests until none are pending. */
@@ -343,9 +416,9 @@ final class S3TestHarness {
       if (held || out.storeRequests.isEmpty()) {
         return false;
       }
-      List<RecordingProtocolOutput.StoreRequest> pending = new ArrayList<>(out.storeRequests);
+      List<StoreRequest> pending = new ArrayList<>(out.storeRequests);
       out.storeRequests.clear();
-      for (RecordingProtocolOutput.StoreRequest one : pending) {
+      for (StoreRequest one : pending) {
         if (dropResponseEvery != 0 && ++requests % dropResponseEvery == 0) {
           loseResponse(one);
         } else {

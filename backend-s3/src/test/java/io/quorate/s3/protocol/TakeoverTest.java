@@ -15,10 +15,11 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
-import io.quorate.sim.contract.RecordingProtocolOutput;
 import java.time.Duration;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests group creation, takeover and leadership transfer. */
@@ -34,8 +35,7 @@ public class TakeoverTest {
 
   /** Starts a group with leader A and followers B and C, and returns A. */
   private TestReplica startGroup() {
-    TestReplica a = harness.start(A);
-    harness.runUntilIdle();
+    TestReplica a = harness.startLeader();
     harness.start(B);
     harness.start(C);
     harness.run(Duration.ofSeconds(2));
@@ -78,9 +78,7 @@ public class TakeoverTest {
   @Test
   void singleNodeRunsWithoutPeers() {
     S3TestHarness alone = new S3TestHarness(A);
-    TestReplica a = alone.start(A);
-    a.runUntilIdle();
-    assertThat(a.isLeader()).isTrue();
+    TestReplica a = alone.startLeader();
     a.submit();
     a.runUntilIdle();
     assertThat(a.committed()).isEqualTo(2);
@@ -89,15 +87,11 @@ public class TakeoverTest {
   @Test
   void restartedLeaderClaimsNewEpochImmediately() {
     S3TestHarness alone = new S3TestHarness(A);
-    TestReplica first = alone.start(A);
-    first.runUntilIdle();
+    TestReplica first = alone.startLeader();
     first.submit();
     first.submit();
-    RecordingProtocolOutput.StoreRequest late =
-        first.takeRequest(ObjectRequest.Create.class, slot(1, 2));
-    TestReplica second = alone.start(A);
-    second.runUntilIdle();
-    assertThat(second.isLeader()).isTrue();
+    var late = first.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    TestReplica second = alone.startLeader();
     assertThat(alone.root().epoch()).isEqualTo(2);
     assertThat(alone.root().openSegment().start()).isEqualTo(2);
     // The fence marker blocks the old process's in-flight write.
@@ -109,8 +103,7 @@ public class TakeoverTest {
   @Test
   void failsOverWithinThreeSeconds() {
     TestReplica a = startGroup();
-    a.submit();
-    harness.runUntilIdle();
+    a.append(1);
     harness.running.remove(A);
     harness.run(Duration.ofSeconds(3));
     assertThat(harness.root().epoch()).isEqualTo(2);
@@ -192,15 +185,10 @@ public class TakeoverTest {
     harness.running.remove(A);
     TestReplica b = member(B);
     harness.running.remove(C);
-    while (!b.phase().equals("CASING")) {
-      harness.advance(Duration.ofMillis(100));
-      b.wait(Duration.ZERO);
-      while (!b.out.storeRequests.isEmpty() && !b.phase().equals("CASING")) {
-        b.execute(b.out.storeRequests.removeFirst());
-      }
-    }
+    b.runUntil(() -> b.phase().equals("CASING"));
     // The old leader updates the root manifest while the candidate is reading the log.
-    byte[] moved = harness.root().withLease(new java.util.UUID(7, 7), 0).encode();
+    var location = new SnapshotManifest(harness.snapshotAt(1), 64).location(7);
+    byte[] moved = harness.root().withSnapshot(new UUID(7, 7), location, 0).encode();
     harness.bucket.put(harness.keys.root(), moved);
     ObjectResult result = b.execute(b.takeRequest(ObjectRequest.Replace.class, "root"));
     assertThat(result).isInstanceOf(ObjectResult.PreconditionFailed.class);
@@ -210,20 +198,19 @@ public class TakeoverTest {
     assertThat(a.isLeader()).isTrue();
   }
 
-  @Test
-  void ambiguousRootUpdateIsResolvedByNonce() {
+  private TestReplica candidateWithPendingRootUpdate() {
     startGroup();
     harness.running.remove(A);
     harness.running.remove(C);
     TestReplica b = member(B);
     b.held = true;
-    while (!b.hasPending(ObjectRequest.Replace.class, "root")) {
-      harness.advance(Duration.ofMillis(100));
-      b.wait(Duration.ZERO);
-      while (!b.out.storeRequests.isEmpty() && !b.hasPending(ObjectRequest.Replace.class, "root")) {
-        b.execute(b.out.storeRequests.removeFirst());
-      }
-    }
+    b.runUntil(() -> b.hasPending(ObjectRequest.Replace.class, "root"));
+    return b;
+  }
+
+  @Test
+  void ambiguousRootUpdateIsResolvedByNonce() {
+    TestReplica b = candidateWithPendingRootUpdate();
     b.loseResponse(b.takeRequest(ObjectRequest.Replace.class, "root"));
     assertThat(b.phase()).isEqualTo("CASING");
     b.runUntilIdle();
@@ -234,24 +221,12 @@ public class TakeoverTest {
 
   @Test
   void unexecutedRootUpdateIsRetriedWithSameBytes() {
-    startGroup();
-    harness.running.remove(A);
-    harness.running.remove(C);
-    TestReplica b = member(B);
-    b.held = true;
-    while (!b.hasPending(ObjectRequest.Replace.class, "root")) {
-      harness.advance(Duration.ofMillis(100));
-      b.wait(Duration.ZERO);
-      while (!b.out.storeRequests.isEmpty() && !b.hasPending(ObjectRequest.Replace.class, "root")) {
-        b.execute(b.out.storeRequests.removeFirst());
-      }
-    }
-    RecordingProtocolOutput.StoreRequest first = b.takeRequest(ObjectRequest.Replace.class, "root");
+    TestReplica b = candidateWithPendingRootUpdate();
+    var first = b.takeRequest(ObjectRequest.Replace.class, "root");
     b.respond(first, new ObjectResult.Unclear("timeout"));
     b.execute(b.takeRequest(ObjectRequest.Get.class, "root"));
     b.wait(Duration.ofSeconds(1));
-    RecordingProtocolOutput.StoreRequest second =
-        b.takeRequest(ObjectRequest.Replace.class, "root");
+    var second = b.takeRequest(ObjectRequest.Replace.class, "root");
     assertThat(((ObjectRequest.Replace) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Replace) first.request()).bytes());
     b.execute(second);
@@ -281,8 +256,7 @@ public class TakeoverTest {
    * and its fence markers. Returns the new process, which has yet to read that slot back.
    */
   private TestReplica startTakeoverThatRacesWithWrite() {
-    TestReplica old = harness.start(A);
-    old.runUntilIdle();
+    TestReplica old = harness.startLeader();
     old.submit();
     TestReplica candidate = harness.start(A);
     while (!candidate.hasPending(ObjectRequest.Create.class, slot(1, 2))) {
@@ -292,11 +266,8 @@ public class TakeoverTest {
     return candidate;
   }
 
-  /** Flips a bit of the object, so that a second call restores it. */
   private void flipBit(String key) {
-    byte[] bytes = harness.bucket.get(key).clone();
-    bytes[bytes.length - 1] ^= 1;
-    harness.bucket.put(key, bytes);
+    harness.bucket.flipBit(key, harness.bucket.get(key).length - 1);
   }
 
   @Test
@@ -349,8 +320,7 @@ public class TakeoverTest {
     TestReplica a = startGroup();
     a.held = true;
     a.submit();
-    RecordingProtocolOutput.StoreRequest put =
-        a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
+    var put = a.takeRequest(ObjectRequest.Create.class, slot(1, 2));
     harness.bucket.execute(put.request());
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
@@ -371,8 +341,7 @@ public class TakeoverTest {
     a.submit();
     a.submit();
     harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
-    RecordingProtocolOutput.StoreRequest lost =
-        a.takeRequest(ObjectRequest.Create.class, slot(1, 3));
+    var lost = a.takeRequest(ObjectRequest.Create.class, slot(1, 3));
     a.partitioned = true;
     harness.run(Duration.ofSeconds(8));
     assertThat(harness.root().endOf(1).end()).isEqualTo(3);
@@ -396,8 +365,7 @@ public class TakeoverTest {
         S3TestHarness.CONFIG.with(
             new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
     S3TestHarness two = new S3TestHarness(leased, A, B);
-    two.start(A);
-    two.runUntilIdle();
+    two.startLeader();
     TestReplica b = two.start(B);
     two.run(Duration.ofSeconds(1));
     two.running.remove(A);
@@ -442,8 +410,7 @@ public class TakeoverTest {
   @Test
   void singleNodeRejectsTransfer() {
     S3TestHarness alone = new S3TestHarness(A);
-    TestReplica a = alone.start(A);
-    a.runUntilIdle();
+    TestReplica a = alone.startLeader();
     a.transferLeadership(9, null);
     assertThat(a.out.adminResults).containsEntry(9L, RefusalCode.UNSUPPORTED.name());
     assertThat(a.isLeader()).isTrue();
@@ -464,10 +431,7 @@ public class TakeoverTest {
   @Test
   void logSurvivesLossOfAllReplicas() {
     TestReplica a = startGroup();
-    for (int i = 0; i < 10; i++) {
-      a.submit();
-      harness.runUntilIdle();
-    }
+    a.append(10);
     harness.running.clear();
     harness.advance(Duration.ofHours(1));
     harness.start(B);

@@ -5,9 +5,9 @@ package io.quorate.s3.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.StubObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -84,7 +84,7 @@ public class BlockingObjectStoreClientTest {
    * A store that fails one request for each of the given delays, after that delay has passed in
    * virtual time. Later requests succeed.
    */
-  private static class FailingStore implements ObjectStore, WaitStrategy {
+  private static class FailingStore implements StubObjectStore, WaitStrategy {
     final List<Long> timeoutSeconds = new ArrayList<>();
     private final ArrayDeque<Integer> delaySeconds;
     private long nanos;
@@ -120,8 +120,5 @@ public class BlockingObjectStoreClientTest {
     public long nanoTime() {
       return nanos;
     }
-
-    @Override
-    public void close() {}
   }
 }
