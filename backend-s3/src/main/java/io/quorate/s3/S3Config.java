@@ -25,17 +25,6 @@ public record S3Config(
 
   private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*)?");
 
-  /** Creates a configuration with the default membership settings. */
-  public S3Config(
-      String prefix,
-      Timing timing,
-      Append append,
-      Reads reads,
-      Requests requests,
-      Snapshots snapshots) {
-    this(prefix, timing, append, reads, requests, snapshots, Members.defaults());
-  }
-
   /** Validates that the prefix is a plain path of at most 200 characters. */
   public S3Config {
     CHECK.require(
@@ -305,7 +294,8 @@ public record S3Config(
         Append.defaults(),
         Reads.defaults(),
         Requests.defaults(),
-        Snapshots.defaults());
+        Snapshots.defaults(),
+        Members.defaults());
   }
 
   /** Returns a copy with the given key prefix. */

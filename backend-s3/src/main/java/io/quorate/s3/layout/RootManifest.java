@@ -160,15 +160,9 @@ public record RootManifest(
   }
 
   /**
-   * Returns the initial root manifest of a new group, with {@code creator} as the leader of epoch
-   * 1.
+   * Returns the initial root manifest of a new group, whose epochs may continue a destroyed
+   * group's.
    */
-  public static RootManifest initial(
-      GroupId name, UUID group, UUID nonce, LeaderId creator, long leaseMillis, long timeNanos) {
-    return initial(name, group, nonce, 1, creator, leaseMillis, timeNanos);
-  }
-
-  /** Returns the initial root manifest of a group whose epochs continue a destroyed group's. */
   public static RootManifest initial(
       GroupId name,
       UUID group,
@@ -337,28 +331,6 @@ public record RootManifest(
         watermark,
         history,
         leaseMillis,
-        timeFloorNanos,
-        state);
-  }
-
-  /**
-   * Returns a copy of this root manifest with an incremented version and the given nonce and lease
-   * duration.
-   */
-  public RootManifest withLease(UUID newNonce, long newLeaseMillis) {
-    return new RootManifest(
-        name,
-        group,
-        newNonce,
-        version + 1,
-        epoch,
-        leader,
-        segments,
-        snapshot,
-        previousSnapshot,
-        truncateSlot,
-        history,
-        newLeaseMillis,
         timeFloorNanos,
         state);
   }

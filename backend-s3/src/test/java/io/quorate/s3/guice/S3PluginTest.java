@@ -125,7 +125,8 @@ final class S3PluginTest {
                     5 << 20,
                     Duration.ofMillis(30),
                     Duration.ofMillis(700)),
-                new Snapshots(77, 1 << 20, 9, Duration.ofHours(2))));
+                new Snapshots(77, 1 << 20, 9, Duration.ofHours(2)),
+                S3Config.Members.defaults()));
     assertThat(settings.location())
         .isEqualTo(
             new StoreLocation.Bucket(

@@ -67,7 +67,7 @@ final class ObjectFormatTest {
 
   private static RootManifest firstRoot() {
     return RootManifest.initial(
-        ORDERS, GROUP, new UUID(1, 2), new LeaderId(NodeId.of("n1"), WRITER), 0, 1_700L);
+        ORDERS, GROUP, new UUID(1, 2), 1, new LeaderId(NodeId.of("n1"), WRITER), 0, 1_700L);
   }
 
   private static LogObject.Data data() {

@@ -34,7 +34,7 @@ final class RootManifestTest {
   }
 
   private RootManifest initialRoot() {
-    return RootManifest.initial(ORDERS, new UUID(5, 5), nonce(), ONE, 0, 100);
+    return RootManifest.initial(ORDERS, new UUID(5, 5), nonce(), 1, ONE, 0, 100);
   }
 
   @Test
@@ -148,13 +148,6 @@ final class RootManifestTest {
     RootManifest root = initialRoot().withSnapshot(nonce(), snapshotLocation(50, 1), 10);
     assertThatThrownBy(() -> root.withSnapshot(nonce(), snapshotLocation(50, 1), 10))
         .isInstanceOf(InvariantViolation.class);
-  }
-
-  @Test
-  void changingLeaseIncrementsVersion() {
-    RootManifest root = initialRoot().withLease(nonce(), 700);
-    assertThat(root.leaseMillis()).isEqualTo(700);
-    assertThat(root.version()).isEqualTo(2);
   }
 
   @Test
