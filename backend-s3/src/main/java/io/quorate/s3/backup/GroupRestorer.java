@@ -69,7 +69,8 @@ public final class GroupRestorer {
 
   /** Returns the tombstone of a destroyed group, or null if the root manifest is none. */
   private @Nullable Vacancy findVacancy() throws IOException {
-    if (!(execute(new ObjectRequest.Get(keys.root(), null)) instanceof ObjectResult.Found found)) {
+    if (!(blockingStore.execute(new ObjectRequest.Get(keys.root(), null))
+        instanceof ObjectResult.Found found)) {
       return null;
     }
     try {
@@ -94,7 +95,8 @@ public final class GroupRestorer {
    * snapshot, and no replica has used it. Otherwise returns null.
    */
   public @Nullable String findUnusedRestore(SnapshotRef snapshot) throws IOException {
-    if (!(execute(new ObjectRequest.Get(keys.root(), null)) instanceof ObjectResult.Found found)) {
+    if (!(blockingStore.execute(new ObjectRequest.Get(keys.root(), null))
+        instanceof ObjectResult.Found found)) {
       return null;
     }
     try {
@@ -121,16 +123,12 @@ public final class GroupRestorer {
         && key.epoch() < root.epoch();
   }
 
-  private ObjectResult execute(ObjectRequest request) throws IOException {
-    return blockingStore.awaitResult(blockingStore.submit(request));
-  }
-
   private boolean writeRoot(byte[] root, @Nullable String replacedEtag) throws IOException {
     if (replacedEtag == null) {
       return blockingStore.create(keys.root(), root);
     }
     // A retried request fails if its first attempt succeeded.
-    return execute(new ObjectRequest.Replace(keys.root(), root, replacedEtag))
+    return blockingStore.execute(new ObjectRequest.Replace(keys.root(), root, replacedEtag))
             instanceof ObjectResult.Stored
         || Arrays.equals(blockingStore.get(keys.root()), root);
   }

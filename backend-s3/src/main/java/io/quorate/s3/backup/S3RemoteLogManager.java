@@ -184,8 +184,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       SnapshotStore.Content content)
       throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
+      BlockingObjectStoreClient blockingStore = forSwitch(store);
       StoredRoot previous = read(blockingStore, keys.root());
       if (lastRootOf(id, previous, blockingStore) != null) {
         return;
@@ -261,8 +260,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   @Override
   public void retire(UUID id, String successor, GroupIdentity group) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
+      BlockingObjectStoreClient blockingStore = forSwitch(store);
       RootManifest tombstone = writeTombstone(id, successor, group, blockingStore);
       if (tombstone != null) {
         new RetiredLogCleaner(blockingStore, keys, tombstone).run();
@@ -281,19 +279,14 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       return List.of();
     }
     try (ObjectStore store = storeProvider.open()) {
-      return new SealFinder(
-              BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy()),
-              keys,
-              id)
-          .find();
+      return new SealFinder(forSwitch(store), keys, id).find();
     }
   }
 
   @Override
   public void preventCreation(UUID id, GroupIdentity group) throws IOException {
     try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore =
-          BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
+      BlockingObjectStoreClient blockingStore = forSwitch(store);
       StoredRoot previous = readExpectedRoot(blockingStore);
       boolean occupied =
           previous == null
@@ -383,7 +376,11 @@ public final class S3RemoteLogManager implements RemoteLogManager {
         expected == null
             ? new ObjectRequest.Create(keys.root(), next.encode())
             : new ObjectRequest.Replace(keys.root(), next.encode(), expected.etag);
-    return blockingStore.awaitResult(blockingStore.submit(write)) instanceof ObjectResult.Stored;
+    return blockingStore.execute(write) instanceof ObjectResult.Stored;
+  }
+
+  private BlockingObjectStoreClient forSwitch(ObjectStore store) {
+    return BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
   }
 
   /** Checks must fail quickly, because other switch requests to the replica wait behind them. */
@@ -401,8 +398,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   private @Nullable StoredRoot read(BlockingObjectStoreClient blockingStore, String key)
       throws IOException {
-    ObjectResult result =
-        blockingStore.awaitResult(blockingStore.submit(new ObjectRequest.Get(key, null)));
+    ObjectResult result = blockingStore.execute(new ObjectRequest.Get(key, null));
     try {
       return result instanceof ObjectResult.Found found
           ? new StoredRoot(RootManifest.decode(key, name, found.bytes()), found.etag())

@@ -123,7 +123,7 @@ public final class BlockingObjectStoreClient {
 
   /** Writes an object unconditionally. No other writer may use the same key. */
   public void put(String key, byte[] bytes) throws IOException {
-    awaitResult(submit(new ObjectRequest.Put(key, bytes)));
+    execute(new ObjectRequest.Put(key, bytes));
   }
 
   /**
@@ -133,13 +133,13 @@ public final class BlockingObjectStoreClient {
   public boolean create(String key, byte[] bytes) throws IOException {
     // If the object already exists, compare its content, because an earlier attempt of this call
     // may have created it.
-    return awaitResult(submit(new ObjectRequest.Create(key, bytes))) instanceof ObjectResult.Stored
+    return execute(new ObjectRequest.Create(key, bytes)) instanceof ObjectResult.Stored
         || Arrays.equals(get(key), bytes);
   }
 
   /** Deletes an object if it exists. */
   public void delete(String key) throws IOException {
-    awaitResult(submit(new ObjectRequest.Delete(key)));
+    execute(new ObjectRequest.Delete(key));
   }
 
   /** Deletes objects, with a limited number of requests in flight. */
@@ -191,7 +191,7 @@ public final class BlockingObjectStoreClient {
     List<ObjectResult.Item> items = new ArrayList<>();
     String continuation = null;
     do {
-      ObjectResult result = awaitResult(submit(new ObjectRequest.List(prefix, continuation)));
+      ObjectResult result = execute(new ObjectRequest.List(prefix, continuation));
       if (!(result instanceof ObjectResult.Listed listed)) {
         throw new IOException("unexpected response when listing " + prefix + ": " + result);
       }
@@ -199,6 +199,11 @@ public final class BlockingObjectStoreClient {
       continuation = listed.continuation();
     } while (continuation != null);
     return items;
+  }
+
+  /** Sends a request and waits for its result, like {@link #awaitResult}. */
+  public ObjectResult execute(ObjectRequest request) throws IOException {
+    return awaitResult(submit(request));
   }
 
   /** Sends a request without waiting. */

@@ -64,20 +64,13 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
         && !Files.isDirectory(directory.path())) {
       return "";
     }
-    try (ObjectStore store = open()) {
-      return new GroupRestorer(store, prefix, group).existingGroupError();
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    return withStore(store -> new GroupRestorer(store, prefix, group).existingGroupError());
   }
 
   @Override
   public boolean isUnusedRestore(GroupId group, SnapshotRef snapshot) {
-    try (ObjectStore store = open()) {
-      return new GroupRestorer(store, prefix, group).findUnusedRestore(snapshot) != null;
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    return withStore(
+        store -> new GroupRestorer(store, prefix, group).findUnusedRestore(snapshot) != null);
   }
 
   @Override
@@ -133,22 +126,15 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
 
   @Override
   public Inspection inspect(GroupId group, long nowNanos) {
-    try (ObjectStore store = open()) {
-      InspectionReport report = BucketInspector.inspect(store, prefix, group, nowNanos);
-      return new Inspection(
-          report.facts(), report.notes(), report.damage(), report.createdLastHour());
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    InspectionReport report =
+        withStore(store -> BucketInspector.inspect(store, prefix, group, nowNanos));
+    return new Inspection(
+        report.facts(), report.notes(), report.damage(), report.createdLastHour());
   }
 
   @Override
   public List<String> read(GroupId group, Consumer<Entry> entries) {
-    try (ObjectStore store = open()) {
-      return BucketInspector.readLog(store, prefix, group, entries);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    return withStore(store -> BucketInspector.readLog(store, prefix, group, entries));
   }
 
   @Override
@@ -156,6 +142,18 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
     try {
       return new BucketScanner(open(), prefix, group);
     } catch (IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private interface StoreReader<T> {
+    T read(ObjectStore store) throws IOException;
+  }
+
+  private <T> T withStore(StoreReader<T> reader) {
+    try (ObjectStore store = open()) {
+      return reader.read(store);
+    } catch (IOException | IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }
