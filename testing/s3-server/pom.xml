@@ -27,6 +27,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-s3</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <!-- Provides the object store contract tests. -->
     <dependency>
       <groupId>io.quorate</groupId>

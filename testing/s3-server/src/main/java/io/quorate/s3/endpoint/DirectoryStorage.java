@@ -4,12 +4,12 @@ package io.quorate.s3.endpoint;
 
 import static io.quorate.s3.folder.ObjectFileStorage.sync;
 
+import com.google.common.io.ByteStreams;
 import io.quorate.core.log.Checksums;
 import io.quorate.s3.folder.KeyPathMapper;
 import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -143,7 +143,7 @@ final class DirectoryStorage implements ContentStorage {
     public InputStream open(long from, long count) throws IOException {
       FileInputStream in = new FileInputStream(file.toFile());
       in.skipNBytes(from);
-      return from + count == size ? in : new BoundedInputStream(in, count);
+      return from + count == size ? in : ByteStreams.limit(in, count);
     }
 
     @Override
@@ -159,32 +159,6 @@ final class DirectoryStorage implements ContentStorage {
       } catch (IOException e) {
         // Ignore the failure, because the file is deleted the next time the server starts.
       }
-    }
-  }
-
-  /** A stream limited to a given number of bytes. */
-  private static final class BoundedInputStream extends FilterInputStream {
-    private long remaining;
-
-    BoundedInputStream(InputStream in, long count) {
-      super(in);
-      remaining = count;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      if (remaining == 0) {
-        return length == 0 ? 0 : -1;
-      }
-      int count = super.read(bytes, offset, (int) Math.min(length, remaining));
-      remaining -= Math.max(0, count);
-      return count;
     }
   }
 

@@ -2,21 +2,25 @@
 
 package io.quorate.s3.endpoint;
 
+import com.google.common.primitives.Ints;
 import com.sun.net.httpserver.Headers;
 import io.quorate.core.log.Checksums;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,7 @@ final class RequestBodyReader {
   private static final String CHECKSUM = "x-amz-checksum-";
   private static final String SHA256 = "x-amz-content-sha256";
   private static final int SHA256_HEX_LENGTH = 64;
+  private static final Base64.Encoder BASE64 = Base64.getEncoder();
 
   private RequestBodyReader() {}
 
@@ -40,9 +45,8 @@ final class RequestBodyReader {
     String sha256 = headers.getFirst(SHA256);
     ChunkedInputStream chunks =
         sha256 != null && sha256.startsWith("STREAMING-") ? new ChunkedInputStream(sent) : null;
-    ChecksumInputStream summed =
-        new ChecksumInputStream(chunks == null ? sent : chunks, declaredChecksums(headers));
-    UploadedContent body = UploadedContent.from(summed, storage);
+    var checksums = new DeclaredChecksums(chunks == null ? sent : chunks, headers);
+    UploadedContent body = UploadedContent.from(checksums.in, storage);
     boolean valid = false;
     try {
       requireLength(headers.getFirst("Content-Length"), sent.count);
@@ -51,7 +55,7 @@ final class RequestBodyReader {
       if (md5 != null) {
         requireEqual("BadDigest", md5, body.md5());
       }
-      for (Map.Entry<String, BodyChecksum> sum : summed.checksums.entrySet()) {
+      for (Map.Entry<String, Supplier<String>> sum : checksums.values.entrySet()) {
         String name = sum.getKey();
         String expected = headers.getFirst(name);
         if (expected == null && chunks != null) {
@@ -61,7 +65,7 @@ final class RequestBodyReader {
           requireEqual(
               name.equals(SHA256) ? "XAmzContentSHA256Mismatch" : "BadDigest",
               expected,
-              sum.getValue().value());
+              sum.getValue().get());
         }
       }
       valid = true;
@@ -183,104 +187,51 @@ final class RequestBodyReader {
     }
   }
 
-  /** Computes checksums of the bytes read. */
-  private static final class ChecksumInputStream extends FilterInputStream {
-    private final Map<String, BodyChecksum> checksums;
+  /** Wraps a stream once for each declared checksum whose algorithm the JDK supports. */
+  private static final class DeclaredChecksums {
+    /**
+     * The checksums by header name, in the format of that header. Valid at the end of the stream.
+     */
+    private final Map<String, Supplier<String>> values = new TreeMap<>();
 
-    ChecksumInputStream(InputStream in, Map<String, BodyChecksum> checksums) {
-      super(in);
-      this.checksums = checksums;
-    }
+    private InputStream in;
 
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      int read = super.read(bytes, offset, length);
-      for (BodyChecksum sum : checksums.values()) {
-        sum.update(bytes, offset, Math.max(0, read));
+    DeclaredChecksums(InputStream in, Headers headers) {
+      this.in = in;
+      String sha256 = headers.getFirst(SHA256);
+      if (sha256 != null && sha256.length() == SHA256_HEX_LENGTH) {
+        addDigest(SHA256, "SHA-256", HexFormat.of()::formatHex);
       }
-      return read;
-    }
-  }
-
-  private interface BodyChecksum {
-    void update(byte[] bytes, int offset, int length);
-
-    /** Returns the checksum in the format used in HTTP headers. */
-    String value();
-  }
-
-  /**
-   * Returns the checksums declared in the headers or trailers, keyed by header name. Algorithms
-   * that the JDK does not support are omitted.
-   */
-  private static Map<String, BodyChecksum> declaredChecksums(Headers headers) {
-    Map<String, BodyChecksum> checksums = new TreeMap<>();
-    String sha256 = headers.getFirst(SHA256);
-    if (sha256 != null && sha256.length() == SHA256_HEX_LENGTH) {
-      checksums.put(SHA256, digest("SHA-256", true));
-    }
-    for (String header : headers.keySet()) {
-      add(header, checksums);
-    }
-    String trailers = headers.getFirst("x-amz-trailer");
-    for (String trailer : trailers == null ? new String[0] : trailers.split(",")) {
-      add(trailer.trim(), checksums);
-    }
-    return checksums;
-  }
-
-  private static void add(String header, Map<String, BodyChecksum> checksums) {
-    String name = header.toLowerCase(Locale.ROOT);
-    if (!name.startsWith(CHECKSUM)) {
-      return;
-    }
-    BodyChecksum sum =
-        switch (name.substring(CHECKSUM.length())) {
-          case "crc32" -> checksum(new CRC32());
-          case "crc32c" -> checksum(new CRC32C());
-          case "sha1" -> digest("SHA-1", false);
-          case "sha256" -> digest("SHA-256", false);
-          default -> null;
-        };
-    if (sum != null) {
-      checksums.put(name, sum);
-    }
-  }
-
-  private static BodyChecksum checksum(Checksum checksum) {
-    return new BodyChecksum() {
-      @Override
-      public void update(byte[] bytes, int offset, int length) {
-        checksum.update(bytes, offset, length);
+      headers.keySet().forEach(this::add);
+      String trailers = headers.getFirst("x-amz-trailer");
+      for (String trailer : trailers == null ? new String[0] : trailers.split(",")) {
+        add(trailer.trim());
       }
+    }
 
-      @Override
-      public String value() {
-        byte[] value = ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array();
-        return Base64.getEncoder().encodeToString(value);
+    private void add(String header) {
+      String name = header.toLowerCase(Locale.ROOT);
+      if (values.containsKey(name)) {
+        return; // A client that repeats a name must not make the chain of streams longer.
       }
-    };
-  }
+      switch (name) {
+        case CHECKSUM + "crc32" -> addCrc(name, new CRC32());
+        case CHECKSUM + "crc32c" -> addCrc(name, new CRC32C());
+        case CHECKSUM + "sha1" -> addDigest(name, "SHA-1", BASE64::encodeToString);
+        case CHECKSUM + "sha256" -> addDigest(name, "SHA-256", BASE64::encodeToString);
+        default -> {}
+      }
+    }
 
-  private static BodyChecksum digest(String algorithm, boolean hex) {
-    MessageDigest digest = Checksums.digest(algorithm);
-    return new BodyChecksum() {
-      @Override
-      public void update(byte[] bytes, int offset, int length) {
-        digest.update(bytes, offset, length);
-      }
+    private void addCrc(String name, Checksum crc) {
+      in = new CheckedInputStream(in, crc);
+      values.put(name, () -> BASE64.encodeToString(Ints.toByteArray((int) crc.getValue())));
+    }
 
-      @Override
-      public String value() {
-        byte[] value = digest.digest();
-        return hex ? HexFormat.of().formatHex(value) : Base64.getEncoder().encodeToString(value);
-      }
-    };
+    private void addDigest(String name, String algorithm, Function<byte[], String> format) {
+      MessageDigest digest = Checksums.digest(algorithm);
+      in = new DigestInputStream(in, digest);
+      values.put(name, () -> format.apply(digest.digest()));
+    }
   }
 }

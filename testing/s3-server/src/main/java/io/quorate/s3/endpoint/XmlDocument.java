@@ -48,6 +48,19 @@ final class XmlDocument {
     return new IllegalStateException("unexpected failure writing XML to memory", e);
   }
 
+  private interface Step {
+    void run() throws XMLStreamException;
+  }
+
+  private XmlDocument write(Step step) {
+    try {
+      step.run();
+      return this;
+    } catch (XMLStreamException e) {
+      throw unexpectedFailure(e);
+    }
+  }
+
   /** Starts a document with the given root element. */
   static XmlDocument document(String element) {
     return new XmlDocument(element, NAMESPACE);
@@ -63,44 +76,24 @@ final class XmlDocument {
   }
 
   XmlDocument open(String element) {
-    try {
-      out.writeStartElement(element);
-      return this;
-    } catch (XMLStreamException e) {
-      throw unexpectedFailure(e);
-    }
+    return write(() -> out.writeStartElement(element));
   }
 
   XmlDocument close() {
-    try {
-      out.writeEndElement();
-      return this;
-    } catch (XMLStreamException e) {
-      throw unexpectedFailure(e);
-    }
+    return write(out::writeEndElement);
   }
 
   /** Sets {@code xsi:type} on the most recently opened element. */
   XmlDocument type(String type) {
-    try {
+    return write(() -> {
       out.writeNamespace("xsi", "http://www.w3.org/2001/XMLSchema-instance");
       out.writeAttribute("xsi:type", type);
-      return this;
-    } catch (XMLStreamException e) {
-      throw unexpectedFailure(e);
-    }
+    });
   }
 
   /** Writes an element that contains only text. */
   XmlDocument text(String element, Object text) {
-    try {
-      out.writeStartElement(element);
-      out.writeCharacters(text.toString());
-      out.writeEndElement();
-      return this;
-    } catch (XMLStreamException e) {
-      throw unexpectedFailure(e);
-    }
+    return open(element).write(() -> out.writeCharacters(text.toString())).close();
   }
 
   /** Writes the fixed owner of all buckets and objects. */
@@ -110,13 +103,8 @@ final class XmlDocument {
 
   /** Ends the document and returns its bytes. */
   byte[] bytes() {
-    try {
-      out.writeEndDocument();
-      out.close();
-      return bytes.toByteArray();
-    } catch (XMLStreamException e) {
-      throw unexpectedFailure(e);
-    }
+    write(out::writeEndDocument).write(out::close);
+    return bytes.toByteArray();
   }
 
   /**
