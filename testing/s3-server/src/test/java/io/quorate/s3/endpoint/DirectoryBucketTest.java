@@ -9,34 +9,32 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DirectoryBucketTest {
+final class DirectoryBucketTest extends ServerTestBase {
   /** The rules are optional, because S3 tools and older replicas break them. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void rulesApplyOnlyIfEnabled(boolean enabled) throws IOException {
     var options = enabled ? S3Endpoint.Options.DIRECTORY_BUCKETS : S3Endpoint.Options.DEFAULT;
-    try (S3Endpoint endpoint = S3Endpoint.start(options)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/orders/log/1", "same");
-      client.send("PUT", "/orders/log/2", "same");
+    start(options);
+    client.send("PUT", "/orders/log/1", "same");
+    client.send("PUT", "/orders/log/2", "same");
 
-      String listing = client.send("GET", "/orders?list-type=2&prefix=log/", "").body();
-      assertThat(PlainHttpClient.elementTexts(listing, "Key"))
-          .hasSize(2)
-          .startsWith(enabled ? "log/2" : "log/1");
-      assertThat(PlainHttpClient.elementTexts(listing, "ETag").stream().distinct())
-          .hasSize(enabled ? 2 : 1);
-      for (String query :
-          List.of(
-              "list-type=2&prefix=log",
-              "list-type=2&delimiter=-",
-              "list-type=2&start-after=log/1",
-              "prefix=log/",
-              "versions")) {
-        assertThat(client.send("GET", "/orders?" + query, "").statusCode())
-            .as(query)
-            .isEqualTo(enabled ? 400 : 200);
-      }
+    String listing = client.send("GET", "/orders?list-type=2&prefix=log/", "").body();
+    assertThat(PlainHttpClient.elementTexts(listing, "Key"))
+        .hasSize(2)
+        .startsWith(enabled ? "log/2" : "log/1");
+    assertThat(PlainHttpClient.elementTexts(listing, "ETag").stream().distinct())
+        .hasSize(enabled ? 2 : 1);
+    for (String query :
+        List.of(
+            "list-type=2&prefix=log",
+            "list-type=2&delimiter=-",
+            "list-type=2&start-after=log/1",
+            "prefix=log/",
+            "versions")) {
+      assertThat(client.send("GET", "/orders?" + query, "").statusCode())
+          .as(query)
+          .isEqualTo(enabled ? 400 : 200);
     }
   }
 }

@@ -15,23 +15,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests multipart uploads. */
 @Timeout(120)
-final class MultipartUploadManagerTest {
+final class MultipartUploadManagerTest extends ServerTestBase {
   private static final String LARGE = "0123456789abcdef".repeat(5 << 16);
 
   @TempDir Path tempDir;
 
-  private S3Endpoint start(boolean onDisk) throws IOException {
+  private void start(boolean onDisk) throws IOException {
     S3Endpoint.Options options = S3Endpoint.Options.DEFAULT;
-    return S3Endpoint.start(onDisk ? options.withFolder(tempDir) : options);
+    start(onDisk ? options.withFolder(tempDir) : options);
   }
 
-  private static String createUpload(PlainHttpClient client) throws IOException {
+  private String createUpload() throws IOException {
     String response = client.send("POST", "/b/a?uploads", "", "Content-Type", "text/plain").body();
     return "/b/a?uploadId=" + PlainHttpClient.elementTexts(response, "UploadId").get(0);
   }
 
-  private static String part(PlainHttpClient client, String upload, int number, String text)
-      throws IOException {
+  private String part(String upload, int number, String text) throws IOException {
     return part(number, client.send("PUT", upload + "&partNumber=" + number, text));
   }
 
@@ -40,8 +39,8 @@ final class MultipartUploadManagerTest {
         .formatted(number, response.headers().firstValue("ETag").orElse("none"));
   }
 
-  private static HttpResponse<String> complete(
-      PlainHttpClient client, String upload, String parts, String... headers) throws IOException {
+  private HttpResponse<String> complete(String upload, String parts, String... headers)
+      throws IOException {
     return client.send(
         "POST",
         upload,
@@ -53,98 +52,87 @@ final class MultipartUploadManagerTest {
   @ValueSource(booleans = {false, true})
   void completionConcatenatesParts(boolean onDisk) throws IOException {
     String etag;
-    try (S3Endpoint endpoint = start(onDisk)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      String upload = createUpload(client);
-      String last = part(client, upload, 7, "end");
-      part(client, upload, 2, "replaced");
-      String first = part(client, upload, 2, LARGE);
-      assertThat(endpoint.objectKeys()).isEmpty();
-      assertThat(PlainHttpClient.elementTexts(client.send("GET", upload, "").body(), "Size"))
-          .containsExactly("5242880", "3");
-      assertThat(client.send("GET", "/b?uploads", "").body()).contains("<Key>a</Key>");
+    start(onDisk);
+    String upload = createUpload();
+    String last = part(upload, 7, "end");
+    part(upload, 2, "replaced");
+    String first = part(upload, 2, LARGE);
+    assertThat(endpoint.objectKeys()).isEmpty();
+    assertThat(PlainHttpClient.elementTexts(client.send("GET", upload, "").body(), "Size"))
+        .containsExactly("5242880", "3");
+    assertThat(client.send("GET", "/b?uploads", "").body()).contains("<Key>a</Key>");
 
-      HttpResponse<String> done = complete(client, upload, first + last);
-      assertThat(done.statusCode()).isEqualTo(200);
-      etag = PlainHttpClient.elementTexts(done.body(), "ETag").get(0);
-      assertThat(etag).matches("\"[0-9a-f]{32}-2\"");
-      // A client that lost the response may retry the completion.
-      assertThat(complete(client, upload, first + last).body()).isEqualTo(done.body());
-      assertThat(client.send("GET", "/b?uploads", "").body()).doesNotContain("<Upload>");
+    HttpResponse<String> done = complete(upload, first + last);
+    assertThat(done.statusCode()).isEqualTo(200);
+    etag = PlainHttpClient.elementTexts(done.body(), "ETag").get(0);
+    assertThat(etag).matches("\"[0-9a-f]{32}-2\"");
+    // A client that lost the response may retry the completion.
+    assertThat(complete(upload, first + last).body()).isEqualTo(done.body());
+    assertThat(client.send("GET", "/b?uploads", "").body()).doesNotContain("<Upload>");
 
-      HttpResponse<String> tail = client.send("GET", "/b/a", "", "Range", "bytes=5242878-5242880");
-      assertThat(tail.body()).isEqualTo("efe");
-      assertThat(tail.headers().firstValue("Content-Type")).hasValue("text/plain");
-    }
+    HttpResponse<String> tail = client.send("GET", "/b/a", "", "Range", "bytes=5242878-5242880");
+    assertThat(tail.body()).isEqualTo("efe");
+    assertThat(tail.headers().firstValue("Content-Type")).hasValue("text/plain");
+    stop();
     if (onDisk) {
-      try (S3Endpoint endpoint = start(true)) {
-        HttpResponse<String> existing = PlainHttpClient.of(endpoint).send("GET", "/b/a", "");
-        assertThat(existing.body()).isEqualTo(LARGE + "end");
-        assertThat(existing.headers().firstValue("ETag")).hasValue(etag);
-        existing = PlainHttpClient.of(endpoint).send("GET", "/b/a?partNumber=2", "");
-        assertThat(existing.body()).isEqualTo("end");
-        assertThat(existing.headers().firstValue("x-amz-mp-parts-count")).hasValue("2");
-        assertThat(PlainHttpClient.of(endpoint).send("GET", "/b/a?partNumber=3", "").body())
-            .contains("InvalidPart");
-      }
+      start(true);
+      HttpResponse<String> existing = client.send("GET", "/b/a", "");
+      assertThat(existing.body()).isEqualTo(LARGE + "end");
+      assertThat(existing.headers().firstValue("ETag")).hasValue(etag);
+      existing = client.send("GET", "/b/a?partNumber=2", "");
+      assertThat(existing.body()).isEqualTo("end");
+      assertThat(existing.headers().firstValue("x-amz-mp-parts-count")).hasValue("2");
+      assertThat(client.send("GET", "/b/a?partNumber=3", "").body()).contains("InvalidPart");
     }
   }
 
   @Test
   void failedCompletionKeepsUploadOpen() throws IOException {
-    try (S3Endpoint endpoint = start(true)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/b/a", "old");
-      String upload = createUpload(client);
-      String small = part(client, upload, 1, "small");
-      String next = part(client, upload, 2, "next");
+    start(true);
+    client.send("PUT", "/b/a", "old");
+    String upload = createUpload();
+    String small = part(upload, 1, "small");
+    String next = part(upload, 2, "next");
 
-      assertThat(complete(client, upload, small + next).body()).contains("EntityTooSmall");
-      assertThat(complete(client, upload, next + small).body()).contains("InvalidPartOrder");
-      assertThat(complete(client, upload, small.replace(">1<", ">3<")).body())
-          .contains("InvalidPart");
-      assertThat(complete(client, upload, "").body()).contains("MalformedXML");
-      assertThat(complete(client, upload, small, "If-None-Match", "*").statusCode()).isEqualTo(412);
-      assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("old");
+    assertThat(complete(upload, small + next).body()).contains("EntityTooSmall");
+    assertThat(complete(upload, next + small).body()).contains("InvalidPartOrder");
+    assertThat(complete(upload, small.replace(">1<", ">3<")).body()).contains("InvalidPart");
+    assertThat(complete(upload, "").body()).contains("MalformedXML");
+    assertThat(complete(upload, small, "If-None-Match", "*").statusCode()).isEqualTo(412);
+    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("old");
 
-      assertThat(complete(client, upload, small).statusCode()).isEqualTo(200);
-      assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("small");
-    }
+    assertThat(complete(upload, small).statusCode()).isEqualTo(200);
+    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("small");
   }
 
   @Test
   void abortDeletesUpload() throws IOException {
-    try (S3Endpoint endpoint = start(true)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      String upload = createUpload(client);
-      String part = part(client, upload, 1, "part");
-      assertThat(client.send("DELETE", upload, "").statusCode()).isEqualTo(204);
-      assertThat(complete(client, upload, part).body()).contains("NoSuchUpload");
-      assertThat(client.send("PUT", upload + "&partNumber=2", "more").body())
-          .contains("NoSuchUpload");
-      assertThat(tempDir.resolve("received")).isEmptyDirectory();
-    }
+    start(true);
+    String upload = createUpload();
+    String part = part(upload, 1, "part");
+    assertThat(client.send("DELETE", upload, "").statusCode()).isEqualTo(204);
+    assertThat(complete(upload, part).body()).contains("NoSuchUpload");
+    assertThat(client.send("PUT", upload + "&partNumber=2", "more").body())
+        .contains("NoSuchUpload");
+    assertThat(tempDir.resolve("received")).isEmptyDirectory();
   }
 
   @Test
   void aPartMayBeCopied() throws IOException {
-    try (S3Endpoint endpoint = start(false)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/b/source", "0123456789");
-      String upload = createUpload(client) + "&partNumber=1";
-      String range = "x-amz-copy-source-range";
-      String source = "x-amz-copy-source";
-      assertThat(client.send("PUT", upload, "", source, "b/source", range, "bytes=5-10").body())
-          .contains("InvalidRange");
-      assertThat(client.send("PUT", upload, "", source, "b/source", range, "5-6").body())
-          .contains("InvalidArgument");
-      String copied = client.send("PUT", upload, "", source, "b/source", range, "bytes=3-5").body();
-      String part =
-          "<Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part>"
-              .formatted(PlainHttpClient.elementTexts(copied, "ETag").get(0));
-      assertThat(complete(client, upload.replace("&partNumber=1", ""), part).statusCode())
-          .isEqualTo(200);
-      assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("345");
-    }
+    start(false);
+    client.send("PUT", "/b/source", "0123456789");
+    String upload = createUpload() + "&partNumber=1";
+    String range = "x-amz-copy-source-range";
+    String source = "x-amz-copy-source";
+    assertThat(client.send("PUT", upload, "", source, "b/source", range, "bytes=5-10").body())
+        .contains("InvalidRange");
+    assertThat(client.send("PUT", upload, "", source, "b/source", range, "5-6").body())
+        .contains("InvalidArgument");
+    String copied = client.send("PUT", upload, "", source, "b/source", range, "bytes=3-5").body();
+    String part =
+        "<Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part>"
+            .formatted(PlainHttpClient.elementTexts(copied, "ETag").get(0));
+    assertThat(complete(upload.replace("&partNumber=1", ""), part).statusCode()).isEqualTo(200);
+    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("345");
   }
 }

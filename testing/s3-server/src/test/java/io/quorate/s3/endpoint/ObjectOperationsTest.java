@@ -30,13 +30,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests object metadata, listing order and persistence. */
 @Timeout(120)
-final class ObjectOperationsTest {
+final class ObjectOperationsTest extends ServerTestBase {
   private static final String ONE = "\"c4ca4238a0b923820dcc509a6f75849b\"";
 
   @TempDir Path directory;
 
-  private S3Endpoint start() throws IOException {
-    return S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFolder(directory));
+  private void start() throws IOException {
+    start(S3Endpoint.Options.DEFAULT.withFolder(directory));
   }
 
   private static String header(HttpResponse<String> response, String name) {
@@ -46,33 +46,30 @@ final class ObjectOperationsTest {
   @Test
   void headersSurviveRestart() throws IOException {
     String modified;
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send(
-          "PUT",
-          "/b/a",
-          "1",
-          "Content-Type",
-          "text/plain",
-          "Content-Encoding",
-          "aws-chunked,gzip",
-          "Cache-Control",
-          "max-age=5",
-          "x-amz-meta-colour",
-          "red");
-      modified = header(client.send("HEAD", "/b/a", ""), "Last-Modified");
-      assertThat(modified).matches("..., \\d+ ... \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
-    }
-    try (S3Endpoint endpoint = start()) {
-      HttpResponse<String> existing = PlainHttpClient.of(endpoint).send("GET", "/b/a", "");
-      assertThat(existing.body()).isEqualTo("1");
-      assertThat(header(existing, "Content-Type")).isEqualTo("text/plain");
-      assertThat(header(existing, "Content-Encoding")).isEqualTo("gzip");
-      assertThat(header(existing, "Cache-Control")).isEqualTo("max-age=5");
-      assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
-      assertThat(header(existing, "Last-Modified")).isEqualTo(modified);
-      assertThat(header(existing, "ETag")).isEqualTo(ONE);
-    }
+    start();
+    client.send(
+        "PUT",
+        "/b/a",
+        "1",
+        "Content-Type",
+        "text/plain",
+        "Content-Encoding",
+        "aws-chunked,gzip",
+        "Cache-Control",
+        "max-age=5",
+        "x-amz-meta-colour",
+        "red");
+    modified = header(client.send("HEAD", "/b/a", ""), "Last-Modified");
+    assertThat(modified).matches("..., \\d+ ... \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
+    start();
+    HttpResponse<String> existing = client.send("GET", "/b/a", "");
+    assertThat(existing.body()).isEqualTo("1");
+    assertThat(header(existing, "Content-Type")).isEqualTo("text/plain");
+    assertThat(header(existing, "Content-Encoding")).isEqualTo("gzip");
+    assertThat(header(existing, "Cache-Control")).isEqualTo("max-age=5");
+    assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
+    assertThat(header(existing, "Last-Modified")).isEqualTo(modified);
+    assertThat(header(existing, "ETag")).isEqualTo(ONE);
   }
 
   /**
@@ -82,14 +79,13 @@ final class ObjectOperationsTest {
   @Test
   void directorySurvivesUpgradeAndDowngrade() throws IOException {
     put("b/old", "1");
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      assertThat(PlainHttpClient.elementTexts(client.send("GET", "/b", "").body(), "ETag"))
-          .containsExactly(ONE);
-      assertThat(header(client.send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
-      client.send("PUT", "/b/new", "2", "Content-Type", "text/plain");
-      client.send("PUT", "/b/replaced", "3", "Content-Type", "text/plain");
-    }
+    start();
+    assertThat(PlainHttpClient.elementTexts(client.send("GET", "/b", "").body(), "ETag"))
+        .containsExactly(ONE);
+    assertThat(header(client.send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
+    client.send("PUT", "/b/new", "2", "Content-Type", "text/plain");
+    client.send("PUT", "/b/replaced", "3", "Content-Type", "text/plain");
+    stop();
     try (ObjectStore store = DirectoryObjectStore.open(directory)) {
       assertThat(call(store, new ObjectRequest.Get("b/new", null)))
           .isInstanceOfSatisfying(
@@ -97,11 +93,10 @@ final class ObjectOperationsTest {
               found -> assertThat(found.bytes()).asString().isEqualTo("2"));
     }
     put("b/replaced", "4");
-    try (S3Endpoint endpoint = start()) {
-      HttpResponse<String> replaced = PlainHttpClient.of(endpoint).send("GET", "/b/replaced", "");
-      assertThat(replaced.body()).isEqualTo("4");
-      assertThat(header(replaced, "Content-Type")).isEqualTo("application/octet-stream");
-    }
+    start();
+    HttpResponse<String> replaced = client.send("GET", "/b/replaced", "");
+    assertThat(replaced.body()).isEqualTo("4");
+    assertThat(header(replaced, "Content-Type")).isEqualTo("application/octet-stream");
   }
 
   private void put(String key, String text) throws IOException {
@@ -113,33 +108,29 @@ final class ObjectOperationsTest {
 
   @Test
   void directoryCannotBeServedTwice() throws IOException {
-    try (S3Endpoint first = start()) {
-      assertThatThrownBy(this::start)
-          .isInstanceOf(IOException.class)
-          .hasMessageContaining(directory.getFileName().toString())
-          .hasMessageContaining("already in use");
-      assertThat(PlainHttpClient.of(first).send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
-    }
-    try (S3Endpoint next = start()) {
-      assertThat(next.objectKeys()).containsExactly("b/a");
-    }
+    start();
+    assertThatThrownBy(() -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFolder(directory)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(directory.getFileName().toString())
+        .hasMessageContaining("already in use");
+    assertThat(client.send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
+    start();
+    assertThat(endpoint.objectKeys()).containsExactly("b/a");
   }
 
   /** Overwritten objects and rejected uploads must be removed from the disk. */
   @Test
   void leavesNoStaleFiles() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      for (String type : List.of("text/plain", "text/html")) {
-        client.send("PUT", "/b/a", "1", "Content-Type", type);
-      }
-      client.send("PUT", "/b/a", "1", "If-None-Match", "*");
-      client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
-      // Only the object, its metadata file and the lock file remain.
-      assertThat(files()).hasSize(3);
-      client.send("DELETE", "/b/a", "");
-      assertThat(files()).hasSize(1);
+    start();
+    for (String type : List.of("text/plain", "text/html")) {
+      client.send("PUT", "/b/a", "1", "Content-Type", type);
     }
+    client.send("PUT", "/b/a", "1", "If-None-Match", "*");
+    client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
+    // Only the object, its metadata file and the lock file remain.
+    assertThat(files()).hasSize(3);
+    client.send("DELETE", "/b/a", "");
+    assertThat(files()).hasSize(1);
   }
 
   private List<Path> files() throws IOException {
@@ -150,19 +141,17 @@ final class ObjectOperationsTest {
 
   @Test
   void failedWriteKeepsOldObject() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/b/a", "1", "x-amz-meta-colour", "red");
-      Files.move(directory.resolve("about"), directory.resolve("elsewhere"));
-      assertThat(client.send("PUT", "/b/a", "2", "x-amz-meta-colour", "blue").statusCode())
-          .isEqualTo(500);
-      assertThat(client.send("PUT", "/b/new", "2", "x-amz-meta-colour", "blue").statusCode())
-          .isEqualTo(500);
-      HttpResponse<String> existing = client.send("GET", "/b/a", "");
-      assertThat(existing.body()).isEqualTo("1");
-      assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
-      assertThat(endpoint.objectKeys()).containsExactly("b/a");
-    }
+    start();
+    client.send("PUT", "/b/a", "1", "x-amz-meta-colour", "red");
+    Files.move(directory.resolve("about"), directory.resolve("elsewhere"));
+    assertThat(client.send("PUT", "/b/a", "2", "x-amz-meta-colour", "blue").statusCode())
+        .isEqualTo(500);
+    assertThat(client.send("PUT", "/b/new", "2", "x-amz-meta-colour", "blue").statusCode())
+        .isEqualTo(500);
+    HttpResponse<String> existing = client.send("GET", "/b/a", "");
+    assertThat(existing.body()).isEqualTo("1");
+    assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
+    assertThat(endpoint.objectKeys()).containsExactly("b/a");
   }
 
   @Test
@@ -192,18 +181,16 @@ final class ObjectOperationsTest {
     // The last two keys sort differently in UTF-8 and in Java's UTF-16 order.
     List<String> keys =
         List.of("A", "a", "a b&<", "a-b", "a/b/c", "a/d", "a0", "\uff5e", "\ud83d\ude00");
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      for (String key : keys.reversed()) {
-        client.send("PUT", "/b/" + urlEncode(key), "1");
-      }
-      assertThat(listAllPages(client, version, "Key"))
-          .isEqualTo(keys.stream().map(ObjectOperationsTest::urlEncode).toList());
-      assertThat(listAllPages(client, version + "delimiter=/&", "Key|Prefix"))
-          .containsExactly("A", "a", "a%20b%26%3C", "a-b", "a/", "a0", "%EF%BD%9E", "%F0%9F%98%80");
-      assertThat(listAllPages(client, version + "delimiter=/&prefix=a/&", "Key|Prefix"))
-          .containsExactly("a/b/", "a/d");
+    start(S3Endpoint.Options.DEFAULT);
+    for (String key : keys.reversed()) {
+      client.send("PUT", "/b/" + urlEncode(key), "1");
     }
+    assertThat(listAllPages(version, "Key"))
+        .isEqualTo(keys.stream().map(ObjectOperationsTest::urlEncode).toList());
+    assertThat(listAllPages(version + "delimiter=/&", "Key|Prefix"))
+        .containsExactly("A", "a", "a%20b%26%3C", "a-b", "a/", "a0", "%EF%BD%9E", "%F0%9F%98%80");
+    assertThat(listAllPages(version + "delimiter=/&prefix=a/&", "Key|Prefix"))
+        .containsExactly("a/b/", "a/d");
   }
 
   private static String urlEncode(String key) {
@@ -211,8 +198,7 @@ final class ObjectOperationsTest {
   }
 
   /** Lists the whole bucket with a page size of one. */
-  private static List<String> listAllPages(PlainHttpClient client, String query, String elements)
-      throws IOException {
+  private List<String> listAllPages(String query, String elements) throws IOException {
     List<String> found = new ArrayList<>();
     String next = "";
     for (int page = 0; page < 20; page++) {
@@ -236,58 +222,54 @@ final class ObjectOperationsTest {
 
   @Test
   void copyKeepsOrReplacesHeaders() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/b/a%2Bb", "1", "x-amz-meta-colour", "red");
-      String source = "x-amz-copy-source";
-      assertThat(client.send("PUT", "/c/copy", "", source, "/b/a%2Bb").body()).contains(ONE);
-      HttpResponse<String> copy = client.send("GET", "/c/copy", "");
-      assertThat(copy.body()).isEqualTo("1");
-      assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("red");
-      client.send(
-          "PUT",
-          "/c/copy",
-          "",
-          source,
-          "c/copy",
-          "x-amz-metadata-directive",
-          "REPLACE",
-          "x-amz-meta-colour",
-          "blue");
-      copy = client.send("GET", "/c/copy", "");
-      assertThat(copy.body()).isEqualTo("1");
-      assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("blue");
-      assertThat(
-              client
-                  .send("PUT", "/c/no", "", source, "c/copy", source + "-if-none-match", ONE)
-                  .statusCode())
-          .isEqualTo(412);
-    }
+    start();
+    client.send("PUT", "/b/a%2Bb", "1", "x-amz-meta-colour", "red");
+    String source = "x-amz-copy-source";
+    assertThat(client.send("PUT", "/c/copy", "", source, "/b/a%2Bb").body()).contains(ONE);
+    HttpResponse<String> copy = client.send("GET", "/c/copy", "");
+    assertThat(copy.body()).isEqualTo("1");
+    assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("red");
+    client.send(
+        "PUT",
+        "/c/copy",
+        "",
+        source,
+        "c/copy",
+        "x-amz-metadata-directive",
+        "REPLACE",
+        "x-amz-meta-colour",
+        "blue");
+    copy = client.send("GET", "/c/copy", "");
+    assertThat(copy.body()).isEqualTo("1");
+    assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("blue");
+    assertThat(
+            client
+                .send("PUT", "/c/no", "", source, "c/copy", source + "-if-none-match", ONE)
+                .statusCode())
+        .isEqualTo(412);
   }
 
   @Test
   void batchDeleteChecksEachCondition() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      PlainHttpClient client = PlainHttpClient.of(endpoint);
-      client.send("PUT", "/b/kept", "1");
-      client.send("PUT", "/b/gone", "1");
-      String response =
-          client
-              .send(
-                  "POST",
-                  "/b?delete",
-                  """
-                  <Delete><Quiet>true</Quiet>
-                    <Object><Key>kept</Key><ETag>"00"</ETag></Object>
-                    <Object><Key>gone</Key><ETag>%s</ETag></Object>
-                  </Delete>
-                  """
-                      .formatted(ONE))
-              .body();
-      assertThat(response)
-          .contains("<Error><Key>kept</Key><Code>PreconditionFailed</Code>")
-          .doesNotContain("gone");
-      assertThat(endpoint.objectKeys()).containsExactly("b/kept");
-    }
+    start();
+    client.send("PUT", "/b/kept", "1");
+    client.send("PUT", "/b/gone", "1");
+    String response =
+        client
+            .send(
+                "POST",
+                "/b?delete",
+                """
+                <Delete><Quiet>true</Quiet>
+                  <Object><Key>kept</Key><ETag>"00"</ETag></Object>
+                  <Object><Key>gone</Key><ETag>%s</ETag></Object>
+                </Delete>
+                """
+                    .formatted(ONE))
+            .body();
+    assertThat(response)
+        .contains("<Error><Key>kept</Key><Code>PreconditionFailed</Code>")
+        .doesNotContain("gone");
+    assertThat(endpoint.objectKeys()).containsExactly("b/kept");
   }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests server behavior that the object store contract does not cover, using plain HTTP. */
 @Timeout(120)
-final class S3EndpointTest {
+final class S3EndpointTest extends ServerTestBase {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
@@ -44,14 +45,9 @@ final class S3EndpointTest {
 
   @TempDir Path tempDir;
 
-  private static S3Endpoint start() throws IOException {
-    return S3Endpoint.start(S3Endpoint.Options.DEFAULT);
-  }
-
-  private static HttpResponse<String> send(
-      S3Endpoint endpoint, String method, String path, String body, String... headers)
-      throws IOException {
-    return PlainHttpClient.of(endpoint).send(method, path, body, headers);
+  @BeforeEach
+  void start() throws IOException {
+    start(S3Endpoint.Options.DEFAULT);
   }
 
   private static void await(BooleanSupplier condition) {
@@ -66,13 +62,13 @@ final class S3EndpointTest {
   void objectsSurviveRestart() throws IOException {
     ObjectResult stored;
     S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
-    try (S3Endpoint endpoint = S3Endpoint.start(options);
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
+    start(options);
+    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       stored = call(store, new ObjectRequest.Create("root", new byte[] {1}));
       assertThat(stored).isInstanceOf(ObjectResult.Stored.class);
     }
-    try (S3Endpoint endpoint = S3Endpoint.start(options);
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
+    start(options);
+    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       assertThat(call(store, new ObjectRequest.Create("root", new byte[] {2})))
           .isEqualTo(new ObjectResult.PreconditionFailed());
       String etag = ((ObjectResult.Stored) stored).etag();
@@ -85,17 +81,15 @@ final class S3EndpointTest {
 
   @Test
   void truncatedRequestStoresNothing() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
-        OutputStream out = socket.getOutputStream();
-        out.write(
-            "PUT /orders/slot HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nhalf of it"
-                .getBytes(StandardCharsets.US_ASCII));
-        out.flush();
-      }
-      await(() -> endpoint.counters().getOrDefault("request.cut", 0L) == 1);
-      assertThat(send(endpoint, "GET", "/orders/slot", "").statusCode()).isEqualTo(404);
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+      OutputStream out = socket.getOutputStream();
+      out.write(
+          "PUT /orders/slot HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nhalf of it"
+              .getBytes(StandardCharsets.US_ASCII));
+      out.flush();
     }
+    await(() -> endpoint.counters().getOrDefault("request.cut", 0L) == 1);
+    assertThat(client.send("GET", "/orders/slot", "").statusCode()).isEqualTo(404);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -108,56 +102,49 @@ final class S3EndpointTest {
   })
   void servesByteRanges(String range, int status, String part, String contentRange)
       throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      send(endpoint, "PUT", "/orders/part", "0123456789");
-      HttpResponse<String> response = send(endpoint, "GET", "/orders/part", "", "Range", range);
-      assertThat(response.statusCode()).isEqualTo(status);
-      assertThat(response.body()).isEqualTo(part);
-      assertThat(response.headers().firstValue("Content-Range")).hasValue(contentRange);
-    }
+    client.send("PUT", "/orders/part", "0123456789");
+    HttpResponse<String> response = client.send("GET", "/orders/part", "", "Range", range);
+    assertThat(response.statusCode()).isEqualTo(status);
+    assertThat(response.body()).isEqualTo(part);
+    assertThat(response.headers().firstValue("Content-Range")).hasValue(contentRange);
   }
 
   @Test
   void headReturnsMetadata() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      send(endpoint, "PUT", "/orders/part", "0123456789");
-      HttpResponse<String> existing = send(endpoint, "HEAD", "/orders/part", "");
-      assertThat(existing.statusCode()).isEqualTo(200);
-      assertThat(existing.headers().firstValue("Content-Length")).hasValue("10");
-      String etag = existing.headers().firstValue("ETag").orElseThrow();
-      assertThat(etag).isEqualTo("\"781e5e245d69b566979b86e28d23f2c7\"");
+    client.send("PUT", "/orders/part", "0123456789");
+    HttpResponse<String> existing = client.send("HEAD", "/orders/part", "");
+    assertThat(existing.statusCode()).isEqualTo(200);
+    assertThat(existing.headers().firstValue("Content-Length")).hasValue("10");
+    String etag = existing.headers().firstValue("ETag").orElseThrow();
+    assertThat(etag).isEqualTo("\"781e5e245d69b566979b86e28d23f2c7\"");
 
-      assertThat(send(endpoint, "HEAD", "/orders/part", "", "If-None-Match", etag).statusCode())
-          .isEqualTo(304);
-      assertThat(send(endpoint, "GET", "/orders/part", "", "If-Match", "\"0\"").statusCode())
-          .isEqualTo(412);
-      assertThat(send(endpoint, "HEAD", "/orders/none", "").statusCode()).isEqualTo(404);
-    }
+    assertThat(client.send("HEAD", "/orders/part", "", "If-None-Match", etag).statusCode())
+        .isEqualTo(304);
+    assertThat(client.send("GET", "/orders/part", "", "If-Match", "\"0\"").statusCode())
+        .isEqualTo(412);
+    assertThat(client.send("HEAD", "/orders/none", "").statusCode()).isEqualTo(404);
   }
 
   @Test
   void severalObjectsAreDeletedAtOnce() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      send(endpoint, "PUT", "/orders/a", "1");
-      send(endpoint, "PUT", "/orders/b", "1");
-      send(endpoint, "PUT", "/orders/c", "1");
-      HttpResponse<String> response =
-          send(
-              endpoint,
-              "POST",
-              "/orders?delete",
-              """
-              <Delete xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
-                <Object><Key>a</Key></Object>
-                <Object><Key>c</Key></Object>
-              </Delete>
-              """);
-      assertThat(response.statusCode()).isEqualTo(200);
-      assertThat(response.body()).contains("<Deleted><Key>a</Key></Deleted>");
-      String list = send(endpoint, "GET", "/orders?list-type=2", "").body();
-      assertThat(list).contains("<Key>b</Key>").doesNotContain("<Key>a</Key>");
-      assertThat(list).contains("<KeyCount>1</KeyCount>", "<MaxKeys>1000</MaxKeys>");
-    }
+    client.send("PUT", "/orders/a", "1");
+    client.send("PUT", "/orders/b", "1");
+    client.send("PUT", "/orders/c", "1");
+    HttpResponse<String> response =
+        client.send(
+            "POST",
+            "/orders?delete",
+            """
+            <Delete xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
+              <Object><Key>a</Key></Object>
+              <Object><Key>c</Key></Object>
+            </Delete>
+            """);
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body()).contains("<Deleted><Key>a</Key></Deleted>");
+    String list = client.send("GET", "/orders?list-type=2", "").body();
+    assertThat(list).contains("<Key>b</Key>").doesNotContain("<Key>a</Key>");
+    assertThat(list).contains("<KeyCount>1</KeyCount>", "<MaxKeys>1000</MaxKeys>");
   }
 
   @Test
@@ -172,27 +159,24 @@ final class S3EndpointTest {
         x-amz-checksum-crc32c:4waSgw==\r
         \r
         """;
-    try (S3Endpoint endpoint = start()) {
-      String[] headers = {
-        "x-amz-content-sha256",
-        "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER",
-        "x-amz-trailer",
-        "x-amz-checksum-crc32c",
-        "x-amz-decoded-content-length",
-        "9",
-        "Content-Encoding",
-        "aws-chunked"
-      };
-      assertThat(send(endpoint, "PUT", "/orders/good", chunked, headers).statusCode())
-          .isEqualTo(200);
-      assertThat(send(endpoint, "GET", "/orders/good", "").body()).isEqualTo("123456789");
+    String[] headers = {
+      "x-amz-content-sha256",
+      "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER",
+      "x-amz-trailer",
+      "x-amz-checksum-crc32c",
+      "x-amz-decoded-content-length",
+      "9",
+      "Content-Encoding",
+      "aws-chunked"
+    };
+    assertThat(client.send("PUT", "/orders/good", chunked, headers).statusCode()).isEqualTo(200);
+    assertThat(client.send("GET", "/orders/good", "").body()).isEqualTo("123456789");
 
-      HttpResponse<String> damaged =
-          send(endpoint, "PUT", "/orders/bad", chunked.replace("1234", "1243"), headers);
-      assertThat(damaged.statusCode()).isEqualTo(400);
-      assertThat(damaged.body()).contains("<Code>BadDigest</Code>");
-      assertThat(send(endpoint, "GET", "/orders/bad", "").statusCode()).isEqualTo(404);
-    }
+    HttpResponse<String> damaged =
+        client.send("PUT", "/orders/bad", chunked.replace("1234", "1243"), headers);
+    assertThat(damaged.statusCode()).isEqualTo(400);
+    assertThat(damaged.body()).contains("<Code>BadDigest</Code>");
+    assertThat(client.send("GET", "/orders/bad", "").statusCode()).isEqualTo(404);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -207,12 +191,10 @@ final class S3EndpointTest {
     "Content-MD5, JfnnlDI7RTiF9RgfG2JNCg==, 400",
   })
   void checksumsAreVerified(String header, String value, int status) throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      assertThat(send(endpoint, "PUT", "/orders/one", "123456789", header, value).statusCode())
-          .isEqualTo(status);
-      assertThat(send(endpoint, "GET", "/orders/one", "").statusCode())
-          .isEqualTo(status == 200 ? 200 : 404);
-    }
+    assertThat(client.send("PUT", "/orders/one", "123456789", header, value).statusCode())
+        .isEqualTo(status);
+    assertThat(client.send("GET", "/orders/one", "").statusCode())
+        .isEqualTo(status == 200 ? 200 : 404);
   }
 
   @ParameterizedTest(name = "{0} {1} {2}")
@@ -243,16 +225,15 @@ final class S3EndpointTest {
   void returnsXmlErrors(
       String method, String path, String header, String value, int status, String code)
       throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("orders"))) {
-      send(endpoint, "PUT", "/orders/there", "123");
-      String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
-      HttpResponse<String> response = send(endpoint, method, path, "", headers);
-      assertThat(response.statusCode()).isEqualTo(status);
-      assertThat(response.body())
-          .startsWith("<?xml version=\"1.0\" encoding=\"UTF-8\"?><Error>")
-          .contains("<Code>" + code + "</Code>", "<RequestId>");
-      assertThat(send(endpoint, "GET", "/orders/there", "").body()).isEqualTo("123");
-    }
+    start(S3Endpoint.Options.DEFAULT.withBucket("orders"));
+    client.send("PUT", "/orders/there", "123");
+    String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
+    HttpResponse<String> response = client.send(method, path, "", headers);
+    assertThat(response.statusCode()).isEqualTo(status);
+    assertThat(response.body())
+        .startsWith("<?xml version=\"1.0\" encoding=\"UTF-8\"?><Error>")
+        .contains("<Code>" + code + "</Code>", "<RequestId>");
+    assertThat(client.send("GET", "/orders/there", "").body()).isEqualTo("123");
   }
 
   /** Unsupported features must fail instead of being silently ignored. */
@@ -286,14 +267,12 @@ final class S3EndpointTest {
   })
   void unsupportedFeaturesReturn501(String method, String path, String header, String value)
       throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      send(endpoint, "PUT", "/orders/there", "123");
-      String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
-      HttpResponse<String> response = send(endpoint, method, path, "x", headers);
-      assertThat(response.statusCode()).isEqualTo(501);
-      assertThat(response.body()).contains("is not supported by this server</Message>");
-      assertThat(send(endpoint, "GET", "/orders/there", "").body()).isEqualTo("123");
-    }
+    client.send("PUT", "/orders/there", "123");
+    String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
+    HttpResponse<String> response = client.send(method, path, "x", headers);
+    assertThat(response.statusCode()).isEqualTo(501);
+    assertThat(response.body()).contains("is not supported by this server</Message>");
+    assertThat(client.send("GET", "/orders/there", "").body()).isEqualTo("123");
   }
 
   /** S3 tools send these configuration queries before their actual requests. */
@@ -310,30 +289,25 @@ final class S3EndpointTest {
     "/orders/none?tagging, 404, NoSuchKey",
   })
   void servesDefaultConfiguration(String path, int status, String expected) throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      send(endpoint, "PUT", "/orders/there", "123");
-      HttpResponse<String> response = send(endpoint, "GET", path, "");
-      assertThat(response.statusCode()).isEqualTo(status);
-      assertThat(response.body()).contains(expected);
-    }
+    client.send("PUT", "/orders/there", "123");
+    HttpResponse<String> response = client.send("GET", path, "");
+    assertThat(response.statusCode()).isEqualTo(status);
+    assertThat(response.body()).contains(expected);
   }
 
   @Test
   void acceptsPresignedUrl() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      String signed = "?X-Amz-Credential=any&X-Amz-Expires=60&X-Amz-Signature=00&x-id=GetObject";
-      assertThat(send(endpoint, "PUT", "/orders/a" + signed, "123").statusCode()).isEqualTo(200);
-      HttpResponse<String> response =
-          send(endpoint, "GET", "/orders/a" + signed + "&response-content-type=text/plain", "");
-      assertThat(response.body()).isEqualTo("123");
-      assertThat(response.headers().firstValue("Content-Type")).hasValue("text/plain");
-    }
+    String signed = "?X-Amz-Credential=any&X-Amz-Expires=60&X-Amz-Signature=00&x-id=GetObject";
+    assertThat(client.send("PUT", "/orders/a" + signed, "123").statusCode()).isEqualTo(200);
+    HttpResponse<String> response =
+        client.send("GET", "/orders/a" + signed + "&response-content-type=text/plain", "");
+    assertThat(response.body()).isEqualTo("123");
+    assertThat(response.headers().firstValue("Content-Type")).hasValue("text/plain");
   }
 
   @Test
   void supportsVirtualHostedStyle() throws IOException {
-    try (S3Endpoint endpoint = start();
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
       socket
           .getOutputStream()
           .write(
@@ -347,41 +321,35 @@ final class S3EndpointTest {
   @Test
   void listsCreatedAndNonEmptyBuckets() throws IOException {
     S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
-    try (S3Endpoint endpoint = S3Endpoint.start(options)) {
-      send(endpoint, "PUT", "/made", "");
-      send(endpoint, "PUT", "/full/a", "1");
-      send(endpoint, "PUT", "/full/b", "1");
-      send(endpoint, "PUT", "/emptied/a", "1");
-      send(endpoint, "DELETE", "/emptied/a", "");
-      assertThat(names(endpoint, "/")).containsExactly("full", "made");
-    }
-    try (S3Endpoint endpoint = S3Endpoint.start(options)) {
-      assertThat(names(endpoint, "/?max-buckets=1")).containsExactly("full");
-      assertThat(names(endpoint, "/?prefix=m")).containsExactly("made");
-      assertThat(send(endpoint, "DELETE", "/made", "").statusCode()).isEqualTo(204);
-      assertThat(names(endpoint, "/")).containsExactly("full");
-      assertThat(send(endpoint, "HEAD", "/made", "").statusCode()).isEqualTo(200);
-    }
+    start(options);
+    client.send("PUT", "/made", "");
+    client.send("PUT", "/full/a", "1");
+    client.send("PUT", "/full/b", "1");
+    client.send("PUT", "/emptied/a", "1");
+    client.send("DELETE", "/emptied/a", "");
+    assertThat(names("/")).containsExactly("full", "made");
+    start(options);
+    assertThat(names("/?max-buckets=1")).containsExactly("full");
+    assertThat(names("/?prefix=m")).containsExactly("made");
+    assertThat(client.send("DELETE", "/made", "").statusCode()).isEqualTo(204);
+    assertThat(names("/")).containsExactly("full");
+    assertThat(client.send("HEAD", "/made", "").statusCode()).isEqualTo(200);
   }
 
-  private static List<String> names(S3Endpoint endpoint, String path) throws IOException {
-    return PlainHttpClient.elementTexts(send(endpoint, "GET", path, "").body(), "Name");
+  private List<String> names(String path) throws IOException {
+    return PlainHttpClient.elementTexts(client.send("GET", path, "").body(), "Name");
   }
 
   @Test
   void reportsPortInUse() throws IOException {
-    try (S3Endpoint endpoint = start()) {
-      assertThatThrownBy(
-              () -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(endpoint.port())))
-          .isInstanceOf(IOException.class)
-          .hasMessageContaining("cannot listen on port " + endpoint.port());
-    }
+    assertThatThrownBy(() -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(endpoint.port())))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("cannot listen on port " + endpoint.port());
   }
 
   @Test
   void passesProbe() throws IOException {
-    try (S3Endpoint endpoint = start();
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
+    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
       assertThat(report.rejectionReason("the endpoint")).isEmpty();
       assertThat(report.undeletedKeys()).isEmpty();
@@ -393,8 +361,8 @@ final class S3EndpointTest {
   void passesProbeWithFaults() throws IOException {
     FaultConfig faults =
         FaultConfig.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
+    start(S3Endpoint.Options.DEFAULT.withFaults(faults));
+    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
       assertThat(report.rejectionReason("the endpoint")).isEmpty();
       assertThat(endpoint.counters()).containsKeys("fault.throttled", "fault.conflict");
