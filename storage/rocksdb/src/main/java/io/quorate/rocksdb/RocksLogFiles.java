@@ -22,7 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractImmutableNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -74,7 +73,7 @@ final class RocksLogFiles implements LogFiles {
   private final WriteOptions writeOptions;
   private final WriteBatch batch;
   private final long syncedSequence;
-  private final List<AbstractImmutableNativeReference> natives;
+  private final NativeResources natives;
   private final DiskSpace space;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
   private boolean closed;
@@ -86,7 +85,7 @@ final class RocksLogFiles implements LogFiles {
       RocksDB db,
       List<ColumnFamilyHandle> families,
       WriteOptions writeOptions,
-      List<AbstractImmutableNativeReference> natives,
+      NativeResources natives,
       long syncedSequence,
       long memtableBytes) {
     this.checkIntervalBytes = memtableBytes / CHECKS_PER_MEMTABLE;
@@ -98,7 +97,7 @@ final class RocksLogFiles implements LogFiles {
     this.headers = families.size() > 2 ? families.get(2) : null;
     this.repaired = families.size() > 3 ? families.get(3) : null;
     this.writeOptions = writeOptions;
-    this.batch = track(natives, new WriteBatch());
+    this.batch = natives.track(new WriteBatch());
     this.natives = natives;
     this.syncedSequence = syncedSequence;
   }
@@ -115,16 +114,16 @@ final class RocksLogFiles implements LogFiles {
 
   private static RocksLogFiles open(Path path, LogOptions options, boolean readOnly) {
     NativeLibraryLoader.load(path);
-    List<AbstractImmutableNativeReference> natives = new ArrayList<>();
+    var natives = new NativeResources();
     boolean opened = false;
     try {
       long begun = WalScanner.lastBatchSequence(path);
-      DBOptions dbOptions = track(natives, databaseOptions(options));
+      DBOptions dbOptions = natives.track(databaseOptions(options));
       if (readOnly) {
-        dbOptions.setLogger(track(natives, new SilentLogger()));
+        dbOptions.setLogger(natives.track(new SilentLogger()));
       }
-      ColumnFamilyOptions recordOptions = track(natives, tableOptions(1L << 20));
-      ColumnFamilyOptions entryOptions = track(natives, tableOptions(options.memtableBytes()));
+      ColumnFamilyOptions recordOptions = natives.track(tableOptions(1L << 20));
+      ColumnFamilyOptions entryOptions = natives.track(tableOptions(options.memtableBytes()));
       List<ColumnFamilyDescriptor> families = new ArrayList<>();
       families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, recordOptions));
       families.add(new ColumnFamilyDescriptor(RocksKeys.ENTRIES, entryOptions));
@@ -137,11 +136,11 @@ final class RocksLogFiles implements LogFiles {
           readOnly
               ? RocksDB.openReadOnly(dbOptions, path.toString(), families, handles)
               : RocksDB.open(dbOptions, path.toString(), families, handles);
-      track(natives, db);
+      natives.track(db);
       for (ColumnFamilyHandle handle : handles) {
-        track(natives, handle);
+        natives.track(handle);
       }
-      WriteOptions write = track(natives, new WriteOptions().setSync(options.sync()));
+      WriteOptions write = natives.track(new WriteOptions().setSync(options.sync()));
       RocksLogFiles database =
           new RocksLogFiles(path, db, handles, write, natives, begun - 1, options.memtableBytes());
       database.loadRepairedSlots();
@@ -156,7 +155,7 @@ final class RocksLogFiles implements LogFiles {
           e);
     } finally {
       if (!opened) {
-        free(natives);
+        natives.free();
       }
     }
   }
@@ -611,22 +610,10 @@ final class RocksLogFiles implements LogFiles {
     try {
       if (!closed) {
         closed = true;
-        free(natives);
+        natives.free();
       }
     } finally {
       guard.writeLock().unlock();
-    }
-  }
-
-  private static <T extends AbstractImmutableNativeReference> T track(
-      List<AbstractImmutableNativeReference> natives, T reference) {
-    natives.add(reference);
-    return reference;
-  }
-
-  private static void free(List<AbstractImmutableNativeReference> natives) {
-    for (int i = natives.size() - 1; i >= 0; i--) {
-      natives.get(i).close();
     }
   }
 }

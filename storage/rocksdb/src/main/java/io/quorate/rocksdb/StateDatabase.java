@@ -6,14 +6,12 @@ import io.quorate.core.port.LogStore.StorageFault;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractImmutableNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -54,7 +52,7 @@ final class StateDatabase implements AutoCloseable {
   private final Path path;
   private final RocksDB db;
   private final WriteOptions writeOptions;
-  private final List<AbstractImmutableNativeReference> natives;
+  private final NativeResources natives;
   private final Set<RocksIterator> views = new HashSet<>(); // guarded by itself
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
   private volatile boolean closing;
@@ -66,11 +64,7 @@ final class StateDatabase implements AutoCloseable {
    */
   private volatile @Nullable RocksDBException corruption;
 
-  private StateDatabase(
-      Path path,
-      RocksDB db,
-      WriteOptions writeOptions,
-      List<AbstractImmutableNativeReference> natives) {
+  private StateDatabase(Path path, RocksDB db, WriteOptions writeOptions, NativeResources natives) {
     this.path = path;
     this.db = db;
     this.writeOptions = writeOptions;
@@ -79,12 +73,12 @@ final class StateDatabase implements AutoCloseable {
 
   /** Opens or creates the database. */
   static StateDatabase open(Path path, long cacheBytes) {
-    List<AbstractImmutableNativeReference> natives = new ArrayList<>();
+    var natives = new NativeResources();
     boolean opened = false;
     try {
-      Options options = track(natives, new Options());
-      LRUCache cache = track(natives, new LRUCache(cacheBytes));
-      BloomFilter filter = track(natives, new BloomFilter());
+      Options options = natives.track(new Options());
+      LRUCache cache = natives.track(new LRUCache(cacheBytes));
+      BloomFilter filter = natives.track(new BloomFilter());
       configure(options);
       options.setTableFormatConfig(
           new BlockBasedTableConfig()
@@ -97,8 +91,8 @@ final class StateDatabase implements AutoCloseable {
               .setIndexType(IndexType.kTwoLevelIndexSearch)
               .setPartitionFilters(true)
               .setBlockSize(16 << 10));
-      WriteOptions writeOptions = track(natives, new WriteOptions().setDisableWAL(true));
-      RocksDB db = track(natives, RocksDB.open(options, path.toString()));
+      WriteOptions writeOptions = natives.track(new WriteOptions().setDisableWAL(true));
+      RocksDB db = natives.track(RocksDB.open(options, path.toString()));
       opened = true;
       return new StateDatabase(path, db, writeOptions, natives);
     } catch (RocksDBException e) {
@@ -108,7 +102,7 @@ final class StateDatabase implements AutoCloseable {
           e);
     } finally {
       if (!opened) {
-        free(natives);
+        natives.free();
       }
     }
   }
@@ -353,22 +347,10 @@ final class StateDatabase implements AutoCloseable {
           views.forEach(RocksIterator::close);
           views.clear();
         }
-        free(natives);
+        natives.free();
       }
     } finally {
       guard.writeLock().unlock();
-    }
-  }
-
-  private static <T extends AbstractImmutableNativeReference> T track(
-      List<AbstractImmutableNativeReference> natives, T reference) {
-    natives.add(reference);
-    return reference;
-  }
-
-  private static void free(List<AbstractImmutableNativeReference> natives) {
-    for (int i = natives.size() - 1; i >= 0; i--) {
-      natives.get(i).close();
     }
   }
 }
