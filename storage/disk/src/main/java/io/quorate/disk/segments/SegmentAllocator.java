@@ -86,9 +86,7 @@ final class SegmentAllocator {
   private final DiskSpace space;
   private final SecureRandom random = new SecureRandom();
   private final List<SpareFile> spares = new ArrayList<>();
-  private final AtomicLong allocated = new AtomicLong();
   private final AtomicLong recycled = new AtomicLong();
-  private volatile int spareCount;
   private long lastSerial;
   private long lastBytes;
   private boolean reserved;
@@ -236,7 +234,6 @@ final class SegmentAllocator {
   private void keepOrDelete(Path spare, int sparesMax) throws IOException {
     if (spares.size() < sparesMax && Files.size(spare) == options.segmentBytes()) {
       spares.add(new SpareFile(spare, options.segmentBytes()));
-      spareCount = spares.size();
     } else {
       Files.delete(spare);
     }
@@ -261,7 +258,6 @@ final class SegmentAllocator {
     for (int i = spares.size() - 1; i >= 0; i--) {
       if (spares.get(i).bytes >= bytes) {
         SpareFile spare = spares.remove(i);
-        spareCount = spares.size();
         return spare;
       }
     }
@@ -304,7 +300,6 @@ final class SegmentAllocator {
     Path file = allocation.path();
     Path spare = path.resolve(String.valueOf(file.getFileName()).replace(ALLOCATING, SPARE));
     Files.move(file, spare, StandardCopyOption.ATOMIC_MOVE);
-    allocated.incrementAndGet();
     return new SpareFile(spare, allocation.bytes());
   }
 
@@ -391,18 +386,8 @@ final class SegmentAllocator {
     }
   }
 
-  /** Returns the number of files allocated so far. Thread-safe. */
-  long allocated() {
-    return allocated.get();
-  }
-
   /** Returns the number of segments recycled so far. Thread-safe. */
   long recycled() {
     return recycled.get();
-  }
-
-  /** Returns the number of spare files available for reuse. Thread-safe. */
-  int spares() {
-    return spareCount;
   }
 }

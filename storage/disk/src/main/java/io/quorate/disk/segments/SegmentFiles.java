@@ -517,10 +517,7 @@ public final class SegmentFiles implements LogFiles {
     SortedMap<String, String> counts = new TreeMap<>();
     List<Segment> segments = index.segments();
     counts.put("segments", Integer.toString(segments.size()));
-    counts.put("segments.bytes", Long.toString(segments.stream().mapToLong(Segment::size).sum()));
-    counts.put("segments.allocated", Long.toString(allocator.allocated()));
     counts.put("segments.recycled", Long.toString(allocator.recycled()));
-    counts.put("segments.spare", Integer.toString(allocator.spares()));
     return counts;
   }
 
