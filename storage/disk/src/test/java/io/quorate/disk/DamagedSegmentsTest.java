@@ -253,9 +253,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       assertThat(segments()).hasSize(Integer.parseInt(counts.get("segments")));
       assertThat(DiskFixtures.listFiles(logDirectory(), ".spare").size()).isLessThanOrEqualTo(3);
     }
-    assertThat(reopen())
-        .usingRecursiveComparison()
-        .isEqualTo(new RecoveredLog(50, true, hardState));
+    assertRecovers(50, true, hardState);
     assertThat(inspect()).contains("sound: slots 1152 to 1201");
   }
 
@@ -372,9 +370,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       log.dropThrough(140);
       appendMany(storage, 100, 800);
     }
-    assertThat(reopen())
-        .usingRecursiveComparison()
-        .isEqualTo(new RecoveredLog(261, true, hardState(200)));
+    assertRecovers(261, true, hardState(200));
   }
 
   /**

@@ -4,6 +4,7 @@ package io.quorate.disk;
 
 import static io.quorate.disk.files.DurableFiles.delete;
 
+import com.google.common.primitives.Bytes;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.DurableState;
@@ -129,17 +130,7 @@ final class DiskFixtures {
 
   /** Returns the offset of the bytes in a file, or -1 if they are not found. */
   static int find(Path file, byte[] bytes) throws IOException {
-    byte[] content = Files.readAllBytes(file);
-    for (int at = 0; at + bytes.length <= content.length; at++) {
-      int same = 0;
-      while (same < bytes.length && content[at + same] == bytes[same]) {
-        same++;
-      }
-      if (same == bytes.length) {
-        return at;
-      }
-    }
-    return -1;
+    return Bytes.indexOf(Files.readAllBytes(file), bytes);
   }
 
   /** Returns the last synced sequence number according to the sync marker. */

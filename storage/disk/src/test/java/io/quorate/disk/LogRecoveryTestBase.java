@@ -12,6 +12,7 @@ import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -40,13 +41,22 @@ abstract class LogRecoveryTestBase {
    * simulates a process crash.
    */
   void writeGroupsAndCrash(int groups, int payloadBytes) throws IOException {
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
+    crashAfter(storage -> {
       for (int i = 1; i <= groups; i++) {
         List<Entry> entries = List.of(log.random(1, payloadBytes));
         storage.log().write(List.of(log.write(hardState(i), 0, null, entries)));
       }
+    });
+  }
+
+  /**
+   * Recovers and uses the log, and replaces {@link #path} with what a process crash would leave.
+   */
+  void crashAfter(ThrowingConsumer<DiskStorage> writes) throws IOException {
+    Path left;
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1 << 20);
+      writes.accept(storage);
       left = DiskFixtures.copy(path);
     }
     DurableFiles.delete(path);
@@ -70,6 +80,12 @@ abstract class LogRecoveryTestBase {
       assertThat(state.faulty()).isEmpty();
       return new RecoveredLog(state.tail().size(), state.headCertain(), state.hardState());
     }
+  }
+
+  void assertRecovers(int entries, boolean certain, byte[] hardState) {
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(entries, certain, hardState));
   }
 
   record RecoveredLog(int entries, boolean certain, byte[] hardState) {}

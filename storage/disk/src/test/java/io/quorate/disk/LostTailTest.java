@@ -43,10 +43,7 @@ class LostTailTest extends LogRecoveryTestBase {
   @Test
   void processKillLosesNoData() throws IOException {
     writeGroupsAndCrash(20, 200);
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isEqualTo(20);
-    assertThat(found.certain()).isTrue();
-    assertThat(found.hardState()).isEqualTo(hardState(20));
+    assertRecovers(20, true, hardState(20));
   }
 
   @Test
@@ -76,25 +73,19 @@ class LostTailTest extends LogRecoveryTestBase {
     writeGroupsAndCrash(20, 200);
     cutBefore(16);
 
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isEqualTo(15);
-    assertThat(found.certain()).isFalse();
     // The vote is not lost, because the sync marker has a copy of the hard state.
-    assertThat(found.hardState()).isEqualTo(hardState(20));
+    assertRecovers(15, false, hardState(20));
 
     // The possible loss of the log tail is still reported after a restart.
     assertThat(reopen().certain()).isFalse();
     // The possible data loss is still reported after the log grows back to its old length, because
     // the sync marker may predate the lost writes.
     append(16, 20);
-    found = reopen();
+    RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(20);
     assertThat(found.certain()).isFalse();
     writeHardState(21);
-    found = reopen();
-    assertThat(found.entries()).isEqualTo(20);
-    assertThat(found.certain()).isTrue();
-    assertThat(found.hardState()).isEqualTo(hardState(21));
+    assertRecovers(20, true, hardState(21));
   }
 
   /** Truncates the newest file in the middle of the given slot. */
@@ -111,9 +102,7 @@ class LostTailTest extends LogRecoveryTestBase {
   void lostMarkerMakesHeadUncertain() throws IOException {
     writeGroupsAndCrash(20, 200);
     Files.delete(path.resolve("marker"));
-    assertThat(reopen())
-        .usingRecursiveComparison()
-        .isEqualTo(new RecoveredLog(20, false, hardState(20)));
+    assertRecovers(20, false, hardState(20));
     assertThat(reopen().certain()).isFalse();
     log.random(2, 10);
     append(21, 21);
@@ -222,23 +211,14 @@ class LostTailTest extends LogRecoveryTestBase {
   /** If a synced truncation is lost, the truncated entries must not reappear. */
   @Test
   void lostTruncationIsReapplied() throws IOException {
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
+    crashAfter(storage -> {
       storage.log().write(List.of(log.append(log.random(1, 10, 200))));
       log.truncateFrom(8);
       storage.log().write(List.of(log.write(hardState(2), 8, null, List.of())));
-      left = DiskFixtures.copy(path);
-    }
-    DurableFiles.delete(path);
-    path = left;
+    });
     loseLastGroup();
-    assertThat(reopen())
-        .usingRecursiveComparison()
-        .isEqualTo(new RecoveredLog(7, true, hardState(2)));
-    assertThat(reopen())
-        .usingRecursiveComparison()
-        .isEqualTo(new RecoveredLog(7, true, hardState(2)));
+    assertRecovers(7, true, hardState(2));
+    assertRecovers(7, true, hardState(2));
   }
 
   /**
@@ -247,21 +227,13 @@ class LostTailTest extends LogRecoveryTestBase {
    */
   @Test
   void lostTailOverwriteMakesHeadUncertain() throws IOException {
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
+    crashAfter(storage -> {
       storage.log().write(List.of(log.append(log.random(1, 10, 200))));
       log.truncateFrom(8);
       storage.log().write(List.of(log.write(hardState(2), 8, null, log.random(2, 2, 200))));
-      left = DiskFixtures.copy(path);
-    }
-    DurableFiles.delete(path);
-    path = left;
+    });
     loseLastGroup();
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isEqualTo(10);
-    assertThat(found.certain()).isFalse();
-    assertThat(found.hardState()).isEqualTo(hardState(2));
+    assertRecovers(10, false, hardState(2));
   }
 
   /**

@@ -50,10 +50,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     Path wal = writeAheadLog();
     DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(20).frame()) + 130);
 
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isEqualTo(19);
-    assertThat(found.certain()).isFalse();
-    assertThat(found.hardState()).isEqualTo(hardState(20));
+    assertRecovers(19, false, hardState(20));
   }
 
   @Test
@@ -62,10 +59,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     Path wal = writeAheadLog();
     DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(8).frame()) + 130);
 
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isEqualTo(7);
-    assertThat(found.certain()).isFalse();
-    assertThat(found.hardState()).isEqualTo(hardState(20));
+    assertRecovers(7, false, hardState(20));
   }
 
   /**
