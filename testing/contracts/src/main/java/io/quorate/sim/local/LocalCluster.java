@@ -2,6 +2,7 @@
 
 package io.quorate.sim.local;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
@@ -200,6 +201,16 @@ public final class LocalCluster implements AutoCloseable {
   /** Waits until each running replica is ready on a backend. */
   public void awaitBackend(String backend) {
     awaitEach(node -> node.status().backend().equals(backend) && node.isReady());
+  }
+
+  /** Waits until the leader has found all addresses in the bucket, which a switch from S3 needs. */
+  public void awaitRegistration() {
+    try (QuorateClient client = connect()) {
+      Await.untilAsserted(() ->
+          assertThat(Await.value(client.group(NodeId.of(awaitLeader()))).configuration().members())
+              .hasSameSizeAs(nodes())
+              .noneMatch(member -> member.address().isEmpty()));
+    }
   }
 
   /** Transfers leadership until a replica leads. */

@@ -630,20 +630,7 @@ class BackendSwitchFaultsTest {
     cluster = new LocalCluster(tempDir, backend, size).withStarter(this::startWithHooks).startAll();
     incrementOnAll();
     if (backend.equals("s3")) {
-      awaitRegistration();
-    }
-  }
-
-  /** A switch is refused until the leader has found all replicas' addresses in the bucket. */
-  private void awaitRegistration() {
-    try (QuorateClient client = cluster.connect()) {
-      Await.untilAsserted(() ->
-          assertThat(
-                  Await.value(client.group(NodeId.of(cluster.awaitLeader())))
-                      .configuration()
-                      .members())
-              .hasSameSizeAs(cluster.nodes())
-              .noneMatch(member -> member.address().isEmpty()));
+      cluster.awaitRegistration();
     }
   }
 

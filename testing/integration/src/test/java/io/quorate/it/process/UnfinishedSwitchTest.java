@@ -62,6 +62,9 @@ final class UnfinishedSwitchTest {
             config -> QuorateNode.builder(config, new Counter(config.node().value())).start())
         .startAll();
     assertThat(increment()).isEqualTo(1);
+    if (backend.equals("s3")) {
+      group.awaitRegistration();
+    }
     failing.addAll(group.names());
     group.set("s3.folder", directory.resolve("bucket"));
     startSwitch();
