@@ -2,59 +2,53 @@
 
 package io.quorate.cli.serve;
 
-import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.AsyncAppenderBase;
-import ch.qos.logback.core.ContextBase;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An output stream that never blocks. A replica logs on its protocol threads, which would stall on
- * a full pipe if the reader hung. The writes therefore pass through Logback's asynchronous
- * appender, which drops them if its queue is full.
- *
- * <p>An {@code AsyncAppender} in logback.xml would not be enough, because {@code serve} and the
- * user's state machine also print to the standard streams directly.
+ * a full pipe if the reader hung. A background thread therefore does the writing. If its queue is
+ * full, lines are dropped, and their number is reported when output resumes.
  */
 public final class NonBlockingOutputStream extends OutputStream {
   /** The maximum number of queued writes. Each is one or a few lines. */
   static final int WRITES_MAX = 1024;
 
   private static final List<NonBlockingOutputStream> INSTALLED = new CopyOnWriteArrayList<>();
-  private static final long DRAIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int IDLE_SECONDS = 10;
+  private static final int DRAIN_TIMEOUT_SECONDS = 2;
 
-  private final AsyncAppenderBase<byte[]> queue = new AsyncAppenderBase<>();
-  private volatile byte[] lastWritten = {};
+  private final OutputStream out;
+  private final Charset charset;
+  private final AtomicLong dropped = new AtomicLong();
+  private final ThreadPoolExecutor writer;
 
-  NonBlockingOutputStream(OutputStream out) {
-    var destination =
-        new AppenderBase<byte[]>() {
-          @Override
-          protected void append(byte[] bytes) {
-            try {
-              out.write(bytes);
-            } catch (IOException e) {
-              // The pipe has no reader. Keep trying, because another reader may open a named pipe.
-            }
-            lastWritten = bytes;
-          }
-        };
-    destination.start();
-    queue.setContext(new ContextBase());
-    queue.setName("output");
-    queue.setQueueSize(WRITES_MAX);
-    queue.setNeverBlock(true);
-    queue.addAppender(destination);
-    queue.start();
+  NonBlockingOutputStream(OutputStream out, Charset charset) {
+    this.out = out;
+    this.charset = charset;
+    writer =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WRITES_MAX),
+            Thread.ofPlatform().daemon().name("output-", 0).factory());
+    writer.allowCoreThreadTimeOut(true);
   }
 
   /** Replaces {@link System#out} and {@link System#err} with non-blocking streams. */
@@ -64,7 +58,8 @@ public final class NonBlockingOutputStream extends OutputStream {
   }
 
   private static PrintStream createPrintStream(FileDescriptor descriptor, Charset charset) {
-    NonBlockingOutputStream stream = new NonBlockingOutputStream(new FileOutputStream(descriptor));
+    NonBlockingOutputStream stream =
+        new NonBlockingOutputStream(new FileOutputStream(descriptor), charset);
     INSTALLED.add(stream);
     return new PrintStream(stream, true, charset);
   }
@@ -81,17 +76,54 @@ public final class NonBlockingOutputStream extends OutputStream {
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    queue.doAppend(Arrays.copyOfRange(bytes, offset, offset + length));
+    byte[] copy = new byte[length];
+    System.arraycopy(bytes, offset, copy, 0, length);
+    try {
+      writer.execute(() -> writeThrough(copy));
+    } catch (RejectedExecutionException e) {
+      dropped.addAndGet(countLines(copy));
+    }
   }
 
-  // Stopping the appender would also flush it, but shutdown hooks may still print afterwards.
-  @SuppressWarnings("ReferenceEquality")
+  private void writeThrough(byte[] bytes) {
+    try {
+      long lost = dropped.get();
+      if (lost > 0) {
+        String notice = "quorate: " + lost + " lines were dropped because the output was blocked";
+        out.write((notice + System.lineSeparator()).getBytes(charset));
+        dropped.addAndGet(-lost);
+      }
+      out.write(bytes);
+      out.flush();
+    } catch (IOException e) {
+      // The pipe has no reader. Drop these lines but keep writing later ones, because another
+      // reader may open a named pipe.
+      dropped.addAndGet(countLines(bytes));
+    }
+  }
+
+  private static long countLines(byte[] bytes) {
+    long lines = 0;
+    for (byte b : bytes) {
+      lines += b == '\n' ? 1 : 0;
+    }
+    return lines;
+  }
+
   void awaitDrained() {
-    byte[] marker = new byte[0];
-    long start = System.nanoTime();
-    while (lastWritten != marker && System.nanoTime() - start < DRAIN_TIMEOUT_NANOS) {
-      queue.doAppend(marker); // Repeated, because a full queue drops it.
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
+    FutureTask<Boolean> end = new FutureTask<>(() -> true);
+    try {
+      // Add the task directly to the queue, waiting for space if necessary. Submitting it to the
+      // executor would fail if the queue is full.
+      if (writer.getQueue().offer(end, DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        writer.prestartCoreThread();
+        end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // The output is not being read, so give up.
     }
   }
 }

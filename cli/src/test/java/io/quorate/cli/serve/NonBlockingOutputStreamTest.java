@@ -36,7 +36,7 @@ final class NonBlockingOutputStreamTest {
   @Test
   void forwardsAllOutput() {
     ByteArrayOutputStream screen = new ByteArrayOutputStream();
-    NonBlockingOutputStream stream = new NonBlockingOutputStream(screen);
+    NonBlockingOutputStream stream = new NonBlockingOutputStream(screen, UTF_8);
     PrintStream text = new PrintStream(stream, true, UTF_8);
     text.println("n1 est prêt");
     text.print("last words");
@@ -47,9 +47,9 @@ final class NonBlockingOutputStreamTest {
 
   @Test
   @Timeout(30)
-  void dropsLinesWhenBlocked() throws InterruptedException {
+  void dropsAndReportsLinesWhenBlocked() throws InterruptedException {
     FullPipe pipe = new FullPipe();
-    NonBlockingOutputStream stream = new NonBlockingOutputStream(pipe);
+    NonBlockingOutputStream stream = new NonBlockingOutputStream(pipe, UTF_8);
     PrintStream text = new PrintStream(stream, true, UTF_8);
     for (int i = 1; i <= LINES; i++) {
       text.println("line " + i);
@@ -67,8 +67,11 @@ final class NonBlockingOutputStreamTest {
     // Only the line that was being written and the lines that fit in the queue are kept.
     int kept = NonBlockingOutputStream.WRITES_MAX + 1;
     assertThat(pipe.toString(UTF_8).lines())
-        .hasSize(kept)
-        .startsWith("line 1", "line 2")
+        .hasSize(kept + 1)
+        .startsWith(
+            "line 1",
+            "quorate: " + (LINES - kept) + " lines were dropped because the output was blocked",
+            "line 2")
         .endsWith("line " + kept);
   }
 }
