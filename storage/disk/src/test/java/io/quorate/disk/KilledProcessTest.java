@@ -81,13 +81,12 @@ class KilledProcessTest {
   @Test
   void fullDiskStopsStoreWithoutDataLoss() throws IOException {
     Path path = tempDir.resolve("n1");
-    // RocksDB must be able to extract its native library.
-    int kibibytes = kind() == LogStorageType.SEGMENTS ? 300 : 30_000;
-    String[] limited = {"bash", "-c", "ulimit -f " + kibibytes + "; exec \"$@\"", "limited"};
+    String[] limited = {"bash", "-c", "ulimit -f 300; exec \"$@\"", "limited"};
     // Use writes that need an oversized segment, because regular segments would never reach the
     // file size limit.
-    String payloadBytes = kind() == LogStorageType.SEGMENTS ? "150000" : "1000000";
-
+    String payloadBytes = kind() == LogStorageType.SEGMENTS ? "150000" : "30000";
+    // Extract the native library now, because it exceeds the file size limit.
+    recover(path);
     String acknowledged;
     try (TestProcess child =
         writer(path, MANY, payloadBytes, "67108864").wrapper(limited).start()) {
