@@ -46,6 +46,25 @@ final class NonBlockingOutputStreamTest {
   }
 
   @Test
+  void keepsWritingAfterAnError() {
+    ByteArrayOutputStream screen =
+        new ByteArrayOutputStream() {
+          @Override
+          public void write(byte[] bytes) throws IOException {
+            if (bytes[0] == '!') {
+              throw new OutOfMemoryError("thrown by the test");
+            }
+            super.write(bytes);
+          }
+        };
+    NonBlockingOutputStream stream = new NonBlockingOutputStream(screen, UTF_8);
+    stream.write('!');
+    stream.write('a');
+    stream.awaitDrained();
+    assertThat(screen.toString(UTF_8)).isEqualTo("a");
+  }
+
+  @Test
   @Timeout(30)
   void dropsAndReportsLinesWhenBlocked() throws InterruptedException {
     FullPipe pipe = new FullPipe();
