@@ -69,7 +69,7 @@ final class ConfigIncludesTest {
 
     assertThatThrownBy(() -> load(text))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageMatching(".* includes \\S*more(.conf)?, which .*, or remove the include");
+        .hasMessageMatching(".* includes \\S*more(.conf)?, which .*, or correct the name.*");
   }
 
   @ParameterizedTest

@@ -68,7 +68,7 @@ public final class SavedResults {
   private static void checkFormat(Path file, JsonNode json) {
     if (json.path("format").asInt() != Results.FORMAT) {
       throw new IllegalArgumentException(
-          "%s is not a supported results file: expected format %s, but found %s"
+          "%s is not a supported results file: expected format %s, but found %s. Measure again"
               .formatted(
                   file,
                   Results.FORMAT,

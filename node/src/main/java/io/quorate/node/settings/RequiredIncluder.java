@@ -95,7 +95,9 @@ record RequiredIncluder(@Nullable Path from, int depth, @Nullable ConfigIncluder
       throw error(file.toString(), "but the name must end in .conf, .json or .properties");
     }
     if (!Files.exists(file)) {
-      throw error(file.toString(), "which does not exist. Correct the path, or remove the include");
+      throw error(
+          file.toAbsolutePath().toString(),
+          "which does not exist. Restore it, or correct the name, which cannot contain wildcards");
     }
     return ConfigSource.parse(file, options).root();
   }
@@ -106,7 +108,7 @@ record RequiredIncluder(@Nullable Path from, int depth, @Nullable ConfigIncluder
     try {
       loaded = loader.get();
     } catch (ConfigException.IO | ConfigException.BugOrBroken e) {
-      throw error(name, "which cannot be loaded. Correct the name, or remove the include");
+      throw error(name, "which cannot be loaded. Restore it, or correct the name");
     }
     String text = loaded.render(ConfigRenderOptions.concise());
     if (text.contains("\uFFFD") || text.contains("\\u0000")) {
