@@ -35,6 +35,11 @@ groups:
         expr: increase(quorate_log_repaired_entries_total[1h]) > 0
         annotations:
           summary: "{{ $labels.group }}/{{ $labels.node }} repaired corrupt log entries. Check its disk"
+      - alert: QuorateStateDiffers
+        expr: quorate_state_differs == 1
+        for: 15m
+        annotations:
+          summary: "the state of {{ $labels.group }}/{{ $labels.node }} differs from the leader's. Run 'quorate status'"
       - alert: QuorateBackgroundCommandFailed
         expr: max by (group) (increase(quorate_background_commands_failed_total[1h])) > 0
         annotations:

@@ -122,7 +122,9 @@ final class GroupHealthCheck {
   }
 
   private void checkHealth(NodeId node, ReplicaReport report) {
-    if (!report.healthy() || report.counters().getOrDefault(ReplicaReport.NETWORK_FAULTS, 0L) > 0) {
+    if (!report.healthy()
+        || report.counters().getOrDefault(ReplicaReport.NETWORK_FAULTS, 0L) > 0
+        || report.counters().getOrDefault(ReplicaReport.STATE_DIFFERS, 0L) > 0) {
       addFinding(node, "health", false, report.health());
     }
   }

@@ -65,6 +65,9 @@ public record ReplicaReport(
    */
   public static final String VERIFIED_INDEX = "verified_index";
 
+  /** The name of the metric that is 1 while this replica's state differs from the leader's. */
+  public static final String STATE_DIFFERS = "state_differs";
+
   /**
    * The name of the metric that reports how many certificate and peer problems currently require
    * operator action.

@@ -41,6 +41,15 @@ public final class DivergenceErrorMessages {
         + " See 'No majority agrees' in docs/using/changing-your-state-machine.md";
   }
 
+  /** Returns the warning of a follower whose state differs although its results agree. */
+  public static String ofState(NodeId leader) {
+    return "the state differs from that of "
+        + leader
+        + ", although their results agree. The state machine is not deterministic, or it writes"
+        + " equal states differently. See 'States differ, but results are equal' in"
+        + " docs/using/changing-your-state-machine.md";
+  }
+
   /**
    * Returns the message for a replica that halts because replaying the log produced different
    * results.

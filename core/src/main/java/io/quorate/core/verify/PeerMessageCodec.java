@@ -34,7 +34,8 @@ import java.util.List;
  * </pre>
  *
  * <p>A state request consists of a zero byte, "states1" and a slot (8). A response adds the hash
- * (8).
+ * (8). A {@link VerificationMessage.NewestSnapshot} has the same start, slot and hash, and then the
+ * version (8).
  *
  * <p>A balance message starts with a zero byte and "prefer1". An offer continues with its
  * fingerprint (8) and slot (8). A sleep message starts with a zero byte and "asleep1", followed by
@@ -53,6 +54,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final int SLEEP_BYTES = 32;
   private static final int STATE_REQUEST_BYTES = 16;
   private static final int STATE_RESPONSE_BYTES = 24;
+  private static final int SNAPSHOT_BYTES = 32;
   private static final int HOLD_BYTES = 8;
   private static final int OFFER_BYTES = 24;
   private static final int REQUEST_BYTES = 40;
@@ -85,6 +87,9 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     }
     if (message instanceof VerificationMessage.StateResponse response) {
       return ofLongs(STATE_MAGIC, response.slot(), response.hash());
+    }
+    if (message instanceof VerificationMessage.NewestSnapshot snapshot) {
+      return ofLongs(STATE_MAGIC, snapshot.slot(), snapshot.checksum(), snapshot.version());
     }
     if (message instanceof SleepMessage) {
       return message instanceof SleepMessage.Sleep sleep
@@ -149,6 +154,10 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     }
     if (head.length == STATE_RESPONSE_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
       return new VerificationMessage.StateResponse(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+    }
+    if (head.length == SNAPSHOT_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
+      return new VerificationMessage.NewestSnapshot(
+          Bytes.getLong(head, 8), Bytes.getLong(head, 16), (int) Bytes.getLong(head, 24));
     }
     if (head.length > PING_TARGET_AT && Bytes.getLong(head, 0) == PING_MAGIC) {
       return decodePing(head);

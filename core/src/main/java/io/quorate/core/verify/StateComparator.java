@@ -74,7 +74,7 @@ public final class StateComparator {
   public void reset() {
     exchanges.clear();
     deadlines.clear();
-    hasher.resume();
+    hasher.resume(this);
   }
 
   /** Starts a comparison with a peer unless there is one, and returns its outcome. */
@@ -83,7 +83,7 @@ public final class StateComparator {
     if (exchange == null
         || (exchange.isOpen() && exchange.slotAgreed && !hasher.scheduleAt(exchange.slot))) {
       exchange = new Exchange();
-      exchange.slot = hasher.pause();
+      exchange.slot = hasher.pause(this);
       exchange.sendNanos = nowNanos;
       exchange.responseDueNanos = nowNanos + PeerVerificationState.TIMEOUT_NANOS;
       exchange.hashDueNanos = deadlines.computeIfAbsent(peer, key -> nowNanos + HASH_TIMEOUT_NANOS);
@@ -99,6 +99,14 @@ public final class StateComparator {
       }
     }
     return exchange.outcome;
+  }
+
+  /** Returns true if a comparison has ended without a failure to hash either state. */
+  boolean hasBothHashes(NodeId peer) {
+    Exchange exchange = exchanges.get(peer);
+    return exchange != null
+        && exchange.theirs != StateHash.FAILED
+        && hasher.valueAt(exchange.slot) != StateHash.FAILED;
   }
 
   private static boolean isOverdue(Exchange exchange, long nowNanos) {
@@ -165,7 +173,7 @@ public final class StateComparator {
       }
     }
     if (!pause) {
-      hasher.resume();
+      hasher.resume(this);
     }
     return due;
   }

@@ -8,6 +8,7 @@ import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +43,7 @@ public final class StateHasher {
   /** The lowest slot at which the apply loop can still capture the state. */
   private long reachedSlot;
 
-  private boolean paused;
+  private final List<StateComparator> pausedBy = new ArrayList<>();
 
   /** The job of {@link #scheduleOptional}, unless a comparison needs it too. */
   private volatile @Nullable Job optional;
@@ -167,21 +168,22 @@ public final class StateHasher {
   }
 
   /** Pauses the apply loop, and returns the slot after which it stops. */
-  synchronized long pause() {
-    paused = true;
+  synchronized long pause(StateComparator caller) {
+    if (!pausedBy.contains(caller)) {
+      pausedBy.add(caller);
+    }
     return reachedSlot;
   }
 
-  synchronized void resume() {
-    if (paused) {
-      paused = false;
+  synchronized void resume(StateComparator caller) {
+    if (pausedBy.remove(caller)) {
       wake();
     }
   }
 
   /** Returns true if the apply loop may apply the next slot. Otherwise it is woken later. */
   public synchronized boolean tryAdvance() {
-    if (paused || dueJob() != null) {
+    if (!pausedBy.isEmpty() || dueJob() != null) {
       return false;
     }
     reachedSlot++;

@@ -53,6 +53,18 @@ public sealed interface VerificationMessage extends ProtocolMessage {
     }
   }
 
+  /**
+   * Describes the sender's newest snapshot. It is sent on a new connection and after each snapshot.
+   *
+   * @param version the highest version that the sender's state machine supports
+   */
+  record NewestSnapshot(long slot, long checksum, int version) implements VerificationMessage {
+    @Override
+    public String name() {
+      return "NewestSnapshot";
+    }
+  }
+
   @Override
   default boolean mayOvertake() {
     return true;

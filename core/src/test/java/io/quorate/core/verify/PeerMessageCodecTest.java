@@ -53,6 +53,7 @@ final class PeerMessageCodecTest {
             RESPONSE,
             new VerificationMessage.StateRequest(5),
             new VerificationMessage.StateResponse(6, -7),
+            new VerificationMessage.NewestSnapshot(8, -9, 2),
             PING,
             new Heartbeat(0),
             new Heartbeat(40))) {

@@ -267,6 +267,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           null,
           "Number of times that results differed although the states were equal",
           "result_mismatches");
+      gauge(
+          "quorate.state.differs",
+          null,
+          "1 if this replica's state differs from the leader's although their results agree",
+          report -> counter(report, ReplicaReport.STATE_DIFFERS));
       count(
           "quorate.background.commands.failed",
           null,

@@ -5,6 +5,7 @@ package io.quorate.core.runtime.apply;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
@@ -20,6 +21,7 @@ import io.quorate.core.verify.ReplayMismatch;
 import io.quorate.core.verify.ReplayResultChecker;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHashHistory;
+import io.quorate.core.verify.SnapshotComparator;
 import io.quorate.core.verify.StateComparator;
 import io.quorate.core.verify.StateHash;
 import io.quorate.core.verify.StateHasher;
@@ -111,6 +113,7 @@ public final class ResultVerifier implements Actor {
   private final MajorityResultChecker checker;
   private final StateHasher hasher;
   private final StateComparator comparator;
+  private final SnapshotComparator snapshots;
   private final ResultSaver saver;
   final MismatchReporter reporter = new MismatchReporter();
   private final Supplier<Configuration> voters;
@@ -188,6 +191,7 @@ public final class ResultVerifier implements Actor {
             saved == null ? StateHash.NONE : saved.confirmedState(),
             e -> LOG.warn("cannot capture the state for a comparison: {}", e.toString()));
     this.comparator = new StateComparator(hasher, setup.send());
+    this.snapshots = new SnapshotComparator(self, version, hasher, setup.send());
     this.saver = new ResultSaver(file, history, hasher, version);
     this.checker = new MajorityResultChecker(setup.self(), version, history, setup.send());
     this.voters = setup.voters();
@@ -351,6 +355,7 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> {
       checker.onConnected(peer, verifiesResults);
       comparator.onConnected(peer);
+      snapshots.onConnected(peer);
     });
   }
 
@@ -358,6 +363,7 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> {
       checker.onDisconnected(peer);
       comparator.onDisconnected(peer);
+      snapshots.onDisconnected(peer);
     });
   }
 
@@ -365,7 +371,19 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> {
       checker.receive(from, message, nowNanos);
       comparator.receive(from, message, isReplayVerified(), nowNanos);
+      snapshots.receive(from, message, nowNanos);
     });
+  }
+
+  /** Reports a snapshot that was written, installed or restored. */
+  void onSnapshot(SnapshotRef snapshot) {
+    submit(nowNanos -> snapshots.onSnapshot(snapshot));
+  }
+
+  /** Returns a warning if the state differs from the leader's despite equal results, or null. */
+  public @Nullable String stateWarning() {
+    NodeId leader = snapshots.differsFrom();
+    return leader == null ? null : DivergenceErrorMessages.ofState(leader);
   }
 
   /**
@@ -409,7 +427,18 @@ public final class ResultVerifier implements Actor {
     }
     ReplayMismatch mismatch = replayMismatch.get();
     long due = mismatch == null ? verify(nowNanos) : resolve(mismatch, nowNanos);
+    due = Math.min(due, compareSnapshots(nowNanos));
     return Math.min(due, comparator.turn(isReplayVerified(), nowNanos));
+  }
+
+  private long compareSnapshots(long nowNanos) {
+    boolean differed = snapshots.differsFrom() != null;
+    // Disputed results lead to a comparison of their own.
+    long due = snapshots.turn(hasMismatch() ? null : role.get().leader(), nowNanos);
+    if (!differed && snapshots.differsFrom() != null) {
+      LOG.warn("{}", stateWarning());
+    }
+    return due;
   }
 
   /**

@@ -151,6 +151,7 @@ public final class SnapshotWriter implements Actor {
   /** Records the snapshot that was last written, installed or restored. */
   public void recordNewest(SnapshotRef snapshot) {
     newestBytes = snapshot.sizeBytes();
+    verifier.onSnapshot(snapshot);
   }
 
   long newestBytes() {

@@ -132,6 +132,7 @@ final class ReplicaHealthReporter {
     String halted = halt.reason();
     String suspension = halted == null ? healthChecker.suspensionReason() : null;
     boolean healthy = halted == null && suspension == null && status.leader() != null;
+    String stateWarning = healthChecker.verifier().stateWarning();
     // An overloaded replica stays healthy, because taking it out of service would not help.
     String health = limiter.health();
     if (halted != null) {
@@ -153,6 +154,9 @@ final class ReplicaHealthReporter {
     } else if (loop.isStalled()) {
       // It stays healthy, because it may be receiving a snapshot, which a restart would abort.
       health = "behind the leader, and waiting for entries or a snapshot";
+    } else if (stateWarning != null) {
+      // It stays healthy, because the states may differ only in the order of their bytes.
+      health = stateWarning;
     }
     String diskProblem = halted == null ? disk.health() : "";
     if (!diskProblem.isEmpty()) {
@@ -183,6 +187,8 @@ final class ReplicaHealthReporter {
     counters.put(ReplicaReport.VERSION, (long) healthChecker.verifier().version());
     counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
     counters.put(ReplicaReport.VERIFIED_INDEX, healthChecker.verifier().verifiedIndex());
+    counters.put(
+        ReplicaReport.STATE_DIFFERS, healthChecker.verifier().stateWarning() == null ? 0L : 1L);
     counters.put("uptime_ms", (clock.monotonicNanos() - startedNanos) / 1_000_000);
     counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
     counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);

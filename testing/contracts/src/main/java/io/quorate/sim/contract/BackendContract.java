@@ -10,6 +10,7 @@ public interface BackendContract
     extends ClockContract,
         DivergenceContract,
         EqualStatesContract,
+        SnapshotComparisonContract,
         LostConnectionContract,
         OutboxContract,
         PreferredLeaderContract,

@@ -48,6 +48,10 @@ final class SumStateMachine implements StateMachine {
     CHANGED_RULE,
     /** Changes state that affects the digest but not the results. */
     HIDDEN_STATE,
+    /** Changes state that affects neither the digest nor the results, but only the snapshot. */
+    SILENT_STATE,
+    /** Has the correct state, but every instance writes it differently, except for comparisons. */
+    UNSTABLE_SNAPSHOT,
     /** Has the correct state, but every instance returns another result for the trigger command. */
     UNSTABLE_RESULT,
     /** Has a result and a state that differ in every instance after the trigger command. */
@@ -69,6 +73,7 @@ final class SumStateMachine implements StateMachine {
   private boolean viewsOverlapped;
   private long sum;
   private long hidden;
+  private long silent;
 
   SumStateMachine(Variant variant, int instance) {
     this.instance = instance;
@@ -128,11 +133,13 @@ final class SumStateMachine implements StateMachine {
         case CRASHES -> throw new StackOverflowError();
         case CHANGED_RULE -> sum += amount;
         case HIDDEN_STATE -> hidden++;
+        case SILENT_STATE -> silent++;
         case UNSTABLE_STATE -> sum += instance;
         case EXTRA_TIMER -> context.schedule("extra", Instant.MAX, command);
         case VERSION_1,
             VERSION_2,
             UNSTABLE_RESULT,
+            UNSTABLE_SNAPSHOT,
             NEW_FORMAT,
             NOT_THREAD_SAFE,
             DAMAGED_STORAGE,
@@ -168,12 +175,21 @@ final class SumStateMachine implements StateMachine {
     viewsOverlapped |= openViews++ > 0;
     long capturedSum = sum;
     long capturedHidden = hidden;
+    long capturedSilent = silent;
+    int padding = variant == Variant.UNSTABLE_SNAPSHOT ? instance : 0;
     return new SnapshotSource() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
+        writeForComparison(out);
+        out.write(padding);
+      }
+
+      @Override
+      public void writeForComparison(OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(out);
         data.writeLong(capturedSum);
         data.writeLong(capturedHidden);
+        data.writeLong(capturedSilent);
       }
 
       @Override
@@ -188,5 +204,7 @@ final class SumStateMachine implements StateMachine {
     DataInputStream data = new DataInputStream(in);
     sum = data.readLong();
     hidden = data.readLong();
+    silent = data.readLong();
+    data.skipNBytes(1);
   }
 }

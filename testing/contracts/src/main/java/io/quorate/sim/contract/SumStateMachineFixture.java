@@ -69,6 +69,11 @@ final class SumStateMachineFixture {
     run(Duration.ofSeconds(2));
   }
 
+  /** Lets the replicas write different snapshots at the same slot. */
+  void allowDifferentSnapshots() {
+    cluster.oracle().allowDifferentSnapshots();
+  }
+
   void stallDisk(SimNode node, Duration time) {
     node.disk().stallUntil(world.now() + time.toNanos());
   }
