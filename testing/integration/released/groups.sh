@@ -192,7 +192,7 @@ destroy() {
   begin "$1"
   await n3 'is ready'
   stop n3
-  run admin destroy --yes
+  run admin destroy --yes || true # It fails because n3 does not confirm.
 }
 
 destroyed-raft() {

@@ -106,7 +106,12 @@ final class ConfigReader {
 
   /** Reads the first member's configuration, for callers that need only group-wide settings. */
   QuorateConfig readAnyNode() {
-    return read(null, false, null, false);
+    return readWithoutAddress(null);
+  }
+
+  /** Reads the configuration for a tool, which needs no members if the backend can find them. */
+  QuorateConfig readWithoutAddress(@Nullable NodeId node) {
+    return read(node, false, null, false);
   }
 
   /** Reads the configuration for clients of the group. */

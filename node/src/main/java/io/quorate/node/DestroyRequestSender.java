@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -44,6 +45,7 @@ final class DestroyRequestSender implements AutoCloseable {
   private final Network network;
   private final @Nullable NodeId self;
   private final Map<Endpoint, RemoteReplica> connections = new HashMap<>();
+  private final Set<Endpoint> ownAddresses = new TreeSet<>();
   private final Map<Endpoint, NodeId> names = new TreeMap<>();
   private final Map<Endpoint, Identification> running = new TreeMap<>();
   private final Map<Endpoint, Throwable> failures = new TreeMap<>();
@@ -59,7 +61,9 @@ final class DestroyRequestSender implements AutoCloseable {
   Set<GroupIdentity> probe(Map<NodeId, Endpoint> members) throws IOException {
     List<Endpoint> pending = new ArrayList<>();
     members.forEach((node, address) -> {
-      if (!node.equals(self) && names.putIfAbsent(address, node) == null) {
+      if (node.equals(self)) {
+        ownAddresses.add(address);
+      } else if (names.putIfAbsent(address, node) == null) {
         pending.add(address);
       }
     });
@@ -159,11 +163,10 @@ final class DestroyRequestSender implements AutoCloseable {
 
   /** Returns true if the group has a running replica at the skipped member's address. */
   boolean isSelfRunning(GroupIdentity id) throws InterruptedIOException {
-    Endpoint address = self == null ? null : group.members().get(self);
     return id.isKnown()
-        && address != null
-        && identify(List.of(address)).values().stream()
-            .anyMatch(found -> found.history().id().equals(id));
+        && identify(List.copyOf(ownAddresses)).values().stream()
+            .anyMatch(found ->
+                found.introduction().node().equals(self) && found.history().id().equals(id));
   }
 
   private Map<Endpoint, Identification> identify(List<Endpoint> targets)

@@ -10,6 +10,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
 import io.quorate.node.backup.Waits;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.settings.ConfigSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Destroys a group. See {@link QuorateHost#destroy}.
@@ -29,26 +31,37 @@ import java.util.TreeMap;
  * @hidden
  */
 public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String> remaining) {
+  /**
+   * Loads a configuration. With an object store it needs no members, because they register there.
+   *
+   * @param node the replica for {@link #ofReplica}, or null for {@link #ofGroup}
+   */
+  public static QuorateConfig load(
+      Path file, @Nullable NodeId node, Map<String, String> overrides) {
+    return new ConfigReader(ConfigSource.read(file, overrides)).readWithoutAddress(node);
+  }
+
   /** Destroys the group that runs at the configured addresses, or else the configured bucket's. */
-  public static GroupDestruction ofGroup(Path file, Map<String, String> overrides)
-      throws IOException {
-    QuorateConfig config = new ConfigReader(ConfigSource.read(file, overrides)).readAnyNode();
+  public static GroupDestruction ofGroup(QuorateConfig config) throws IOException {
     GroupConfig group = config.groupConfig();
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     try (var sender = new DestroyRequestSender(group, plugins.network(), null)) {
+      RemoteLogManager location = plugins.remoteLog(config);
       Set<GroupIdentity> ids = sender.probe(group.members());
+      if (ids.isEmpty() && location != null) {
+        ids = probeRegistered(config, location, sender);
+      }
       if (!ids.isEmpty()) {
         GroupDestruction result = sender.destroy(GroupHistory.of(onlyOne(ids)));
         if (result.destroyed.isEmpty()) {
           throw new IOException(
               "no member has confirmed the deletion: "
                   + result.remaining
-                  + ". Run the command again");
+                  + ". Fix the cause, and run the command again");
         }
         return result;
       }
       GroupDestruction result = sender.destroy(GroupHistory.UNKNOWN);
-      RemoteLogManager location = plugins.remoteLog(config);
       LogState log = location == null ? null : location.state();
       if (location == null
           || log == null
@@ -69,14 +82,37 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     }
   }
 
+  /** Contacts the replicas that have registered in the store, and returns their group ids. */
+  private static Set<GroupIdentity> probeRegistered(
+      QuorateConfig config, RemoteLogManager location, DestroyRequestSender sender)
+      throws IOException {
+    LogState log = location.state();
+    if (log == null) {
+      return Set.of();
+    }
+    Map<NodeId, Endpoint> registered = new TreeMap<>();
+    location
+        .registeredAddresses(log.id())
+        .forEach((node, address) -> registered.put(node, Endpoint.parse(address)));
+    Set<GroupIdentity> ids = sender.probe(registered);
+    // The copy of a bucket has the registrations of the original's replicas.
+    if (!ids.isEmpty()
+        && !ids.contains(log.retiredBy())
+        && !sender.findUserOf(BackendSpecs.of(config)).isKnown()) {
+      throw new IOException(
+          "nothing was deleted, because no replica that is registered in the bucket confirms that"
+              + " it uses that bucket. If the bucket is a copy, delete its objects yourself."
+              + " Otherwise list the replicas in quorate.members");
+    }
+    return ids;
+  }
+
   /** Destroys the group to which a stopped replica on this machine belongs. */
   public static GroupDestruction ofReplica(QuorateConfig config) throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     var eraser = new ReplicaEraser(config, plugins);
-    if (eraser.tombstoneFile().read() != null
-        && plugins.storage().storedBackend(config.dataDirectory()) == null) {
-      // This completes a deletion that was interrupted.
-      plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
+    if (eraser.isPartlyErased()) {
+      eraser.erase(GroupIdentity.UNKNOWN);
       return new GroupDestruction(List.of(), new TreeMap<>());
     }
     StoppedReplica.requireExists(config, plugins);
@@ -86,6 +122,10 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
       ReplicaEraser.Owner owner = eraser.findOwner();
       GroupIdentity id = owner.history().id();
       if (!id.isKnown() && owner.isLogLive()) {
+        RemoteLogManager location = plugins.remoteLog(config);
+        if (ids.isEmpty() && location != null) {
+          ids = probeRegistered(config, location, sender);
+        }
         id = sender.findUserOf(BackendSpecs.of(config));
       } else if (!id.isKnown() && !owner.hasLog()) {
         RemoteLogManager location = plugins.remoteLog(config);

@@ -88,8 +88,25 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
             + " QuorateHost.forceDelete");
   }
 
+  /** Returns true if an earlier call of {@link #erase} has left at most some files to delete. */
+  boolean isPartlyErased() {
+    return tombstoneFile().read() != null
+        && plugins.storage().storedBackend(config.dataDirectory()) == null;
+  }
+
   /** Deletes the files last, because a repeated call needs them to find the objects. */
   void erase(GroupIdentity group) throws IOException {
+    if (!isPartlyErased()) {
+      eraseObjects(group);
+    }
+    try {
+      plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
+    } catch (StorageFault e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private void eraseObjects(GroupIdentity group) throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       SmallFile file = tombstoneFile();
       file.replace(Tombstone.read(file).with(group, replica.membership()).encode());
@@ -101,7 +118,6 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     } catch (StorageFault e) {
       throw StoppedReplica.unusable(config, e);
     }
-    plugins.storage().delete(config.dataDirectory(), config.group(), config.node());
   }
 
   private PendingSwitches switches() {

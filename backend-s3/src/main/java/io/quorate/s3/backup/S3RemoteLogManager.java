@@ -14,6 +14,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
+import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
@@ -24,6 +25,8 @@ import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -259,18 +262,51 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void retire(UUID id, String successor, GroupIdentity group) throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore = forSwitch(store);
-      RootManifest tombstone = writeTombstone(id, successor, group, blockingStore);
-      if (tombstone != null) {
-        new RetiredLogCleaner(blockingStore, keys, tombstone).run();
-      }
-    }
+    List<String> unused = retireAndClean(id, successor, group);
   }
 
   @Override
   public void destroy(UUID id, GroupIdentity group) throws IOException {
-    retire(id, RootManifest.DESTROYED, group);
+    List<String> kept = retireAndClean(id, RootManifest.DESTROYED, group);
+    if (!kept.isEmpty()) {
+      throw new IOException(
+          "kept the damaged snapshots "
+              + String.join(", ", kept)
+              + ", which may belong to another log. Delete their objects, and try again");
+    }
+  }
+
+  /** Returns the result of {@link RetiredLogCleaner#run}. */
+  private List<String> retireAndClean(UUID id, String successor, GroupIdentity group)
+      throws IOException {
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient blockingStore = forSwitch(store);
+      RootManifest tombstone = writeTombstone(id, successor, group, blockingStore);
+      return tombstone == null
+          ? List.of()
+          : new RetiredLogCleaner(blockingStore, keys, tombstone).run();
+    }
+  }
+
+  @Override
+  public SortedMap<NodeId, String> registeredAddresses(UUID id) throws IOException {
+    SortedMap<NodeId, String> addresses = new TreeMap<>();
+    try (ObjectStore store = storeProvider.open()) {
+      BlockingObjectStoreClient blockingStore = forSwitch(store);
+      for (ObjectResult.Item item : blockingStore.list(keys.nodes())) {
+        NodeId node = keys.parseRegistrationKey(item.key());
+        byte[] object = node == null ? null : blockingStore.get(item.key());
+        try {
+          if (node != null && object != null) {
+            addresses.put(node, MemberRegistration.decode(item.key(), id, node, object).address());
+          }
+        } catch (CorruptObjectException ignored) {
+          // The registration is damaged, or belongs to another log.
+        }
+      }
+    }
+    addresses.values().removeIf(String::isEmpty);
+    return addresses;
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -51,6 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 public final class S3RemoteLogManagerTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final ObjectKeys KEYS = new ObjectKeys("p", GROUP);
+  private static final String UNREFERENCED =
+      KEYS.snapshots() + "0000000000000003-0000000000000001-0000000000000009/";
   private static final NodeId NODE = NodeId.of("a");
   private static final UUID FIRST = new UUID(1, 1);
   private static final UUID SECOND = new UUID(2, 2);
@@ -120,6 +123,51 @@ public final class S3RemoteLogManagerTest {
     destroySwitch(pausedAt(request, () -> create(log, FIRST, 100)));
 
     assertThat(log.id()).isNull();
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @Test
+  void destroyDeletesDamagedObjects() throws IOException {
+    createAndUse(FIRST, 100);
+    byte[] damaged = "damaged".getBytes(StandardCharsets.UTF_8);
+    for (ObjectResult.Item item : objects.list(KEYS.snapshots())) {
+      objects.put(item.key(), damaged);
+    }
+    objects.put(KEYS.slot(100, 6), damaged);
+
+    log.destroy(FIRST, GroupIdentity.UNKNOWN);
+
+    assertThat(objects.get(KEYS.slot(100, 8))).as("the fence after the last entry").isNotNull();
+    for (ObjectResult.Item item : objects.list("")) {
+      assertThat(kindOf(item.key()))
+          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.FENCE_MARKER);
+    }
+  }
+
+  @Test
+  void destroyIdentifiesASnapshotByAnyIntactObject() throws IOException {
+    create(log, FIRST, 100);
+    byte[] part = objects.get(objects.list(KEYS.snapshots()).getLast().key());
+    objects.put(UNREFERENCED + ".foreign", new byte[0]);
+    objects.put(UNREFERENCED + "manifest", new byte[1]);
+    objects.put(UNREFERENCED + "part-00000", part);
+
+    log.destroy(FIRST, GroupIdentity.UNKNOWN);
+
+    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+  }
+
+  @Test
+  void destroyNamesASnapshotThatItCannotIdentify() throws IOException {
+    create(log, FIRST, 100);
+    objects.put(UNREFERENCED + "part-00000", new byte[100]);
+
+    log.retire(FIRST, "raft");
+    assertThatThrownBy(() -> log.destroy(FIRST, GroupIdentity.UNKNOWN))
+        .hasMessageContaining(UNREFERENCED);
+
+    objects.delete(UNREFERENCED + "part-00000");
+    log.destroy(FIRST, GroupIdentity.UNKNOWN);
     assertThat(objects.list(KEYS.snapshots())).isEmpty();
   }
 

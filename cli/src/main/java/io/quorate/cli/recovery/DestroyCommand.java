@@ -3,15 +3,16 @@
 package io.quorate.cli.recovery;
 
 import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.GroupDestruction;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,8 +25,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "The running members delete their files and stop. For a member that is down, run this command"
-          + " later on its machine with --node. Backups are kept. See"
-          + " docs/operating/many-groups.md."
+          + " later on its machine with --node. Exits with status 1 if a member may still have"
+          + " files. Backups are kept. See docs/operating/many-groups.md."
     })
 public final class DestroyCommand extends Subcommand {
   @Mixin private ConfigFileOptions config;
@@ -43,12 +44,13 @@ public final class DestroyCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    GroupId group = GroupConfig.load(config.file(), config.overrides(), this::warn).group();
-    QuorateConfig replica =
-        node == null
-            ? null
-            : QuorateConfig.load(
-                config.file(), ArgumentUtils.parseNodeId("--node", node), config.overrides());
+    QuorateConfig settings =
+        GroupDestruction.load(
+            config.file(),
+            node == null ? null : ArgumentUtils.parseNodeId("--node", node),
+            config.overrides());
+    settings.warnings().forEach(this::warn);
+    GroupId group = settings.group();
     PrintWriter out = out();
     if (!yes) {
       out.println(
@@ -63,9 +65,7 @@ public final class DestroyCommand extends Subcommand {
       ConfirmationPrompt.require("Type yes to continue: ", out);
     }
     GroupDestruction result =
-        replica == null
-            ? GroupDestruction.ofGroup(config.file(), config.overrides())
-            : GroupDestruction.ofReplica(replica);
+        node == null ? GroupDestruction.ofGroup(settings) : GroupDestruction.ofReplica(settings);
     result
         .destroyed()
         .forEach(member -> out.println(member + " has deleted its files and stopped"));
@@ -79,16 +79,24 @@ public final class DestroyCommand extends Subcommand {
                 member
                     + " may still have the group's files ("
                     + reason
-                    + "). Unless it has joined a new group, stop it and run this command on its"
-                    + " machine with --node "
+                    + "). Unless it is already deleted or has joined a new group, stop it and run"
+                    + " this command on its machine with --node "
                     + member));
-    if (node == null) {
-      out.println(
-          "group "
-              + group
-              + " is destroyed"
-              + (result.remaining().isEmpty() ? "" : ", but not all members have confirmed it"));
+    if (!result.remaining().isEmpty()) {
+      throw new IOException(
+          "group %s is not completely deleted: %s did not confirm it"
+              .formatted(
+                  group,
+                  result.remaining().keySet().stream()
+                      .map(NodeId::value)
+                      .collect(Collectors.joining(", "))));
     }
+    if (node == null) {
+      out.println("group " + group + " is destroyed");
+    }
+    out.println(
+        "backups, old object versions and the state machine's own files, if any, are yours to"
+            + " delete");
     return 0;
   }
 }

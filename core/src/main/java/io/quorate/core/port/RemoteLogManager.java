@@ -8,6 +8,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,8 @@ public interface RemoteLogManager {
   /**
    * Retires a log like {@link #retire(UUID, String, GroupIdentity)}, and lets a new group use its
    * location. The log may have been retired by a switch.
+   *
+   * @throws IOException if the store fails, or objects were kept that may hold the log's data
    */
   void destroy(UUID id, GroupIdentity group) throws IOException;
 
@@ -120,6 +123,9 @@ public interface RemoteLogManager {
    * #destroy} afterwards to free the location.
    */
   void preventCreation(UUID id, GroupIdentity group) throws IOException;
+
+  /** Returns the addresses that replicas have registered with a log. */
+  SortedMap<NodeId, String> registeredAddresses(UUID id) throws IOException;
 
   /** Reads a live log, and returns the switches that its entries propose, valid or not. */
   List<LogSeal> findSeals(UUID id) throws IOException;

@@ -10,6 +10,7 @@ import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -40,12 +41,16 @@ public final class DataDirectoryDeleter {
     return new AtomicFile(directory.resolve("destroyed"), /* sync= */ true);
   }
 
-  /** Deletes the replica in {@code path}, and then the directory if it is empty. */
+  /**
+   * Deletes the replica in {@code path}, and then the directory if it is empty.
+   *
+   * @throws StorageFault if any of the replica's data remains
+   */
   public static void delete(Path path, GroupId group, NodeId node) {
     Path identity = path.resolve("identity");
     Path deleting = path.resolve(DELETING);
     if (!Files.exists(identity) && !Files.exists(deleting)) {
-      if (FILES.stream().allMatch(name -> Files.notExists(path.resolve(name)))) {
+      if (FILES.stream().map(path::resolve).allMatch(DataDirectoryDeleter::holdsNothing)) {
         return;
       }
       throw new StorageFault(
@@ -67,11 +72,19 @@ public final class DataDirectoryDeleter {
         DurableFiles.rename(identity, deleting);
       }
       DurableFiles.syncDirectory(path);
+      List<String> kept = new ArrayList<>();
       for (String name : FILES) {
-        DurableFiles.delete(path.resolve(name));
+        deleteUnlessLinked(path.resolve(name), kept);
         Files.deleteIfExists(path.resolve(name + ".new"));
       }
       DurableFiles.syncDirectory(path);
+      if (!kept.isEmpty()) {
+        throw new StorageFault(
+            "kept "
+                + String.join(", ", kept)
+                + ". Delete the files there, or only the link if another replica uses them, and"
+                + " try again");
+      }
       Files.delete(deleting);
       DurableFiles.syncDirectory(path);
       Files.delete(path.resolve("lock"));
@@ -80,5 +93,42 @@ public final class DataDirectoryDeleter {
     }
     // This fails harmlessly for a mount point, and for a directory with other files.
     boolean unused = !Files.isSymbolicLink(path) && path.toFile().delete();
+  }
+
+  /**
+   * Deletes a file or directory, except for links that lead to data, which it adds to {@code kept}.
+   * It does not follow them, because the copy of a data directory links to the original's files.
+   */
+  private static void deleteUnlessLinked(Path path, List<String> kept) throws IOException {
+    int keptBefore = kept.size();
+    if (Files.isSymbolicLink(path)) {
+      if (Files.isDirectory(path) ? !contents(path).isEmpty() : Files.exists(path)) {
+        kept.add(path.toRealPath() + " (linked from " + path + ")");
+      }
+    } else if (Files.isDirectory(path)) {
+      for (Path child : contents(path)) {
+        deleteUnlessLinked(child, kept);
+      }
+      // This fails harmlessly for a mount point.
+      boolean unused = path.toFile().delete();
+      return;
+    }
+    if (kept.size() == keptBefore) {
+      Files.deleteIfExists(path);
+    }
+  }
+
+  private static boolean holdsNothing(Path path) {
+    try {
+      return Files.notExists(path) || (Files.isDirectory(path) && contents(path).isEmpty());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static List<Path> contents(Path directory) throws IOException {
+    return DurableFiles.list(directory).stream()
+        .filter(file -> !file.endsWith("lost+found"))
+        .toList();
   }
 }

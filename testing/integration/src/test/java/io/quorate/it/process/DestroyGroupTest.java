@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -133,8 +134,10 @@ final class DestroyGroupTest {
     create("s3", "");
     group.names().forEach(group::wipe);
 
-    assertThat(run("destroy", "--yes").code()).isZero();
+    CliResult result = run("destroy", "--yes");
 
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains("n1, n2, n3 did not confirm");
     assertNoSecret();
     group.set("bootstrap", "never");
     assertThatThrownBy(() -> group.start("n1")).hasMessageContaining("quorate init");
@@ -142,6 +145,57 @@ final class DestroyGroupTest {
     group.startAll();
     assertThat(increment("n1")).isEqualTo(1);
     assertThat(QuorateStorage.inspectLog(group.configFile()).damage()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void membersAreFoundInTheBucket(boolean fromStoppedReplica) throws IOException {
+    create("s3", "");
+    List<String> command = destroyWithoutMembers(directory.resolve("bucket"));
+    if (fromStoppedReplica) {
+      host("n1").stop(GROUP);
+      command.add("--node=n1");
+    }
+
+    CliResult result = CliResult.run(command.toArray(String[]::new));
+
+    result.assertSucceeds();
+    assertThat(result.out()).contains("n2 has deleted", "n3 has deleted");
+    assertNoSecret();
+  }
+
+  @Test
+  void copyOfABucketDoesNotDestroyItsOriginal() throws IOException {
+    create("s3", "");
+    Path copy = directory.resolve("copy");
+    group.names().forEach(group::kill);
+    Directories.copy(directory.resolve("bucket"), copy);
+    group.startAll();
+    group.awaitReady();
+
+    CliResult result = CliResult.run(destroyWithoutMembers(copy).toArray(String[]::new));
+
+    assertThat(result.err()).contains("nothing was deleted", "is a copy");
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void linkedLogIsNamedUntilItIsDeleted() throws IOException {
+    create("raft", "");
+    host("n3").stop(GROUP);
+    Path link = group.data("n3").resolve("log");
+    Path otherDisk = Files.move(link, directory.resolve("other-disk"));
+    Files.createSymbolicLink(link, otherDisk);
+    group.start("n3");
+    group.awaitReady();
+
+    CliResult result = run("destroy", "--yes");
+
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains("kept " + otherDisk.toRealPath());
+    Files.move(otherDisk, directory.resolve("trash"));
+    assertThat(destroy("n3")).doesNotContainKey(NodeId.of("n3"));
+    assertThat(group.data("n3").toFile().list()).containsExactly("destroyed");
   }
 
   @Test
@@ -264,6 +318,18 @@ final class DestroyGroupTest {
       group.nodes().forEach(node -> Await.value(node.takeSnapshot()));
       Await.value(store.put("in the log", SECRET));
     }
+  }
+
+  private List<String> destroyWithoutMembers(Path bucket) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("no-members.conf"),
+            """
+            quorate { group = orders, backend = s3, data-dir = "%s"
+              s3 { store = folder, folder = "%s" } }
+            """
+                .formatted(directory.resolve("data"), bucket));
+    return new ArrayList<>(List.of("admin", "destroy", "--yes", "--config=" + file));
   }
 
   private QuorateHost host(String name) {

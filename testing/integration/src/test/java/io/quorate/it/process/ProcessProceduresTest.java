@@ -472,12 +472,13 @@ final class ProcessProceduresTest {
 
   private void destroy(String absent) throws IOException {
     running.remove(absent).kill();
-    run("admin", "destroy", "--yes");
+    assertThat(attempt("admin", "destroy", "--yes").err()).contains(absent + " did not confirm");
     running
         .values()
         .forEach(process -> assertThat(process.awaitSuccess()).contains("has deleted its files"));
     running.clear();
-    run("admin", "destroy", "--node", absent, "--yes");
+    assertThat(attempt("admin", "destroy", "--node", absent, "--yes").out())
+        .contains("are deleted");
     count = 0;
     startAll();
   }
@@ -524,7 +525,11 @@ final class ProcessProceduresTest {
   }
 
   private void run(Object... arguments) {
-    CliResult.run(arguments, "--config", file()).assertSucceeds();
+    attempt(arguments).assertSucceeds();
+  }
+
+  private CliResult attempt(Object... arguments) {
+    return CliResult.run(arguments, "--config", file());
   }
 
   private void writeFile() throws IOException {

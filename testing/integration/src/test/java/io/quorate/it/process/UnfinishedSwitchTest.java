@@ -76,7 +76,8 @@ final class UnfinishedSwitchTest {
       Directories.copy(source, directory.resolve("copy"));
       assertThat(run("destroy", "--node=n1", "--set=s3.folder=" + directory.resolve("copy")).err())
           .contains("nothing was deleted", "does not name");
-      STUCK.forEach(node -> assertThat(run("destroy", "--node", node).code()).isZero());
+      STUCK.forEach(
+          node -> assertThat(run("destroy", "--node", node).out()).contains("are deleted"));
     } else {
       assertThat(run("destroy").out()).contains("n1 has deleted", "n2 has deleted");
       STUCK.forEach(group::stop);
