@@ -72,18 +72,10 @@ public final class SealedLogRewriter {
   private static byte[] withNoOpsFrom(Entry entry, int first) {
     Slab.Writer slab = new Slab.Writer(entry.frame().length);
     for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
-      slab.setRocksDigest(cursor.rocksDigest());
       if (slab.count() < first) {
-        byte[] payload = cursor.payload();
-        slab.append(
-            cursor.kind(),
-            cursor.session(),
-            cursor.sequence(),
-            cursor.acknowledgedBelow(),
-            payload,
-            0,
-            payload.length);
+        slab.copy(cursor);
       } else {
+        slab.setRocksDigest(cursor.rocksDigest());
         // Use a checkpoint request as a no-op, because it does not change the replicated state.
         slab.append(CommandKind.CHECKPOINT, 0, 0, 0, new byte[0], 0, 0);
       }

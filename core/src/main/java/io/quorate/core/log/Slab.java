@@ -16,6 +16,7 @@ import java.util.Arrays;
  *                releases write 0 and ignore it
  *      2      1  the definition of RocksState.digest(); see core.apply.RocksDigest. Earlier
  *                releases write 0 and ignore it
+ *      3      1  1: the command is atomic; see {@link Cursor#isAtomic}. Earlier releases write 0
  *      4      4  length of the payload
  *      8      8  session, 0 if none
  *     16      8  sequence number within the session, from 1; 0 if none
@@ -32,6 +33,7 @@ public final class Slab {
 
   private static final int VALIDATED_AT = 1;
   private static final int ROCKS_DIGEST_AT = 2;
+  private static final int ATOMIC_AT = 3;
 
   private Slab() {}
 
@@ -65,12 +67,11 @@ public final class Slab {
         int offset,
         int payloadBytes) {
       int needed = length + RECORD_HEADER_BYTES + payloadBytes;
-      if (needed > bytes.length) {
-        bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
-      }
+      ensureCapacity(needed);
       bytes[length] = (byte) kind.number();
       bytes[length + VALIDATED_AT] = (byte) (kind.isUserCommand() ? 1 : 0);
       bytes[length + ROCKS_DIGEST_AT] = rocksDigest;
+      bytes[length + ATOMIC_AT] = 1;
       Bytes.putInt(bytes, length + 4, payloadBytes);
       Bytes.putLong(bytes, length + 8, session);
       Bytes.putLong(bytes, length + 16, sequence);
@@ -78,6 +79,21 @@ public final class Slab {
       System.arraycopy(payload, offset, bytes, length + RECORD_HEADER_BYTES, payloadBytes);
       length = needed;
       count++;
+    }
+
+    /** Appends a stored record unchanged, so that it keeps the rules under which it was logged. */
+    public void copy(Cursor record) {
+      int size = record.next - record.at;
+      ensureCapacity(length + size);
+      System.arraycopy(record.bytes, record.at, bytes, length, size);
+      length += size;
+      count++;
+    }
+
+    private void ensureCapacity(int needed) {
+      if (needed > bytes.length) {
+        bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
+      }
     }
 
     /** Returns the number of records. */
@@ -147,6 +163,14 @@ public final class Slab {
     /** Returns true if the leader that logged this command could decode it. */
     public boolean wasValidated() {
       return bytes[at + VALIDATED_AT] == 1;
+    }
+
+    /**
+     * Returns true if an exception discards the command's timers, effects, events and {@code
+     * RocksState} writes. The commands of releases up to b337d15d9 keep them.
+     */
+    public boolean isAtomic() {
+      return bytes[at + ATOMIC_AT] == 1;
     }
 
     /** Returns the recorded definition of {@code RocksState.digest()}, or 0 if there is none. */

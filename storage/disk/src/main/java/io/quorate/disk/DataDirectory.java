@@ -19,6 +19,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -126,11 +127,24 @@ public final class DataDirectory implements AutoCloseable {
                         + " group name")
                     .formatted(path, made, backend, made));
           }
+          raiseFormat(file, identity);
           // Sync the directory, in case the previous process crashed after creating a file but
           // before syncing it.
           DurableFiles.syncDirectory(path);
           return identity;
         });
+  }
+
+  /** Makes earlier releases refuse the directory, because they would misread what is written. */
+  private static void raiseFormat(Path file, DirectoryIdentity identity) {
+    byte[] current = identity.toText().getBytes(StandardCharsets.UTF_8);
+    try {
+      if (!Arrays.equals(DurableFiles.read(file), current)) {
+        DurableFiles.replace(file, current);
+      }
+    } catch (IOException e) {
+      throw toStorageFault(file, "upgrade its format", e);
+    }
   }
 
   /**

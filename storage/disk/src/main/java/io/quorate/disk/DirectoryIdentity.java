@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record DirectoryIdentity(
     GroupId group, NodeId node, String incarnation, @Nullable String backend, boolean switched) {
-  /** Version of the directory's layout. */
-  static final int FORMAT = 1;
-
   /**
-   * The layout version of a directory that has been through a backend switch. It differs from
-   * {@link #FORMAT} so that releases without backend switching reject the directory.
+   * The version of everything in the directory. Raise it if an earlier release would misread new
+   * data. {@link DataDirectory#open} writes it before anything else.
    */
+  static final int FORMAT = 3;
+
+  /** Before format 3, a backend switch was recorded by changing the format from 1 to 2. */
   private static final int SWITCHED_FORMAT = 2;
 
   /** Returns the id by which peers know this directory. */
@@ -37,9 +37,9 @@ public record DirectoryIdentity(
   /** Returns the human-readable content of the identity file. The last line is a checksum. */
   String toText() {
     String lines =
-        "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n"
-                .formatted(switched ? SWITCHED_FORMAT : FORMAT, group, node, incarnation)
-            + (backend == null ? "" : "backend=" + backend + "\n");
+        "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n".formatted(FORMAT, group, node, incarnation)
+            + (backend == null ? "" : "backend=" + backend + "\n")
+            + (switched ? "switched=true\n" : "");
     return lines + "checksum=" + Checksums.crc32cHex(lines) + "\n";
   }
 
@@ -57,13 +57,13 @@ public record DirectoryIdentity(
       }
     }
     String format = fields.get("format");
-    boolean switched = format != null && isFormat(format, SWITCHED_FORMAT);
-    if (format != null && !switched && !isFormat(format, FORMAT)) {
+    int version = format == null ? 1 : parseFormat(format);
+    if (version < 1 || version > FORMAT) {
       throw new IllegalArgumentException(
           "unsupported format version "
               + format
               + " (this release reads versions up to "
-              + SWITCHED_FORMAT
+              + FORMAT
               + ")");
     }
     int end = text.indexOf("checksum=");
@@ -75,17 +75,15 @@ public record DirectoryIdentity(
         NodeId.of(field(fields, "node")),
         field(fields, "incarnation"),
         fields.get("backend"),
-        switched);
+        version == SWITCHED_FORMAT || fields.containsKey("switched"));
   }
 
   /**
-   * Returns true if the text is the expected format version. It is parsed as a number, because
-   * earlier releases wrote it with locale-specific digits.
+   * Returns the format version, or 0 if it is not a number. Earlier releases wrote it with
+   * locale-specific digits.
    */
-  private static boolean isFormat(String format, int expected) {
-    return format.chars().allMatch(Character::isDigit)
-        && format.length() < 10
-        && Integer.parseInt(format) == expected;
+  private static int parseFormat(String format) {
+    return format.matches("\\p{Nd}{1,9}") ? Integer.parseInt(format) : 0;
   }
 
   private static String field(Map<String, String> fields, String name) {

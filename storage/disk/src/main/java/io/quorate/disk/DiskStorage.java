@@ -185,8 +185,7 @@ public final class DiskStorage implements AutoCloseable {
     LogStorageType kind = LogDirectory.detectFormat(directory.log());
     LogOptions sameFormat = kind == null ? options : options.withKind(kind);
     log.close();
-    // Update the identity file before discarding the log. Earlier releases reject the updated file,
-    // so they can never start with the empty log.
+    // Update the identity file first, so that the old backend never starts with the empty log.
     directory.assignTo(backend);
     discarder.discard();
     try (DurableLog empty = DurableLog.open(directory, sameFormat)) {

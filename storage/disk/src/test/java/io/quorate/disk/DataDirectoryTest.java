@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.sim.local.TestProcess;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class DataDirectoryTest {
   @TempDir Path tempDir;
@@ -160,10 +163,38 @@ final class DataDirectoryTest {
   void rejectsNewerFormat() throws IOException {
     open().close();
     Path identity = path().resolve("identity");
-    Files.writeString(identity, Files.readString(identity).replace("format=1", "format=3"));
+    Files.writeString(identity, Files.readString(identity).replace("format=3", "format=4"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("format version 3 (this release reads versions up to 2)");
+        .hasMessageContaining("format version 4 (this release reads versions up to 3)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "\u0661, false", "2, true"})
+  void openRaisesAnOlderFormatButInspectionDoesNot(String format, boolean switched)
+      throws IOException {
+    String incarnation = "0123456789abcdef".repeat(2);
+    String lines =
+        "format=%s\ngroup=orders\nnode=n1\nincarnation=%s\nbackend=raft\n"
+            .formatted(format, incarnation);
+    String old = lines + "checksum=" + Checksums.crc32cHex(lines) + "\n";
+    Path identity = Files.createDirectories(path()).resolve("identity");
+    Files.writeString(identity, old);
+    Files.createFile(path().resolve("backend"));
+
+    DataDirectory.openExisting(path()).close();
+    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2")))
+        .isInstanceOf(StorageFault.class);
+    assertThat(Files.readString(identity)).isEqualTo(old);
+
+    open().close();
+    assertThat(Files.readString(identity)).startsWith("format=3\n");
+    try (DataDirectory raised = open()) {
+      assertThat(raised.identity())
+          .isEqualTo(
+              new DirectoryIdentity(
+                  DiskFixtures.GROUP, DiskFixtures.NODE, incarnation, "raft", switched));
+    }
   }
 
   @Test

@@ -74,6 +74,11 @@ final class UpgradeTest {
     NODES.forEach(this::startUpgraded);
 
     assertUpgraded(startClient(NEW, ChildClassPath.classPath()));
+
+    // The old release would apply the new entries by its own rules.
+    serve("n1", QuorateJvm.release(released, directory));
+    assertThat(replicas.get("n1").awaitExit()).isNotZero();
+    assertThat(replicas.get("n1").out()).contains("identity", "unsupported format version 3");
   }
 
   /** This is not the documented procedure, so the group may be unavailable in the middle. */
