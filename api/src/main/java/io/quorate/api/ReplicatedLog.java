@@ -37,8 +37,7 @@ public interface ReplicatedLog extends AutoCloseable {
    * the future fails with {@link io.quorate.api.error.Indeterminate}, the command is applied at
    * most once. Calling this method again creates a new command, and both may be applied.
    *
-   * @param command at most {@code limits.command} bytes. The array is not copied: do not modify it
-   *     before the future completes, or at any time after {@link CompletableFuture#cancel}
+   * @param command at most {@code limits.command} bytes, which are copied
    * @return a future that completes once the command is committed and applied
    */
   CompletableFuture<Receipt> submit(byte[] command);

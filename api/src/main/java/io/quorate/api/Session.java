@@ -37,8 +37,7 @@ public interface Session extends AutoCloseable {
    * commands may have to wait for it. Calling this method again creates a new command, and both may
    * be applied.
    *
-   * @param command at most {@code limits.command} bytes. The array is not copied: do not modify it
-   *     before the future completes, or at any time after {@link CompletableFuture#cancel}
+   * @param command at most {@code limits.command} bytes, which are copied
    * @return a future that completes once the command is committed and applied, or fails with a
    *     {@link io.quorate.api.error.ConsensusException}
    */

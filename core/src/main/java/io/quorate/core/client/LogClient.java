@@ -120,6 +120,11 @@ public final class LogClient implements ReplicatedLog, Actor {
     return toCappedNanos(timeout);
   }
 
+  /** Copies an argument, because the caller may reuse its array while the call is being sent. */
+  private static byte[] copyOf(byte[] argument, String name) {
+    return Objects.requireNonNull(argument, name).clone();
+  }
+
   static long toCappedNanos(Duration time) {
     return time.compareTo(MAX_TIMEOUT) < 0 ? time.toNanos() : MAX_TIMEOUT.toNanos();
   }
@@ -198,7 +203,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   private CompletableFuture<Receipt> submitIdempotent(byte[] command, long nanos) {
     return calls.callThrottled(
-        RetryingCall.Request.of(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
+        RetryingCall.Request.of(CommandKind.PLAIN, copyOf(command, "command")),
         RetryingCall.Kind.COMMAND,
         commandResult,
         nanos);
@@ -206,11 +211,10 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   @Override
   public CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
-    Objects.requireNonNull(command, "command");
+    byte[] copy = copyOf(command, "command");
     return calls.callThrottled(
         (gateway, sink, tag) ->
-            gateway.submit(
-                CommandKind.UNDER_EPOCH, 0, epoch, 0, command, 0, command.length, sink, tag),
+            gateway.submit(CommandKind.UNDER_EPOCH, 0, epoch, 0, copy, 0, copy.length, sink, tag),
         RetryingCall.Kind.COMMAND_ONCE,
         commandResult,
         timeoutNanos);
@@ -264,13 +268,13 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   private CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency, long nanos) {
-    Objects.requireNonNull(query, "query");
+    byte[] copy = copyOf(query, "query");
     Objects.requireNonNull(consistency, "consistency");
     boolean anyReplica =
         consistency instanceof ReadConsistency.Local
             || consistency instanceof ReadConsistency.Bounded;
     return calls.callThrottled(
-        (gateway, sink, tag) -> gateway.read(consistency, query, sink, tag),
+        (gateway, sink, tag) -> gateway.read(consistency, copy, sink, tag),
         anyReplica ? RetryingCall.Kind.READ_ANYWHERE : RetryingCall.Kind.READ,
         readResult,
         nanos);

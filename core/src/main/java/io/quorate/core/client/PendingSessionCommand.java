@@ -71,7 +71,8 @@ final class PendingSessionCommand {
 
   PendingSessionCommand(byte[] command, ClientOptions options, long deadlineNanos) {
     CommandTracer tracer = options.tracer();
-    this.command = command;
+    // The caller may reuse its array while the command is still being sent.
+    this.command = command.clone();
     this.future = new ResponseFuture<>(options.callbacks());
     this.deadlineNanos = deadlineNanos;
     this.traceContext = tracer == null ? null : tracer.caller();

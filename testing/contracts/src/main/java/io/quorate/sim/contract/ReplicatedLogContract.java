@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +67,30 @@ public abstract class ReplicatedLogContract {
     assertThat(first.index()).isGreaterThan(session.id());
     assertThat(second.index()).isGreaterThan(first.index());
     assertThat(first.epoch()).isNotNegative();
+  }
+
+  @Test
+  public void theCallerMayReuseItsArrayAtOnce() {
+    ReplicatedLog log = group.client();
+    Session session = group.get(log.openSession());
+    List<Function<byte[], CompletableFuture<Receipt>>> methods =
+        List.of(
+            log::submit,
+            log::submitIdempotent,
+            session::submit,
+            command -> session.submitAll(List.of(command)).getFirst());
+    List<CompletableFuture<Receipt>> calls = new ArrayList<>();
+    for (var method : methods) {
+      byte[] command = bytes("add x 1");
+      calls.add(method.apply(command));
+      command[command.length - 1] = '9';
+    }
+    calls.forEach(group::get);
+
+    byte[] query = bytes("get x");
+    CompletableFuture<byte[]> sum = log.read(query, ReadConsistency.LINEARIZABLE);
+    query[query.length - 1] = 'y';
+    assertThat(text(group.get(sum))).isEqualTo("4");
   }
 
   @Test
