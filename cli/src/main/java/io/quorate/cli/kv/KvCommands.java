@@ -263,8 +263,7 @@ public final class KvCommands extends CommandGroup {
     @Option(
         names = "--limit",
         paramLabel = "<n>",
-        defaultValue = "1000",
-        description = "Maximum number of keys, or 0 for all; default ${DEFAULT-VALUE}.")
+        description = "Maximum number of keys; default: all.")
     private long limit;
 
     @Override
@@ -284,7 +283,7 @@ public final class KvCommands extends CommandGroup {
         more = page.more();
       }
       if (more) {
-        warn("more keys match, but --limit is " + limit + ". Pass --limit 0 to print all keys");
+        warn("more keys match, but --limit is " + limit + ". Omit it to print all keys");
       }
       return 0;
     }

@@ -185,6 +185,7 @@ class GroupCommandsTest {
 
     assertThat(parseJson(load).get("keys").longValue()).isEqualTo(1500);
     assertThat(parseJson(load).get("resumed_after").longValue()).isZero();
+    assertThat(run("kv", "scan", "scan-").out()).hasLineCount(1500);
     assertThat(run("kv", "scan", "scan-", "--limit", "0").out()).hasLineCount(1500);
     assertThat(run("kv", "scan", "scan-", "--limit", "7").out()).hasLineCount(7);
     CommandResult watch =

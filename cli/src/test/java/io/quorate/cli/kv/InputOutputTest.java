@@ -120,7 +120,7 @@ final class InputOutputTest {
     CommandResult cut = run("kv scan city --json --limit 1");
 
     assertThat(cut.out()).hasLineCount(1);
-    assertThat(cut.err()).contains("more keys match", "--limit 0");
+    assertThat(cut.err()).contains("more keys match", "Omit it");
     assertThat(run("kv scan city --limit 2").err()).isEmpty();
   }
 
