@@ -8,6 +8,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.CapturedSnapshot;
 import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.apply.RestoreFailedException;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.GroupHistory;
@@ -244,7 +245,7 @@ public final class LogRebuilder implements AutoCloseable {
     }
     try {
       plan.replay(applier, machine.version(), () -> openState(plan), log);
-    } catch (FatalApplyException | SnapshotMismatchException e) {
+    } catch (FatalApplyException | SnapshotMismatchException | RestoreFailedException e) {
       throw new StartException(
           "cannot apply the entries with "
               + machine.name()

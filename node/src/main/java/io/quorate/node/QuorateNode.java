@@ -8,6 +8,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.Halted;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
@@ -228,6 +229,8 @@ public final class QuorateNode implements AutoCloseable {
       watch.start(replica::awaitReplica, NonClosingLog.of(log));
     } catch (StorageFault e) {
       throw StoppedReplica.unusable(config, e);
+    } catch (FatalApplyException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
     } finally {
       starting.countDown();
       if (running == null) {

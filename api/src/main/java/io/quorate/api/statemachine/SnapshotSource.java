@@ -8,7 +8,11 @@ import java.io.OutputStream;
 /** An immutable view of a state machine's state, written out while more commands are applied. */
 public interface SnapshotSource extends AutoCloseable {
 
-  /** Writes the captured state. Called at most once, on a different thread from {@code apply}. */
+  /**
+   * Writes the captured state, and flushes any buffer of its own. Called at most once, usually on a
+   * different thread from {@code apply}. If a write fails, so does the snapshot, even if this method
+   * hides the exception.
+   */
   void writeTo(OutputStream out) throws IOException;
 
   /**

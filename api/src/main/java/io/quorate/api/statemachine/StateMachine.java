@@ -157,6 +157,10 @@ public interface StateMachine {
   /**
    * Replaces the entire state with the contents of a snapshot.
    *
+   * <p>The stream behaves like a file. The restore fails if this method leaves data unread, other
+   * than a trailer such as a final newline. To ignore the rest on purpose, call {@code
+   * in.skip(Long.MAX_VALUE)}.
+   *
    * @param version the value of {@link #snapshotVersion()} when the snapshot was written
    */
   void restore(InputStream in, int version) throws IOException;

@@ -29,9 +29,9 @@ import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.core.verify.ResultHashHistory;
 import io.quorate.core.verify.StateDigest;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +73,7 @@ public final class Applier {
   private final @Nullable ResultHasher hasher;
 
   private final EventRingBuffer events;
+  private SnapshotCalls.Monitor snapshotMonitor = SnapshotCalls.Monitor.NONE;
   private long appliedSlot;
   private long appliedEpoch;
   private ChainHash appliedHash = ChainHash.ROOT;
@@ -210,6 +211,11 @@ public final class Applier {
   /** Sets the listener for failures of the state machine, which are ignored by default. */
   public void setFailureListener(FailureListener listener) {
     invoker.setListener(listener);
+  }
+
+  /** Sets the observer of the state machine's snapshot code. */
+  public void setSnapshotMonitor(SnapshotCalls.Monitor monitor) {
+    snapshotMonitor = monitor;
   }
 
   /**
@@ -367,10 +373,7 @@ public final class Applier {
     int format = SnapshotLoader.snapshotVersion(stateMachine, version(), mayPreventRollback);
     commands.rocksDigest.enterSnapshot(control().level());
     try {
-      source =
-          Objects.requireNonNull(stateMachine.capture(), "StateMachine.capture() returned null");
-    } catch (Throwable e) {
-      throw new SnapshotFailedException(stateMachine.name(), e);
+      source = snapshotCalls().capture();
     } finally {
       commands.rocksDigest.exit();
     }
@@ -387,31 +390,17 @@ public final class Applier {
             seal().encode());
     history.pin();
     return new CapturedSnapshot(
-        header,
-        sessions().snapshot(),
-        control(),
-        source,
-        outbox().freeze(),
-        events.snapshot(),
-        invoker.listener());
+        header, sessions().snapshot(), control(), source, outbox().freeze(), events.snapshot());
   }
 
   /**
-   * Replaces the whole state with a snapshot, reading the stream to its end. Nothing changes until
-   * the header and the sessions are verified.
+   * Replaces the whole state with a snapshot. Nothing changes until the header and the sessions are
+   * verified.
    *
    * @throws CorruptSnapshot if the content is damaged or does not match {@code ref}
    * @throws SnapshotMismatchException if it belongs to another group or state machine, or to a
    *     newer release
-   * @throws IOException if reading fails, or the state machine cannot restore its state
-   */
-  public void restore(SnapshotRef ref, InputStream in) throws IOException {
-    restore(ref, new SnapshotInput(in));
-  }
-
-  /**
-   * Restores the state like {@link #restore(SnapshotRef, InputStream)}, but from an input that can
-   * skip the bytes that the state machine does not read.
+   * @throws RestoreFailedException if the state machine cannot restore its state
    */
   public void restore(SnapshotRef ref, SnapshotInput snapshot) throws IOException {
     SnapshotHeader header = snapshot.header();
@@ -420,13 +409,11 @@ public final class Applier {
     EventRingBuffer restoredEvents = new EventRingBuffer(events.retention());
     SnapshotLoader.Tables restored = SnapshotLoader.readSessions(snapshot, limits, restoredEvents);
     SnapshotLoader.verifyVersion(restored.sessions(), stateMachine);
+    long stateBytes = snapshot.stateBytes();
     inconsistent = true;
     commands.rocksDigest.enterSnapshot(restored.control().level());
     try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
-      stateMachine.restore(section, header.version());
-    } catch (RuntimeException e) {
-      throw new IOException(
-          "state machine " + header.stateMachine() + " could not restore " + ref + ": " + e, e);
+      snapshotCalls().restore(section, stateBytes, header.version());
     } finally {
       commands.rocksDigest.exit();
     }
@@ -446,10 +433,21 @@ public final class Applier {
     inconsistent = false;
   }
 
+  /** Like {@link #restore(SnapshotRef, SnapshotInput)}, for a snapshot that fits in memory. */
+  public void restore(SnapshotRef ref, InputStream in) throws IOException {
+    byte[] bytes = in.readAllBytes();
+    long stateBytes = SnapshotInput.measureState(() -> new ByteArrayInputStream(bytes));
+    restore(ref, new SnapshotInput(new ByteArrayInputStream(bytes), stateBytes));
+  }
+
   /** Captures the state for a comparison with another replica or an earlier run. */
   public SnapshotSource captureForComparison() {
     checkConsistent();
-    return new ComparableState(invoker.digest(), outbox().freeze(), stateMachine.capture());
+    return new ComparableState(invoker.digest(), outbox().freeze(), snapshotCalls().capture());
+  }
+
+  private SnapshotCalls snapshotCalls() {
+    return new SnapshotCalls(stateMachine, snapshotMonitor, invoker.listener());
   }
 
   /** Describes a command and its type for a log message. */

@@ -27,8 +27,6 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   private final SnapshotSource state;
   private final @Nullable FrozenOutbox outbox;
   private final @Nullable EventSnapshot events;
-  private final FailureListener failures;
-  private boolean closed;
 
   CapturedSnapshot(
       SnapshotHeader header,
@@ -36,15 +34,13 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       ControlState control,
       SnapshotSource state,
       @Nullable FrozenOutbox outbox,
-      @Nullable EventSnapshot events,
-      FailureListener failures) {
+      @Nullable EventSnapshot events) {
     this.header = header;
     this.sessions = sessions;
     this.control = control;
     this.state = state;
     this.outbox = outbox;
     this.events = events;
-    this.failures = failures;
   }
 
   /** Returns the last slot that the state includes. */
@@ -78,7 +74,10 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       SessionSectionCodec.write(section, sessions, events);
       TaggedSections.write(section, control);
     }
-    writeState(snapshot);
+    // After a failure, the section is not closed, because that would write to a broken stream.
+    OutputStream stateSection = snapshot.openSection(SnapshotSection.STATE);
+    state.writeTo(stateSection);
+    stateSection.close();
     if (outbox != null) {
       try (OutputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
         for (int i = 0; i < outbox.count(); i++) {
@@ -89,34 +88,10 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
     snapshot.finish();
   }
 
-  private void writeState(SnapshotOutput snapshot) throws IOException {
-    FailureTrackingOutputStream section =
-        new FailureTrackingOutputStream(snapshot.openSection(SnapshotSection.STATE));
-    try (section) {
-      state.writeTo(section);
-    } catch (Throwable e) {
-      // If the underlying stream failed, rethrow its original exception, because the state machine
-      // may have wrapped it. Otherwise the failure came from the state machine itself.
-      IOException ours = section.failure();
-      if (ours != null) {
-        throw ours;
-      }
-      throw new SnapshotFailedException(header.stateMachine(), e);
-    }
-  }
-
-  /** Closes the user's snapshot source. */
+  /** Closes the user's snapshot source. Thread-safe and idempotent. */
   @Override
   public void close() {
-    if (!closed) {
-      closed = true;
-      try {
-        state.close();
-      } catch (RuntimeException e) {
-        // Continue, because the snapshot is already complete or abandoned.
-        failures.onFailure("SnapshotSource.close() failed", e);
-      }
-    }
+    state.close();
   }
 
   static void writeRecord(OutputStream out, byte[] record) throws IOException {

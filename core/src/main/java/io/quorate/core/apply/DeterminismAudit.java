@@ -8,8 +8,6 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -248,20 +246,19 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   private static byte[] stateOf(StateMachine machine) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (SnapshotSource source = machine.capture()) {
-      source.writeTo(out);
+    try {
+      return InMemorySnapshots.write(new SnapshotCalls(machine).capture());
     } catch (IOException | RuntimeException e) {
       throw new AssertionError("failed to capture a snapshot of " + machine.name(), e);
     }
-    return out.toByteArray();
   }
 
   private static void restore(StateMachine machine, SavedState saved) {
     try {
-      machine.restore(new ByteArrayInputStream(saved.state()), saved.version());
+      InMemorySnapshots.restore(machine, saved.state(), 0, saved.version());
     } catch (IOException | RuntimeException e) {
-      throw new AssertionError("failed to restore a snapshot of " + machine.name(), e);
+      throw new AssertionError(
+          "failed to restore a snapshot of " + machine.name() + ": " + e.getMessage(), e);
     }
   }
 

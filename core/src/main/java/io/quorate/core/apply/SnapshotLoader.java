@@ -77,7 +77,7 @@ final class SnapshotLoader {
     int format;
     try {
       format = stateMachine.snapshotVersion();
-    } catch (RuntimeException e) {
+    } catch (Exception | Error e) {
       throw new SnapshotFailedException(stateMachine.name(), e);
     }
     if (format > stateMachine.version()) {

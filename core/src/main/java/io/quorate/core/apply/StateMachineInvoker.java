@@ -28,6 +28,7 @@ final class StateMachineInvoker {
   private final int resultBytesMax;
   private final List<CommandId> skipped;
   private final AtomicLong currentCallId = new AtomicLong();
+  private final ThreadState thread = new ThreadState();
   private FailureListener listener = (message, cause) -> {};
   private long queries;
   private @Nullable String failure;
@@ -71,7 +72,7 @@ final class StateMachineInvoker {
    */
   byte[] apply(
       byte[] command, DefaultApplyContext context, Slab.Cursor record, @Nullable String trigger) {
-    currentCallId.lazySet(context.index());
+    enter(context.index());
     try {
       failure = null;
       if (isSkipped(record, context.index())) {
@@ -103,7 +104,7 @@ final class StateMachineInvoker {
       throwIfStorageFailed(e);
       throw crashException(LoggedCommand.at(record, context.index()), e);
     } finally {
-      currentCallId.lazySet(0);
+      exit();
     }
   }
 
@@ -118,7 +119,7 @@ final class StateMachineInvoker {
           unsupportedVersionMessage(machine, context.version(), "command " + context.index()),
           null);
     }
-    currentCallId.lazySet(context.index());
+    enter(context.index());
     try {
       machine.upgrade(fromVersion, context);
     } catch (Exception | Error e) {
@@ -135,13 +136,13 @@ final class StateMachineInvoker {
               + ". Fix upgrade() and restart",
           e);
     } finally {
-      currentCallId.lazySet(0);
+      exit();
     }
   }
 
   /** See {@link Applier#query}. */
   byte[] query(byte[] query, QueryContext context) {
-    currentCallId.lazySet(--queries);
+    enter(--queries);
     try {
       byte[] answer = machine.query(query, context);
       if (answer == null) {
@@ -157,29 +158,42 @@ final class StateMachineInvoker {
       throw new QueryFailedException(
           Refusal.of(RefusalCode.COMMAND_FAILED, FailureText.encode(e)), e);
     } finally {
-      currentCallId.lazySet(0);
+      exit();
     }
   }
 
   /** Returns the digest of the state, or null if there is none. */
   byte @Nullable [] digest() {
+    enter(--queries);
     try {
       return machine.digest();
-    } catch (Exception e) {
+    } catch (Exception | Error e) {
       // An exception in digest() must not halt every replica.
       listener.onFailure("StateMachine.digest() failed, so this digest is not compared", e);
       return null;
+    } finally {
+      exit();
     }
   }
 
   /** See {@link Applier#runWithWatchdog}. */
   void runWithWatchdog(Runnable call) {
-    currentCallId.lazySet(--queries);
+    enter(--queries);
     try {
       call.run();
     } finally {
-      currentCallId.lazySet(0);
+      exit();
     }
+  }
+
+  private void enter(long callId) {
+    thread.save();
+    currentCallId.lazySet(callId);
+  }
+
+  private void exit() {
+    currentCallId.lazySet(0);
+    thread.restore();
   }
 
   static String unsupportedVersionMessage(StateMachine machine, int active, String where) {
@@ -229,15 +243,24 @@ final class StateMachineInvoker {
    * client would then retry until it has halted a majority.
    */
   private static void throwIfStorageFailed(Throwable failure) {
+    StorageFault fault = storageFaultIn(failure);
+    if (fault != null) {
+      throw new FatalApplyException(
+          StopReason.STORAGE_FAILED,
+          "the state machine cannot access its storage: " + fault.getMessage(),
+          failure);
+    }
+  }
+
+  /** Returns the fault of a {@code RocksState} that caused the failure, or null. */
+  static @Nullable StorageFault storageFaultIn(Throwable failure) {
     Throwable cause = failure;
     for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
       if (cause instanceof StorageFault) {
-        throw new FatalApplyException(
-            StopReason.STORAGE_FAILED,
-            "the state machine cannot access its storage: " + cause.getMessage(),
-            failure);
+        return (StorageFault) cause;
       }
     }
+    return null;
   }
 
   private void requireDecodable(LoggedCommand command) {

@@ -53,6 +53,16 @@ public interface ActorHost {
   Handle host(String name, Actor actor, FailureHandler onFailure);
 
   /**
+   * Runs a short task once after a delay, even if all actors are stuck or none has started yet.
+   * Only watchdogs use this, so a host whose actors cannot hang need not implement it.
+   *
+   * @return the action that cancels the task
+   */
+  default Runnable schedule(long delayNanos, Runnable task) {
+    return () -> {};
+  }
+
+  /**
    * Reserves a turn for work that can wait, and returns the nanoseconds until that turn. A host
    * with many replicas uses this to limit their total cost.
    */

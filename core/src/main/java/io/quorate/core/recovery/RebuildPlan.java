@@ -330,8 +330,9 @@ public final class RebuildPlan {
       Applier applier, int machineVersion, LogRemains.Content base, LogRemains.Reader log)
       throws IOException {
     if (best.base.content() != null) {
+      long stateBytes = SnapshotInput.measureState(base::open);
       try (InputStream in = base.open()) {
-        SnapshotInput snapshot = new SnapshotInput(in);
+        SnapshotInput snapshot = new SnapshotInput(in, stateBytes);
         SnapshotRef ref = snapshot.header().draft("source");
         applier.startGeneration(LogSeal.generationOf(LogSeal.of(ref)));
         applier.restore(ref, snapshot);

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime;
 
+import io.quorate.core.apply.ThreadState;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -83,12 +84,12 @@ public final class CallbackExecutor implements Executor {
 
   private void runBatch() {
     standby.set(false);
+    ThreadState thread = new ThreadState().save();
     Runnable task;
     for (int i = 0; i < BATCH_TASKS_MAX && (task = tasks.poll()) != null; i++) {
       ensureStandby();
       task.run();
-      // Clear the interrupt flag, so that it does not affect the next task.
-      boolean unused = Thread.interrupted();
+      thread.restore();
     }
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.sleep.WakeUpPacer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 
 /**
  * Runs actors on the threads of the {@link ProcessResources} that created this host, with one
@@ -86,6 +87,15 @@ public final class ThreadHost implements ActorHost {
         resources.call(() -> new ActorRunner(name, context, actor, onFailure, clock, pools));
     runner.wake();
     return runner;
+  }
+
+  @Override
+  public Runnable schedule(long delayNanos, Runnable task) {
+    Future<?> timer =
+        resources
+            .call(SharedTimer::get)
+            .schedule(delayNanos, () -> pools.general().execute(context.wrap(task)));
+    return () -> timer.cancel(false);
   }
 
   @Override

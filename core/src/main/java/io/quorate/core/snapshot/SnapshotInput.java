@@ -26,7 +26,15 @@ public final class SnapshotInput {
    */
   private static final int SKIP_BLOCKS_MIN = 16;
 
+  /** Opens a snapshot at its first byte. */
+  public interface Opener {
+    /** Returns a new stream, which the caller closes. */
+    InputStream open() throws IOException;
+  }
+
   private final @Nullable SnapshotSectionLocator tail;
+  private final boolean maySeek;
+  private final long measuredStateBytes;
   private final SnapshotHeader header;
   private final int format;
   private @Nullable Section open;
@@ -41,18 +49,31 @@ public final class SnapshotInput {
    * @throws SnapshotMismatchException if the format is of a newer release
    */
   public SnapshotInput(InputStream in) throws IOException {
-    this(in, null);
+    this(in, -1);
+  }
+
+  /** Opens a snapshot for a restore, given the result of {@link #measureState}. */
+  public SnapshotInput(InputStream in, long stateBytes) throws IOException {
+    this(in, null, false, stateBytes);
   }
 
   /**
-   * Reads and checks the header.
+   * Opens a snapshot with random access for a restore.
    *
-   * @param tail used to seek past state that the state machine did not read, or null to read and
-   *     verify the whole snapshot
+   * @param maySeek whether to seek past state that the state machine skips, without verifying it
    */
-  public SnapshotInput(InputStream in, @Nullable SnapshotSectionLocator tail) throws IOException {
+  public SnapshotInput(InputStream in, SnapshotSectionLocator tail, boolean maySeek)
+      throws IOException {
+    this(in, tail, maySeek, -1);
+  }
+
+  private SnapshotInput(
+      InputStream in, @Nullable SnapshotSectionLocator tail, boolean maySeek, long stateBytes)
+      throws IOException {
     this.in = in;
     this.tail = tail;
+    this.maySeek = maySeek;
+    this.measuredStateBytes = stateBytes;
     byte[] start = readExactly(16);
     if (!Arrays.equals(start, 0, 8, SnapshotOutput.MAGIC, 0, 8)) {
       throw new CorruptSnapshot("not a snapshot: invalid magic number");
@@ -79,6 +100,22 @@ public final class SnapshotInput {
       throw new CorruptSnapshot("checksum mismatch in the snapshot header");
     }
     header = decode(Arrays.copyOf(rest, length));
+  }
+
+  /** Reads a snapshot to find the size of the state machine's section, which is stored last. */
+  public static long measureState(Opener opener) throws IOException {
+    try (InputStream in = opener.open()) {
+      SnapshotInput snapshot = new SnapshotInput(in);
+      snapshot.openSection(SnapshotSection.SESSIONS).close();
+      return snapshot.openSection(SnapshotSection.STATE).skip(Long.MAX_VALUE);
+    }
+  }
+
+  /** Returns the size of the state machine's section, which must be the next one to be opened. */
+  public long stateBytes() throws IOException {
+    long bytes = tail == null ? measuredStateBytes : tail.stateBytes(bytesRead, hasOutbox());
+    Check.that(bytes >= 0, "the snapshot was not opened for a restore");
+    return bytes;
   }
 
   /** Returns the header. */
@@ -173,7 +210,7 @@ public final class SnapshotInput {
     /** Verifies or skips the rest of the section. The underlying stream stays open. */
     @Override
     public void close() throws IOException {
-      if (tail != null && sections == SnapshotSection.STATE.number()) {
+      if (maySeek && tail != null && sections == SnapshotSection.STATE.number()) {
         // Read a few more blocks, because seeking is not worthwhile if the section ends soon.
         // Reading also reports corruption again if the state machine swallowed the first exception.
         for (int i = 0; i < SKIP_BLOCKS_MIN && !ended; i++) {

@@ -33,23 +33,32 @@ public final class SnapshotSectionLocator {
     this.chunks = chunks;
   }
 
-  /** Returns the bytes after the state section, which must begin at {@code stateStart}. */
-  InputStream afterState(long stateStart, boolean hasOutbox) throws IOException {
+  /** Returns the size of the state, whose section must begin at {@code stateStart}. */
+  long stateBytes(long stateStart, boolean hasOutbox) throws IOException {
     long endMarker = sizeBytes - 4;
-    long stateEnd = hasOutbox ? sectionStart(endMarker) : endMarker;
-    if (sectionStart(stateEnd) != stateStart) {
+    long stateEnd =
+        hasOutbox ? endMarker - SnapshotOutput.sectionBytes(lengthBefore(endMarker)) : endMarker;
+    long length = lengthBefore(stateEnd);
+    if (stateEnd - SnapshotOutput.sectionBytes(length) != stateStart) {
       throw new CorruptSnapshot("the section lengths do not match the snapshot size " + sizeBytes);
     }
-    return range(stateEnd, sizeBytes);
+    return length;
   }
 
-  private long sectionStart(long end) throws IOException {
+  /** Returns the bytes after the state section, which must begin at {@code stateStart}. */
+  InputStream afterState(long stateStart, boolean hasOutbox) throws IOException {
+    return range(
+        stateStart + SnapshotOutput.sectionBytes(stateBytes(stateStart, hasOutbox)), sizeBytes);
+  }
+
+  /** Returns the content length of the section that ends at the given offset. */
+  private long lengthBefore(long end) throws IOException {
     long length = end < 8 ? -1 : Bytes.getLong(range(end - 8, end).readAllBytes(), 0);
     if (length < 0 || length > end) {
       throw new CorruptSnapshot(
           "invalid snapshot section length " + length + " before byte " + end);
     }
-    return end - SnapshotOutput.sectionBytes(length);
+    return length;
   }
 
   private InputStream range(long from, long to) {

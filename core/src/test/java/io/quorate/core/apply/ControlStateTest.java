@@ -162,7 +162,7 @@ final class ControlStateTest {
     if (restart) {
       SnapshotInput snapshot = snapshot();
       applier = create();
-      applier.restore(snapshot.header().draft("s"), snapshot);
+      applier.restore(snapshot.header().draft("s"), new ByteArrayInputStream(out.toByteArray()));
     }
   }
 

@@ -162,8 +162,7 @@ class DurableEventsTest {
                 ControlState.INITIAL,
                 new RecordingStateMachine().capture(),
                 null,
-                null,
-                (message, cause) -> {}));
+                null));
     assertThat(copied).hasSizeGreaterThan(20_000);
 
     Applier restored = restore(copied, EventRetentionConfig.DEFAULT);
@@ -215,7 +214,7 @@ class DurableEventsTest {
       throws IOException {
     SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot));
     Applier applier = create(retention);
-    applier.restore(input.header().draft("s"), input);
+    applier.restore(input.header().draft("s"), new ByteArrayInputStream(snapshot));
     return applier;
   }
 

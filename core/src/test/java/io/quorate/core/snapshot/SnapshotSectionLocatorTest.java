@@ -78,7 +78,7 @@ class SnapshotSectionLocatorTest {
           chunkBytes += length;
           return Arrays.copyOfRange(bytes, (int) offset, (int) offset + length);
         };
-    var snapshot = new SnapshotInput(in, new SnapshotSectionLocator(bytes.length, chunks));
+    var snapshot = new SnapshotInput(in, new SnapshotSectionLocator(bytes.length, chunks), true);
     snapshot.openSection(SnapshotSection.SESSIONS).close();
     return snapshot;
   }

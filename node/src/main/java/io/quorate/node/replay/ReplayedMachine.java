@@ -10,6 +10,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.CapturedSnapshot;
 import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.LoggedCommand;
+import io.quorate.core.apply.SnapshotCalls;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -19,6 +20,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.GroupMetadata;
+import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.node.plugin.StoredState;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -102,9 +104,13 @@ final class ReplayedMachine {
   }
 
   void restore(SnapshotRef snapshot, StoredState.SnapshotOpener opener) {
-    try (InputStream in = new BufferedInputStream(opener.open(snapshot))) {
-      applier.restore(snapshot, in);
-    } catch (IOException | LinkageError e) {
+    SnapshotInput.Opener buffered = () -> new BufferedInputStream(opener.open(snapshot));
+    try {
+      long stateBytes = SnapshotInput.measureState(buffered);
+      try (InputStream in = buffered.open()) {
+        applier.restore(snapshot, new SnapshotInput(in, stateBytes));
+      }
+    } catch (IOException e) {
       throw failure("cannot restore the snapshot after command " + snapshot.lastIndex(), e);
     }
   }
@@ -162,7 +168,7 @@ final class ReplayedMachine {
   }
 
   Fingerprint fingerprint(boolean forComparison) {
-    try (SnapshotSource source = machine.capture()) {
+    try (SnapshotSource source = new SnapshotCalls(machine).capture()) {
       Fingerprint state = new Fingerprint();
       if (forComparison) {
         source.writeForComparison(state);

@@ -214,7 +214,9 @@ public final class RocksState implements AutoCloseable {
     byte[] expectedDigest = snapshot.digest();
     database.close();
     try {
-      if (!restoreFromCheckpoint(expectedDigest)) {
+      if (restoreFromCheckpoint(expectedDigest)) {
+        snapshot.skipRest();
+      } else {
         load(snapshot, expectedDigest);
       }
     } catch (IOError e) {

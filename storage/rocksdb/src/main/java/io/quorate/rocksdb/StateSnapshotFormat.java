@@ -94,6 +94,13 @@ final class StateSnapshotFormat {
       return true;
     }
 
+    /** Skips the entries, which shows the replica that they are not left unread by mistake. */
+    void skipRest() throws IOException {
+      while (in.available() > 0 && in.skip(Integer.MAX_VALUE) > 0) {
+        // A single call may skip only the buffered bytes.
+      }
+    }
+
     byte[] key() {
       return key;
     }

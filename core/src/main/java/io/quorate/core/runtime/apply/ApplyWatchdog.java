@@ -28,6 +28,7 @@ public final class ApplyWatchdog {
   private volatile @Nullable Thread thread;
   private volatile @Nullable Entry entry;
   private volatile @Nullable Stall stall;
+  private volatile @Nullable SnapshotWatchdog snapshots;
 
   // Confined to the replica's loop.
   private long sampleNanos = Long.MIN_VALUE;
@@ -56,7 +57,16 @@ public final class ApplyWatchdog {
   /** Returns why the state machine is considered stuck, or null if it is not. Thread-safe. */
   public @Nullable String stallReason() {
     Stall known = stall;
-    return known != null && known.call == applier.currentCallId() ? known.reason : null;
+    if (known != null && known.call == applier.currentCallId()) {
+      return known.reason;
+    }
+    SnapshotWatchdog other = snapshots;
+    return other == null ? null : other.blockingStallReason();
+  }
+
+  /** Makes {@link #stallReason} also report a capture or a restore that hangs. */
+  public void include(SnapshotWatchdog snapshots) {
+    this.snapshots = snapshots;
   }
 
   /**
@@ -81,14 +91,16 @@ public final class ApplyWatchdog {
   private void report(long call) {
     String reason = describe(call);
     Thread stuck = thread;
-    StringBuilder stack = new StringBuilder();
-    if (stuck != null) {
-      for (StackTraceElement frame : stuck.getStackTrace()) {
-        stack.append("\n\tat ").append(frame);
-      }
-    }
-    LOG.error("{}{}", reason, stack);
+    LOG.error("{}{}", reason, stuck == null ? "" : format(stuck.getStackTrace()));
     stall = new Stall(call, reason);
+  }
+
+  static String format(StackTraceElement[] stack) {
+    StringBuilder text = new StringBuilder();
+    for (StackTraceElement frame : stack) {
+      text.append("\n\tat ").append(frame);
+    }
+    return text.toString();
   }
 
   private String describe(long call) {
@@ -98,7 +110,7 @@ public final class ApplyWatchdog {
             + " ms (state-machine.apply-timeout). Fix the code and restart";
     Entry current = entry;
     if (current == null || call < current.firstIndex() || call > current.lastIndex()) {
-      return "a query or the validation of a command" + limit;
+      return "a query, a digest or the validation of a command" + limit;
     }
     LoggedCommand command = LoggedCommand.in(current, call);
     return switch (command.kind()) {

@@ -3,6 +3,8 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.apply.RestoreFailedException;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -18,9 +20,13 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
+import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotInterval;
+import io.quorate.core.snapshot.SnapshotMismatchException;
+import io.quorate.core.snapshot.SnapshotSectionLocator;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 
 /** Decides when to capture a snapshot, and installs received ones. Confined to the apply loop. */
 public final class SnapshotManager {
@@ -174,8 +180,9 @@ public final class SnapshotManager {
 
   void takeSnapshot(Now now, ReplySink sink, long tag) {
     if (writer.isBusy()) {
-      ReplyUtils.reject(
-          sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownloadInfo.IN_PROGRESS));
+      String reason =
+          Objects.requireNonNullElse(disk.snapshotStall(), SnapshotDownloadInfo.IN_PROGRESS);
+      ReplyUtils.reject(sink, tag, Refusal.of(RefusalCode.OVERLOADED, reason));
     } else if (applier.appliedSlot() == 0) {
       ReplyUtils.reject(
           sink,
@@ -220,12 +227,27 @@ public final class SnapshotManager {
   void install(SnapshotRef snapshot) {
     rescue.onSnapshotInstalled();
     try (InputStream in = store.open(snapshot)) {
-      applier.restore(snapshot, in);
+      applier.restore(
+          snapshot, new SnapshotInput(in, locator(store, snapshot), /* maySeek= */ false));
       writer.recordNewest(snapshot);
     } catch (IOException e) {
-      throw new StorageFault("cannot install " + snapshot + ": " + e.getMessage(), e);
+      throw restoreFailure(snapshot, e);
     }
     resetCounters();
+  }
+
+  /** Returns random access to a stored snapshot. */
+  public static SnapshotSectionLocator locator(SnapshotStore store, SnapshotRef snapshot) {
+    return new SnapshotSectionLocator(
+        snapshot.sizeBytes(), (offset, bytes) -> store.readChunk(snapshot, offset, bytes));
+  }
+
+  /** Attributes a failed restore to the state machine or to the storage. */
+  public static RuntimeException restoreFailure(SnapshotRef snapshot, Exception cause) {
+    String message = "cannot restore " + snapshot + ": " + cause.getMessage();
+    return cause instanceof RestoreFailedException || cause instanceof SnapshotMismatchException
+        ? new FatalApplyException(message, cause.getCause())
+        : new StorageFault(message, cause);
   }
 
   private void resetCounters() {

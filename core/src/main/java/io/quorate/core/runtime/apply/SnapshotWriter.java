@@ -133,6 +133,9 @@ public final class SnapshotWriter implements Actor {
       onSaved.accept(saved);
       request.set(null);
     } catch (NoSpace | SnapshotFailedException e) {
+      if (request.get() == null) {
+        return Long.MAX_VALUE; // The replica was closed while the call hung, and has replied.
+      }
       recordFailure(e);
       request.set(null);
       ReplyUtils.reject(

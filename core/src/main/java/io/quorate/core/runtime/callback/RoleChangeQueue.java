@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.callback;
 
 import io.quorate.api.RoleChange;
+import io.quorate.core.apply.ThreadState;
 import io.quorate.core.runtime.ReplicaLogger;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class RoleChangeQueue {
   }
 
   private void deliver() {
+    ThreadState thread = new ThreadState().save();
     for (RoleChange next = take(); next != null; next = take()) {
       try {
         listener.accept(next);
@@ -54,6 +56,7 @@ final class RoleChangeQueue {
             next.epoch(),
             e);
       }
+      thread.restore();
     }
   }
 

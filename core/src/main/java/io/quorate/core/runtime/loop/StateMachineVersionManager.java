@@ -5,6 +5,7 @@ package io.quorate.core.runtime.loop;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ThreadState;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -138,6 +139,7 @@ public final class StateMachineVersionManager {
    */
   public @Nullable Refusal validate(byte[] command, RoleChange role) {
     int required;
+    ThreadState thread = new ThreadState().save();
     try {
       required = machine.requiredVersion(command);
     } catch (Exception | Error e) {
@@ -149,6 +151,8 @@ public final class StateMachineVersionManager {
       return Refusal.of(
           RefusalCode.MALFORMED_COMMAND,
           "the command was rejected because it cannot be decoded: " + e);
+    } finally {
+      thread.restore();
     }
     // Read the applied epoch before the active version. The apply loop writes them in the opposite
     // order, so the version is at least as recent as the epoch.

@@ -27,6 +27,7 @@ import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.RetryDeduplicator;
 import io.quorate.core.runtime.apply.SnapshotManager;
+import io.quorate.core.runtime.apply.SnapshotWatchdog;
 import io.quorate.core.runtime.apply.SnapshotWriter;
 import io.quorate.core.runtime.apply.TimerScheduler;
 import io.quorate.core.runtime.storage.SnapshotLeases;
@@ -54,6 +55,7 @@ final class ApplyActors {
       SharedState shared,
       ReplicaActors actors,
       SnapshotLeases leases,
+      SnapshotWatchdog snapshotWatchdog,
       Supplier<RoleChange> role,
       Runnable onEffects) {
     this.components = components;
@@ -63,6 +65,11 @@ final class ApplyActors {
     verifier = newVerifier(role);
     watchdog =
         new ApplyWatchdog(shared.applier, shared.tasks, components.applyOptions().applyTimeout());
+    watchdog.include(snapshotWatchdog);
+    snapshotWatchdog.setListener(() -> {
+      shared.disk.setSnapshotStall(snapshotWatchdog.stallReason());
+      shared.queue.wake();
+    });
     health = new ApplyHealthChecker(shared.applier, verifier, watchdog, role, components.metrics());
     snapshotWriter =
         new SnapshotWriter(
@@ -186,7 +193,9 @@ final class ApplyActors {
     }
     ActorHost.Handle handle = actors.start("apply", loop);
     shared.tasks.waker.attach(handle);
-    snapshotWriter.waker.attach(actors.start("snapshot", snapshotWriter));
+    snapshotWriter.waker.attach(
+        actors.startAbandonable(
+            "snapshot", snapshotWriter, () -> shared.disk.snapshotStall() != null));
     return handle;
   }
 

@@ -8,6 +8,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.LogSeal;
@@ -36,6 +37,7 @@ import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.apply.SnapshotWatchdog;
 import io.quorate.core.runtime.loop.CommitPipeline;
 import io.quorate.core.runtime.loop.LeaderBalancer;
 import io.quorate.core.runtime.loop.MaintenanceTasks;
@@ -134,6 +136,7 @@ public final class Replica implements AutoCloseable {
       Components components,
       Generation generation,
       Applier applier,
+      SnapshotWatchdog snapshotWatchdog,
       @Nullable SnapshotRef restored,
       DurableState durable) {
     this.components = components;
@@ -153,7 +156,14 @@ public final class Replica implements AutoCloseable {
     effects = newOutputDispatcher(calls, commits);
     apply =
         new ApplyActors(
-            components, generation, shared, actors, io.leases, effects::role, this::wakeRunner);
+            components,
+            generation,
+            shared,
+            actors,
+            io.leases,
+            snapshotWatchdog,
+            effects::role,
+            this::wakeRunner);
     if (restored != null) {
       apply.snapshotWriter.recordNewest(restored);
     }
@@ -601,6 +611,7 @@ public final class Replica implements AutoCloseable {
    * Restores the state, verifies the log, and joins the group.
    *
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
+   * @throws FatalApplyException if the state machine cannot restore the snapshot
    */
   public static Replica start(Components components) {
     return start(components, new Generation(0, null, false, () -> {}), recovered -> {});
@@ -618,13 +629,19 @@ public final class Replica implements AutoCloseable {
     Applier applier = inherited != null ? inherited : newApplier(components);
     applier.assumeRocksDigest(SharedState.knownRocksDigest(components));
     applier.startGeneration(generation.number());
-    SnapshotRef restored =
-        inherited == null ? storage.restoreNewest(applier) : storage.snapshots().list().getLast();
+    var watchdog =
+        new SnapshotWatchdog(components.host(), components.applyOptions().applyTimeout());
+    applier.setSnapshotMonitor(watchdog);
+    ReplicaStorage.Restored restored =
+        inherited == null
+            ? storage.restoreNewest(applier)
+            : new ReplicaStorage.Restored(storage.snapshots().list().getLast(), null);
     DurableState durable =
         storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
     check.accept(durable);
 
-    var replica = new Replica(components, generation, applier, restored, durable);
+    var replica =
+        new Replica(components, generation, applier, watchdog, restored.snapshot(), durable);
     replica.restore(durable);
     replica.startActors();
     return replica;

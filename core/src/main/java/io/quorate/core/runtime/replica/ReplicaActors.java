@@ -10,17 +10,22 @@ import io.quorate.core.runtime.apply.ApplyWatchdog;
 import io.quorate.core.runtime.shared.HaltController;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /** Starts, wakes and stops the actors of a replica. If one of them fails, the replica halts. */
 final class ReplicaActors {
   private static final Logger LOG = ReplicaLogger.of(Replica.class);
+  private static final Duration POLL = Duration.ofMillis(100);
 
   private final ActorHost host;
   private final String namePrefix;
   private final HaltController halt;
   private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
+  private final Map<ActorHost.Handle, BooleanSupplier> abandonable = new ConcurrentHashMap<>();
 
   ReplicaActors(ActorHost host, String namePrefix, HaltController halt) {
     this.host = host;
@@ -43,6 +48,13 @@ final class ReplicaActors {
     return handle;
   }
 
+  /** Starts an actor for which {@link #close} stops waiting once {@code hangs} returns true. */
+  ActorHost.Handle startAbandonable(String nameSuffix, Actor actor, BooleanSupplier hangs) {
+    ActorHost.Handle handle = start(nameSuffix, actor);
+    abandonable.put(handle, hangs);
+    return handle;
+  }
+
   /** Wakes all actors so that they notice a halt or suspension and fail their pending requests. */
   void wakeAll() {
     for (ActorHost.Handle handle : handles) {
@@ -59,13 +71,13 @@ final class ReplicaActors {
       ActorHost.Handle applyLoop, Applier applier, ApplyWatchdog watchdog, Duration applyTimeout) {
     for (int i = handles.size() - 1; i >= 0; i--) {
       if (!handles.get(i).equals(applyLoop)) {
-        handles.get(i).close();
+        close(handles.get(i));
       }
     }
     long call = applier.currentCallId();
     Duration timeout = watchdog.stallReason() == null ? applyTimeout : Duration.ZERO;
     while (!applyLoop.close(timeout)) {
-      if (call != 0 && call == applier.currentCallId()) {
+      if ((call != 0 && call == applier.currentCallId()) || watchdog.stallReason() != null) {
         LOG.warn("closing the replica while a call to the state machine is still running");
         return false;
       }
@@ -73,5 +85,14 @@ final class ReplicaActors {
       timeout = applyTimeout;
     }
     return true;
+  }
+
+  private void close(ActorHost.Handle handle) {
+    while (!handle.close(POLL)) {
+      if (abandonable.getOrDefault(handle, () -> false).getAsBoolean()) {
+        LOG.warn("closing the replica while a snapshot hangs");
+        return;
+      }
+    }
   }
 }

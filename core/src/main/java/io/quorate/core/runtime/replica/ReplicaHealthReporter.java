@@ -159,7 +159,7 @@ final class ReplicaHealthReporter {
       health = stateWarning;
     }
     String diskProblem = halted == null ? disk.health() : "";
-    if (!diskProblem.isEmpty()) {
+    if (!diskProblem.isEmpty() && !diskProblem.equals(suspension)) {
       health = healthy ? diskProblem : health + "; " + diskProblem;
       healthy = false;
     }

@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.replica;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -13,9 +14,9 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.ReplicaLogger;
+import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.snapshot.SnapshotSectionLocator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -39,22 +40,33 @@ public record ReplicaStorage(
   private static final Logger LOG = ReplicaLogger.of(ReplicaStorage.class);
 
   /**
-   * Restores the newest readable snapshot. An older snapshot can be used as long as the log still
-   * has all the entries after it. Content that the state machine does not read is verified later,
-   * in the background.
+   * The outcome of a restore.
+   *
+   * @param snapshot the restored snapshot, or null if there is none
+   * @param rejection why the state machine could not restore a newer one, or null
    */
-  @Nullable SnapshotRef restoreNewest(Applier applier) {
+  record Restored(@Nullable SnapshotRef snapshot, @Nullable FatalApplyException rejection) {}
+
+  /**
+   * Restores the newest readable snapshot. An older snapshot can be used as long as the log still
+   * has all the entries after it. Content that the state machine skips is verified later, in the
+   * background.
+   */
+  Restored restoreNewest(Applier applier) {
     snapshots.deferVerification();
     List<SnapshotRef> complete = snapshots.found();
-    StorageFault first = null;
+    RuntimeException first = null;
     for (int i = complete.size() - 1; i >= 0; i--) {
       SnapshotRef snapshot = complete.get(i);
       try (InputStream in = snapshots.open(snapshot)) {
-        applier.restore(snapshot, new SnapshotInput(in, tailOf(snapshot)));
+        // Seeking is allowed only if the snapshot will be verified in the background.
+        boolean maySeek = snapshots.unverified().contains(snapshot);
+        applier.restore(
+            snapshot, new SnapshotInput(in, SnapshotManager.locator(snapshots, snapshot), maySeek));
         // A store that does not support deferred verification verifies its snapshots in list().
         // Call list() now, so that the replica does not block on it later.
         LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
-        return snapshot;
+        return new Restored(snapshot, first instanceof FatalApplyException fatal ? fatal : null);
       } catch (SnapshotMismatchException e) {
         // The snapshot belongs to another group or state machine, or needs a newer release. Older
         // snapshots would fail in the same way.
@@ -62,33 +74,21 @@ public record ReplicaStorage(
       } catch (IOException | StorageFault e) {
         LOG.warn("cannot restore {}: {}", snapshot, e.getMessage());
         if (first == null) {
-          first = new StorageFault("cannot restore " + snapshot + ": " + e.getMessage(), e);
+          first = SnapshotManager.restoreFailure(snapshot, e);
         }
       }
     }
     if (first != null) {
       throw first;
     }
-    return null;
-  }
-
-  /**
-   * Returns a locator with which a restore can skip the snapshot data that the state machine does
-   * not read. Skipping is allowed only if the snapshot will be verified in the background.
-   * Otherwise this method returns null, and the whole snapshot is verified during the restore.
-   */
-  private @Nullable SnapshotSectionLocator tailOf(SnapshotRef snapshot) {
-    if (!snapshots.unverified().contains(snapshot)) {
-      return null;
-    }
-    return new SnapshotSectionLocator(
-        snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
+    return new Restored(null, null);
   }
 
   /**
    * Recovers the log, and checks that there is no gap between the restored snapshot and the log.
    */
-  DurableState recoverLog(Backend backend, @Nullable SnapshotRef restored, long tailBytesMax) {
+  DurableState recoverLog(Backend backend, Restored outcome, long tailBytesMax) {
+    SnapshotRef restored = outcome.snapshot();
     DurableState durable = log.recover(restored, tailBytesMax);
     if (!durable.faulty().isEmpty() && !backend.repairs()) {
       throw new StorageFault(
@@ -102,6 +102,9 @@ public record ReplicaStorage(
     }
     long reached = restored == null ? 0 : restored.slot();
     if (durable.base().slot() > reached) {
+      if (outcome.rejection() != null) {
+        throw outcome.rejection();
+      }
       throw new StorageFault(
           "the log begins after slot "
               + durable.base().slot()

@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ThreadState;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.DiskRoom;
@@ -13,6 +14,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ReplicaLogger;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,7 @@ public final class DiskMonitor {
   private volatile long graceEndNanos = Long.MAX_VALUE;
   private volatile boolean lacksSnapshot;
   private volatile String snapshotError = "";
+  private volatile @Nullable String snapshotStall;
 
   public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logIsLocal, Clock clock) {
     this.clock = clock;
@@ -130,6 +133,15 @@ public final class DiskMonitor {
     snapshotError = fault;
   }
 
+  /** Records why a snapshot hangs, or null if none does. */
+  public void setSnapshotStall(@Nullable String reason) {
+    snapshotStall = reason;
+  }
+
+  public @Nullable String snapshotStall() {
+    return snapshotStall;
+  }
+
   /** Records that the newest snapshot is damaged, so that the apply loop takes another one. */
   public void onSnapshotLost() {
     lacksSnapshot = true;
@@ -172,11 +184,14 @@ public final class DiskMonitor {
   }
 
   private boolean freesSpace(byte[] command) {
+    ThreadState thread = new ThreadState().save();
     try {
       return stateMachine.frees(command);
     } catch (Exception | Error e) {
       failureLog.warn("StateMachine.frees() failed, so the command is assumed to need space", e);
       return false;
+    } finally {
+      thread.restore();
     }
   }
 
@@ -185,6 +200,8 @@ public final class DiskMonitor {
     if (!hasSpace()) {
       return space.text();
     }
-    return remoteFullReason.isEmpty() ? snapshotError : remoteFullReason;
+    return remoteFullReason.isEmpty()
+        ? Objects.requireNonNullElse(snapshotStall, snapshotError)
+        : remoteFullReason;
   }
 }

@@ -275,6 +275,9 @@ final class ArchitectureRules {
     if (type.getName().equals(root + ".core.apply.RocksDigestSelector")) {
       return false; // Its thread-local only passes an argument through the application's code.
     }
+    if (type.getName().equals(root + ".core.apply.ThreadState")) {
+      return false; // It only undoes what the application's code did to the thread.
+    }
     String name = type.getPackageName();
     if (isPure(type)
         || isAtOrBelow(name, root + ".core.apply")

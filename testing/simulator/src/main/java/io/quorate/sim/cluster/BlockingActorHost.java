@@ -37,6 +37,11 @@ final class BlockingActorHost implements ActorHost {
     return handle;
   }
 
+  @Override
+  public Runnable schedule(long delayNanos, Runnable task) {
+    return host.schedule(delayNanos, task);
+  }
+
   /**
    * Suspends the calling actor until the future completes or its monotonic clock reaches the
    * deadline.

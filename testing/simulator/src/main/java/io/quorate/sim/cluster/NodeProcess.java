@@ -5,6 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
@@ -151,6 +152,14 @@ final class NodeProcess {
         return;
       }
       node.data().onUnreadable(fault);
+    } catch (FatalApplyException failure) {
+      clearVolatileState();
+      String reason = String.valueOf(failure.getMessage());
+      if (mayHalt(reason)) {
+        retryStart();
+      } else {
+        world.fail(failure, id + " cannot start: " + reason);
+      }
     } catch (SimulatedCrash cut) {
       clearVolatileState();
       node.disk().losePower();

@@ -60,6 +60,11 @@ public final class SimActorHost implements ActorHost {
     return added;
   }
 
+  @Override
+  public Runnable schedule(long delayNanos, Runnable task) {
+    return world.after(delayNanos, task::run)::cancel;
+  }
+
   /** Stops all actors immediately, as a power failure does. */
   public void stopAll() {
     hosted.forEach(HostedActor::close);

@@ -4,12 +4,12 @@ package io.quorate.sim.machine;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
+import io.quorate.core.apply.InMemorySnapshots;
+import io.quorate.core.apply.SnapshotCalls;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Serializes a state machine's state as its snapshot version followed by its snapshot. */
@@ -24,7 +24,7 @@ final class StateSerializer {
   /** Captures the current state, to be passed to {@link #toBytes} later. */
   static SnapshotSource capture(StateMachine machine) {
     int version = machine.snapshotVersion();
-    SnapshotSource source = machine.capture();
+    SnapshotSource source = new SnapshotCalls(machine).capture();
     return new SnapshotSource() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
@@ -41,21 +41,19 @@ final class StateSerializer {
 
   /** Serializes and closes a captured state. */
   static byte[] toBytes(SnapshotSource captured) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (SnapshotSource source = captured) {
-      source.writeTo(out);
+    try {
+      return InMemorySnapshots.write(captured);
     } catch (IOException e) {
       throw new IllegalStateException(
           "failed to write a snapshot of the state machine: " + e.getMessage(), e);
     }
-    return out.toByteArray();
   }
 
   /** Replaces the current state with a serialized one. */
   static void restore(StateMachine machine, byte[] state) {
     try {
-      DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
-      machine.restore(in, in.readInt());
+      int version = ByteBuffer.wrap(state).getInt();
+      InMemorySnapshots.restore(machine, state, Integer.BYTES, version);
     } catch (IOException e) {
       throw new IllegalStateException(
           "failed to restore the state machine from a snapshot: " + e, e);
