@@ -155,14 +155,15 @@ final class ControlStateTest {
     try (CapturedSnapshot capture = applier.capture()) {
       capture.writeTo(out);
     }
-    return new SnapshotInput(new ByteArrayInputStream(out.toByteArray()));
+    SnapshotInput.Opener opener = () -> new ByteArrayInputStream(out.toByteArray());
+    return new SnapshotInput(opener.open(), SnapshotInput.measureState(opener));
   }
 
   private void restartIf(boolean restart) throws IOException {
     if (restart) {
       SnapshotInput snapshot = snapshot();
       applier = create();
-      applier.restore(snapshot.header().draft("s"), new ByteArrayInputStream(out.toByteArray()));
+      applier.restore(snapshot.header().draft("s"), snapshot);
     }
   }
 
