@@ -83,6 +83,14 @@ reminders() {
   archive reminders
 }
 
+# Commands that threw after their changes, and a retried dead letter.
+payouts() {
+  compile program
+  run payouts released.Payouts store
+  rm -rf "$work/payouts/state"
+  archive payouts
+}
+
 # Held locks, leaders, counters and maps.
 coordination() {
   compile program
@@ -121,5 +129,5 @@ results() {
   cp report/results.json "$out"
 }
 
-[ $# -gt 0 ] || set -- data switched backup reminders coordination workers witness files results
+[ $# -gt 0 ] || set -- data switched backup reminders payouts coordination workers witness files results
 for part in "$@"; do "$part"; done

@@ -4,6 +4,7 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.effect.PendingEffect;
+import io.quorate.api.error.CommandRejected;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
@@ -46,7 +47,7 @@ public final class GroupAdmin {
 
   /**
    * Returns a view that skips safety checks. It changes the membership even if the group may lose
-   * its quorum, and upgrades even if the version of a voter is unknown.
+   * its quorum, upgrades even if the version of a voter is unknown, and retries overtaken effects.
    */
   public GroupAdmin forced() {
     return new GroupAdmin(client, log, true);
@@ -138,14 +139,33 @@ public final class GroupAdmin {
   /**
    * Resets an effect's failure count and schedules it for an immediate retry. Returns false if it
    * is not pending.
+   *
+   * @return a future that fails with {@link CommandRejected} and the reason {@code OVERTAKEN} if
+   *     the effect is {@linkplain PendingEffect#overtaken overtaken}, unless this view is {@link
+   *     #forced}
    */
   public CompletableFuture<Boolean> retryEffect(String id) {
-    return log.settle(new Settlement.Again(Origin.parse(id)));
+    return settle(new Settlement.Again(Origin.parse(id), force));
   }
 
   /** Discards an effect. Returns false if it is not pending. */
   public CompletableFuture<Boolean> dropEffect(String id) {
-    return log.settle(new Settlement.Dropped(Origin.parse(id)));
+    return settle(new Settlement.Dropped(Origin.parse(id)));
+  }
+
+  private CompletableFuture<Boolean> settle(Settlement request) {
+    return log.settle(request)
+        .thenApply(result -> {
+          if (result == Settlement.Result.OVERTAKEN) {
+            throw new CommandRejected(
+                result,
+                "later effects with the key of effect "
+                    + request.origin()
+                    + " may have been executed. Drop it, or call forced().retryEffect to execute"
+                    + " it out of order");
+          }
+          return result == Settlement.Result.CHANGED;
+        });
   }
 
   private CompletableFuture<EffectPage> fetchPage(Origin after, boolean deadOnly) {
@@ -172,6 +192,7 @@ public final class GroupAdmin {
         effect.failures(),
         Duration.ofNanos(Math.max(0, effect.notBeforeNanos() - nowNanos)),
         effect.dead(),
-        effect.trouble());
+        effect.trouble(),
+        effect.isOvertaken());
   }
 }

@@ -25,7 +25,8 @@ public interface EffectHandler {
    * {@link Attempt#timeout()}.
    *
    * @return a command for the state machine, such as the receiver's response, or null for none. It
-   *     is applied exactly once, atomically with the completion of the effect
+   *     is applied exactly once, atomically with the completion of the effect. If {@code apply}
+   *     throws for it, the effect becomes a dead letter
    */
   byte @Nullable [] handle(byte[] payload, Attempt attempt) throws Exception;
 }

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param delay the time until the next attempt is due; zero if it is due already
  * @param dead whether it is a dead letter, which is attempted again only on request
  * @param lastFailure why the last attempt failed; empty if none did
+ * @param overtaken whether it is a dead letter, and a later effect with the same type and key may
+ *     have been executed. A retry must then be forced
  */
 public record PendingEffect(
     String id,
@@ -21,4 +23,5 @@ public record PendingEffect(
     int failures,
     Duration delay,
     boolean dead,
-    String lastFailure) {}
+    String lastFailure,
+    boolean overtaken) {}

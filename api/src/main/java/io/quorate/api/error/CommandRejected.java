@@ -15,10 +15,11 @@ import java.util.Optional;
  * if (failure instanceof CommandRejected rejected && rejected.is(Reason.SOLD_OUT)) { … }
  * }</pre>
  *
- * <p>Throw it before changing the state. The command is in the log and nothing is rolled back, so
- * the outcome is {@link Outcome#APPLIED}. Replicas must agree on whether a command is rejected, but
- * they compare neither the reason nor the message. The caller receives the first 256 characters of
- * the message.
+ * <p>Quorate discards the command's timers, effects, events and {@code RocksState} writes. It
+ * cannot undo changes to your own objects, so throw before you change them. The command is in the
+ * log, so the outcome is {@link Outcome#APPLIED}. Replicas must agree on whether a command is
+ * rejected, but they compare neither the reason nor the message. The caller receives the first 256
+ * characters of the message.
  */
 public final class CommandRejected extends CommandFailed {
   private static final long serialVersionUID = 1L;

@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
  * only during that call.
  *
  * <p>Timers and effects created here are part of the replicated state: they exist on every replica
- * and in snapshots once the command is applied. They are not rolled back if {@code apply} later
- * throws.
+ * and in snapshots once the command is applied. If {@code apply} throws, its timers, cancellations,
+ * effects and events are discarded. Only the command of a timer keeps its {@link #schedule} calls,
+ * so that a repeating timer survives a failure.
  *
  * <p>The default methods let a test implement only what it uses. The context that a replica
  * provides supports all methods.

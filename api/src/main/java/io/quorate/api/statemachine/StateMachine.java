@@ -81,9 +81,10 @@ public interface StateMachine {
    * <p>To reject the command, throw {@link io.quorate.api.error.CommandRejected}.
    *
    * <p>An {@link Exception} is treated as the command's result and must be thrown on every replica.
-   * The client receives {@link io.quorate.api.error.CommandFailed}, and state changes are not
-   * rolled back. An {@link Error} halts the replica. Replicas compare their results, and a replica
-   * halts if both its results and its state differ from those of the majority.
+   * The client receives {@link io.quorate.api.error.CommandFailed}. The command's timers, effects,
+   * events and {@code RocksState} writes are discarded, but changes to your own objects remain. An
+   * {@link Error} halts the replica. Replicas compare their results, and a replica halts if both
+   * its results and its state differ from those of the majority.
    *
    * @param command the submitted bytes; owned by the callee
    * @return the result, which must not be null or modified afterwards

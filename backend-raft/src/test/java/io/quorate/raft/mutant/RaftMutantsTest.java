@@ -215,6 +215,8 @@ final class RaftMutantsTest implements MutantSuite {
         swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.acknowledgedFirst(), 1),
         swarm(OutboxMutants.newKeyPerRetry(), 2),
+        swarm(OutboxMutants.failedCommandKeepsEffects(), 2),
+        swarm(OutboxMutants.failedCommandKeepsEvents(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 2),
         story(

@@ -5,6 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.PendingEffect;
+import io.quorate.api.error.CommandRejected;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
@@ -21,10 +22,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -144,9 +148,45 @@ final class EffectCommands extends CommandGroup {
             + " because its idempotency key may have expired."
       })
   static final class RetryEffects extends EffectUpdateCommand {
+    @Option(
+        names = "--force",
+        description =
+            "Retry a dead letter even if later effects of its key may have been executed.")
+    private boolean force;
+
+    /** The refused effect of each type and key. */
+    private final Map<List<String>, String> refused = new HashMap<>();
+
     @Override
-    public Integer call() {
-      return applyToEach(GroupAdmin::retryEffect, "will be retried");
+    boolean update(GroupAdmin admin, String id) {
+      // Leave the rest of a refused key alone, so that --force can still retry all of it in order.
+      String earlier = refused.isEmpty() ? null : keyOf(admin, id).map(refused::get).orElse(null);
+      if (earlier != null) {
+        out().println(id + " was not retried, because it has the same key as " + earlier);
+        return false;
+      }
+      try {
+        return report(
+            id, (force ? admin.forced() : admin).retryEffect(id).join(), "will be retried");
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof CommandRejected)) {
+          throw e;
+        }
+        keyOf(admin, id).ifPresent(key -> refused.put(key, id));
+        out()
+            .println(
+                id
+                    + " was not retried, because later effects of its key may have been"
+                    + " executed. Drop it, or pass --force to execute it anyway");
+        return false;
+      }
+    }
+
+    private static Optional<List<String>> keyOf(GroupAdmin admin, String id) {
+      return admin
+          .effect(id)
+          .join()
+          .map(found -> List.of(found.effect().type(), found.effect().key()));
     }
 
     @Override
@@ -163,8 +203,8 @@ final class EffectCommands extends CommandGroup {
       description = "Drops effects permanently. Attempts in progress may still complete.")
   static final class DropEffects extends EffectUpdateCommand {
     @Override
-    public Integer call() {
-      return applyToEach(GroupAdmin::dropEffect, "was dropped");
+    boolean update(GroupAdmin admin, String id) {
+      return report(id, admin.dropEffect(id).join(), "was dropped");
     }
   }
 
@@ -187,8 +227,14 @@ final class EffectCommands extends CommandGroup {
         description = "With --dead, select only dead letters of this effect type.")
     private @Nullable String type;
 
-    interface EffectOperation {
-      CompletableFuture<Boolean> apply(GroupAdmin admin, String effect);
+    /** Updates an effect and prints the outcome. Returns true if the effect was changed. */
+    abstract boolean update(GroupAdmin admin, String id);
+
+    boolean report(String id, boolean found, String done) {
+      out()
+          .println(
+              id + " " + (found ? done : "was not found; it may have completed or been dropped"));
+      return found;
     }
 
     /**
@@ -197,13 +243,14 @@ final class EffectCommands extends CommandGroup {
      */
     void printWarning() {}
 
-    int applyToEach(EffectOperation action, String done) {
+    @Override
+    public Integer call() {
       try (QuorateClient client = group.connect()) {
-        return applyToEach(client, action, done);
+        return updateEach(client);
       }
     }
 
-    private int applyToEach(QuorateClient client, EffectOperation action, String done) {
+    private int updateEach(QuorateClient client) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
         throw CommandException.usageError(
             "pass either effect ids (such as 4711.0) or --dead (optionally with --type)");
@@ -213,27 +260,25 @@ final class EffectCommands extends CommandGroup {
       if (dead) {
         listEffects(client, true, type).forEach(listed -> ids.add(listed.id()));
       }
-      PrintWriter out = out();
-      int missing = 0;
+      // Oldest first, because a retried effect starts at once and would overtake earlier ones.
+      ids.sort(Comparator.comparing(Origin::parse));
+      int changed = 0;
       for (String id : ids) {
-        boolean found = action.apply(client.admin(), id).join();
-        missing += found ? 0 : 1;
-        out.println(
-            id + " " + (found ? done : "was not found; it may have completed or been dropped"));
+        changed += update(client.admin(), id) ? 1 : 0;
       }
       if (ids.isEmpty()) {
-        out.println("there are no dead letters");
+        out().println("there are no dead letters");
       }
-      if (missing < ids.size()) {
+      if (changed > 0) {
         printWarning();
       }
-      return missing == 0 ? 0 : 1;
+      return changed == ids.size() ? 0 : 1;
     }
   }
 
   private static String describeNextAttempt(PendingEffect effect) {
     if (effect.dead()) {
-      return "dead letter";
+      return effect.overtaken() ? "dead letter, overtaken" : "dead letter";
     }
     return effect.delay().isZero() ? "now" : "in " + FormatUtils.formatDuration(effect.delay());
   }
@@ -261,6 +306,7 @@ final class EffectCommands extends CommandGroup {
     object.put("age_ms", listed.age().toMillis());
     object.put("failures", listed.failures());
     object.put("dead", listed.dead());
+    object.put("overtaken", listed.overtaken());
     object.put("next", describeNextAttempt(listed));
     object.put("last_failure", listed.lastFailure());
     if (withPayload) {

@@ -16,6 +16,8 @@ import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +39,7 @@ class EffectCommandsTest {
     }
   }
 
+  private final List<String> delivered = new CopyOnWriteArrayList<>();
   @TempDir private Path tempDir;
   private Path config;
   @AutoClose private QuorateNode node;
@@ -53,6 +56,7 @@ class EffectCommandsTest {
                   if (!open) {
                     throw new GivenUp("the office is closed");
                   }
+                  delivered.add(new String(payload, StandardCharsets.UTF_8));
                   return null;
                 })
             .start();
@@ -99,13 +103,41 @@ class EffectCommandsTest {
             "2 dead letters (see 'quorate admin effects list')");
 
     open = true;
-    CommandResult retry = run("retry", first);
+    CommandResult retry = run("retry", "--force", first);
     assertThat(retry.err()).contains("an effect may be executed twice");
     assertThat(retry.out()).isEqualTo(first + " will be retried\n");
     awaitDead(1);
     Await.until("the retried effect completes", () -> run("show", first).code() == 1);
     assertThat(run("drop", "--dead").out()).endsWith(" was dropped\n");
     assertThat(run("list", "--dead").out()).isEqualTo("there are no dead letters\n");
+  }
+
+  @Test
+  void retriesOvertakenEffectsOnlyIfForced() {
+    submit("letter grant");
+    submit("letter revoke");
+    awaitDead(2);
+    open = true;
+    assertThat(run("list").out()).containsOnlyOnce("dead letter, overtaken");
+
+    CommandResult refused = run("retry", "--dead");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.out()).contains("pass --force", "has the same key").hasLineCount(2);
+    assertThat(run("list", "--dead").out().lines()).hasSize(3);
+
+    assertThat(run("retry", "--dead", "--force").code()).isZero();
+    Await.until("both are delivered", () -> delivered.size() == 2);
+    assertThat(delivered).containsExactly("letter grant", "letter revoke");
+  }
+
+  @Test
+  void retriesTheLastEffectOfAKeyWithoutForce() {
+    submit("letter grant");
+    awaitDead(1);
+    open = true;
+
+    assertThat(run("retry", "--dead").code()).isZero();
+    Await.until("it is delivered", () -> delivered.size() == 1);
   }
 
   @Test

@@ -15,7 +15,9 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
+import io.quorate.core.outbox.Firing;
 import io.quorate.core.outbox.Outbox;
+import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -202,12 +204,27 @@ final class CommandExecutor {
   private void applyOutbox() {
     byte[] result;
     try {
-      result = outbox.apply(cursor.kind(), cursor.payload(), timeNanos, this::execute);
+      result =
+          cursor.kind() == CommandKind.TIMER
+              ? outbox.fire(Firing.decode(cursor.payload()), timeNanos, this::executeTriggered)
+              : outbox
+                  .settle(
+                      Settlement.decode(cursor.payload()),
+                      index,
+                      timeNanos,
+                      cursor.isAtomic(),
+                      this::executeTriggered)
+                  .encode();
     } catch (IllegalArgumentException e) {
       rejectMalformed(e);
       return;
     }
     reply(index, epoch, result);
+  }
+
+  private boolean executeTriggered(byte[] command, String trigger) {
+    execute(command, trigger);
+    return !context.wasRolledBack();
   }
 
   private void applyInSession() {

@@ -5,7 +5,10 @@ package io.quorate.core.apply;
 import io.quorate.api.GroupId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.events.EventRingBuffer;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Slab;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Outbox;
 import java.time.Instant;
@@ -14,14 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code ApplyContext} passed to the state machine. One instance is reused for all commands to
- * avoid allocation.
+ * avoid allocation. It keeps or discards what a command has requested when the command ends.
  */
 final class DefaultApplyContext implements ApplyContext {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final long groupSeed;
   private final EventRingBuffer events;
+  private final EventRingBuffer uncommittedEvents;
+  private final StateTransaction transaction = new StateTransaction();
   private Outbox outbox;
+  private boolean rolledBack;
   private long index;
   private long epoch;
   private long timeNanos;
@@ -33,6 +39,7 @@ final class DefaultApplyContext implements ApplyContext {
     groupSeed = SeededRandom.seedOf(group);
     this.outbox = outbox;
     this.events = events;
+    this.uncommittedEvents = new EventRingBuffer(events.retention());
   }
 
   /** Switches to the outbox of a restored snapshot. */
@@ -47,6 +54,41 @@ final class DefaultApplyContext implements ApplyContext {
     timeNanos = newTimeNanos;
     nextOrdinal = 0;
     random = null;
+    rolledBack = false;
+  }
+
+  /**
+   * Applies a command. If it throws, its timers, effects, events and {@code RocksState} writes are
+   * discarded. The command of a timer keeps the timers that it scheduled, so that one failure does
+   * not end a repeating timer.
+   *
+   * @param record the log record that holds the command, or the timer or effect that triggers it
+   */
+  byte[] apply(StateMachine machine, byte[] command, Slab.Cursor record) {
+    boolean atomic = record.isAtomic();
+    try {
+      return atomic ? transaction.apply(machine, command, this) : machine.apply(command, this);
+    } catch (Exception | Error e) {
+      if (atomic) {
+        outbox.rollBack(/* keepScheduled= */ record.kind() == CommandKind.TIMER);
+        uncommittedEvents.discard();
+        rolledBack = true;
+      }
+      throw e;
+    } finally {
+      commit();
+    }
+  }
+
+  /** Keeps what the state machine has requested. */
+  void commit() {
+    outbox.commit();
+    uncommittedEvents.moveTo(events);
+  }
+
+  /** Returns true if the changes of the last command were discarded. */
+  boolean wasRolledBack() {
+    return rolledBack;
   }
 
   @Override
@@ -101,7 +143,7 @@ final class DefaultApplyContext implements ApplyContext {
 
   @Override
   public void publish(byte[] event) {
-    events.publish(index, timeNanos, event);
+    uncommittedEvents.publish(index, timeNanos, event);
   }
 
   @Override

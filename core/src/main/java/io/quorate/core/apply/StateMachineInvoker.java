@@ -78,7 +78,7 @@ final class StateMachineInvoker {
       if (isSkipped(record, context.index())) {
         return fail("an operator skipped this command with state-machine.skip", null, trigger);
       }
-      byte[] result = machine.apply(command, context);
+      byte[] result = context.apply(machine, command, record);
       if (result == null) {
         return fail("the state machine returned null", null, trigger);
       }
@@ -122,6 +122,7 @@ final class StateMachineInvoker {
     enter(context.index());
     try {
       machine.upgrade(fromVersion, context);
+      context.commit();
     } catch (Exception | Error e) {
       throwIfStorageFailed(e);
       throw new FatalApplyException(

@@ -243,15 +243,12 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  /**
-   * Submits an operator's request to retry or drop a side effect. The result is false if the effect
-   * does not exist or did not change.
-   */
-  public CompletableFuture<Boolean> settle(Settlement settlement) {
+  /** Submits an operator's request to retry or drop a side effect. */
+  public CompletableFuture<Settlement.Result> settle(Settlement settlement) {
     return calls.call(
         RetryingCall.Request.of(CommandKind.EFFECT, settlement.encode()),
         RetryingCall.Kind.COMMAND,
-        receipt -> receipt.result().length == 1 && receipt.result()[0] == 1,
+        receipt -> Settlement.Result.decode(receipt.result()),
         new ResponseFuture<>(options.callbacks()),
         timeoutNanos);
   }

@@ -150,6 +150,27 @@ public final class EventRingBuffer {
     }
   }
 
+  /** Moves the events of one command to a buffer that has the same limits. */
+  public void moveTo(EventRingBuffer target) {
+    if (!droppedThrough.equals(NONE)) {
+      // The command alone exceeds the limits, so all earlier events are evicted too.
+      target.clear(droppedThrough);
+    }
+    for (long number = first; number < next; number++) {
+      target.add(at(number));
+    }
+    discard();
+  }
+
+  /** Removes all events, as if they had never been published. */
+  public void discard() {
+    while (first < next) {
+      events[slot(first++)] = null;
+    }
+    bytes = 0;
+    droppedThrough = NONE;
+  }
+
   /**
    * Marks all events up to the given index as dropped. Called when a snapshot does not include the
    * events.

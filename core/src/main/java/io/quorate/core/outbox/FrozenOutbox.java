@@ -16,7 +16,8 @@ import io.quorate.core.log.ByteWriter;
  * <pre>
  * timer: 8 bytes index and 4 ordinal of its origin, 8 due time, name, command
  * effect: 8 bytes index and 4 ordinal of its origin, 8 when it was emitted, 4 failures,
- *         8 not before, 1 whether it is a dead letter, last error, type, key, payload
+ *         8 not before, 1 state, last error, type, key, payload
+ * state: 0 waiting, 1 dead letter, 2 dead letter that is the last of its key
  * </pre>
  */
 public final class FrozenOutbox {
@@ -81,7 +82,7 @@ public final class FrozenOutbox {
         .putLong(effect.emittedNanos())
         .putInt(effect.failures())
         .putLong(effect.notBeforeNanos())
-        .putByte(effect.dead() ? 1 : 0)
+        .putByte(effect.lastOfKey() ? 2 : effect.dead() ? 1 : 0)
         .putText(effect.trouble())
         .putText(effect.effect().type())
         .putText(effect.effect().key())
@@ -95,11 +96,12 @@ public final class FrozenOutbox {
     long emittedNanos = in.getLong();
     int failures = in.getInt();
     long notBeforeNanos = in.getLong();
-    boolean dead = in.getByte() != 0;
+    int state = in.getByte();
     String trouble = in.getText();
     Effect effect = new Effect(in.getText(), in.getText(), in.getBytes());
     in.end();
-    return new WaitingEffect(origin, emittedNanos, effect, failures, notBeforeNanos, dead, trouble);
+    return new WaitingEffect(
+        origin, emittedNanos, effect, failures, notBeforeNanos, state != 0, trouble, state == 2);
   }
 
   private static Timer decodeTimer(byte[] record) {

@@ -4,20 +4,34 @@ package io.quorate.core.outbox;
 
 import io.quorate.api.effect.Effect;
 import io.quorate.core.log.Bytes;
-import io.quorate.core.log.CommandKind;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pending timers and side effects of a group. The same entries produce the same content on
- * every replica. Confined to the apply loop.
+ * every replica. Each command ends with {@link #commit} or {@link #rollBack}. Confined to the apply
+ * loop.
  */
 public final class Outbox {
   private static final byte[] EMPTY = {};
 
+  /** The start of a dead letter's reason. It is stored in snapshots, so it must not change. */
+  private static final String RESULT_FAILED =
+      "executed, but apply() threw for its result, command ";
+
+  /** Applies the commands of timers and handlers. */
+  public interface Commands {
+    /**
+     * Applies a command, and discards its result. Returns false if it was rolled back.
+     *
+     * @param trigger describes the timer or effect
+     */
+    boolean execute(byte[] command, String trigger);
+  }
+
   private final Timers timers = new Timers();
   private final WaitingEffects effects = new WaitingEffects();
+  private final OutboxTransaction transaction = new OutboxTransaction(timers, effects);
   private long effectChanges;
 
   /** Returns the pending timers. */
@@ -37,20 +51,19 @@ public final class Outbox {
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#schedule}. */
   public void schedule(Origin origin, String name, long dueNanos, byte[] command) {
-    timers.put(new Timer(normalize(name), origin, dueNanos, command.clone()));
+    transaction.schedule(new Timer(normalize(name), origin, dueNanos, command.clone()));
   }
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#cancel}. */
   public boolean cancel(String name) {
-    return timers.cancel(normalize(name));
+    return transaction.cancel(normalize(name));
   }
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#emit}. */
   public void emit(Origin origin, long timeNanos, Effect effect) {
     Effect own =
         new Effect(normalize(effect.type()), normalize(effect.key()), effect.payload().clone());
-    effects.add(WaitingEffect.of(origin, timeNanos, own));
-    effectChanges++;
+    transaction.emit(WaitingEffect.of(origin, timeNanos, own));
   }
 
   /** Replaces unpaired surrogates, so that the text is the same after a snapshot is restored. */
@@ -58,27 +71,24 @@ public final class Outbox {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 
-  /**
-   * Applies a {@code TIMER} or {@code EFFECT} record.
-   *
-   * @param timeNanos the consensus time of the record
-   * @param commands executes a command, given a description of its timer or effect, and discards
-   *     its result. A failure is counted like any other command failure
-   * @return the result for the proposer
-   * @throws IllegalArgumentException if the payload is malformed
-   */
-  public byte[] apply(
-      CommandKind kind, byte[] payload, long timeNanos, BiConsumer<byte[], String> commands) {
-    return kind == CommandKind.TIMER
-        ? fire(Firing.decode(payload), timeNanos, commands)
-        : settle(Settlement.decode(payload), timeNanos, commands);
+  /** Keeps the changes of the command that has just run. */
+  public void commit() {
+    effectChanges += transaction.commit();
+  }
+
+  /** Discards the changes of the command that has just run, except perhaps its new timers. */
+  public void rollBack(boolean keepScheduled) {
+    transaction.rollBack(keepScheduled);
   }
 
   /**
-   * Fires a timer. Returns the encoded number of remaining nanoseconds if it is not yet due, or an
-   * empty array if it fired or no longer exists.
+   * Fires a timer.
+   *
+   * @param timeNanos the consensus time of the record
+   * @return the encoded number of remaining nanoseconds if the timer is not yet due, or an empty
+   *     array if it fired or no longer exists
    */
-  private byte[] fire(Firing firing, long timeNanos, BiConsumer<byte[], String> commands) {
+  public byte[] fire(Firing firing, long timeNanos, Commands commands) {
     Timer timer = timers.find(firing);
     if (timer == null) {
       return EMPTY;
@@ -88,41 +98,44 @@ public final class Outbox {
       Bytes.putLong(early, 0, timer.dueNanos() - timeNanos);
       return early;
     }
-    timers.cancel(timer.name());
-    commands.accept(timer.command().clone(), "timer \"" + timer.name() + "\"");
+    timers.remove(timer.name());
+    commands.execute(timer.command().clone(), "timer \"" + timer.name() + "\"");
     return EMPTY;
   }
 
   /**
-   * Applies the outcome of a side effect, or an operator's action on it. Returns one byte: 1 if the
-   * effect changed, otherwise 0.
+   * Applies the outcome of a side effect, or an operator's action on it.
+   *
+   * @param index the index of the record
+   * @param timeNanos the consensus time of the record
+   * @param tracksOrder false for a record of an earlier release. Its snapshots do not show whether
+   *     a dead letter was overtaken, so a replay of its log must not know it either
    */
-  private byte[] settle(
-      Settlement settlement, long timeNanos, BiConsumer<byte[], String> commands) {
+  public Settlement.Result settle(
+      Settlement settlement, long index, long timeNanos, boolean tracksOrder, Commands commands) {
     WaitingEffect effect = effects.get(settlement.origin());
     WaitingEffect next = effect == null ? null : next(effect, settlement, timeNanos);
     if (effect == null || effect.equals(next)) {
-      return noSuchEffect();
+      return Settlement.Result.UNCHANGED;
+    }
+    if (settlement instanceof Settlement.Again again && !again.forced() && effect.isOvertaken()) {
+      return Settlement.Result.OVERTAKEN;
     }
     effectChanges++;
-    if (next == null) {
-      effects.remove(effect);
-    } else {
-      effects.replace(effect, next);
-    }
+    effects.remove(effect);
     if (settlement instanceof Settlement.Done done && done.answer() != null) {
-      commands.accept(
-          done.answer(), "effect " + effect.origin() + " of type " + effect.effect().type());
+      String trigger = "effect " + effect.origin() + " of type " + effect.effect().type();
+      if (!commands.execute(done.answer(), trigger)) {
+        // The exception's message is left out, because it can differ between replicas.
+        next = effect.asDeadLetter(RESULT_FAILED + index + ". See the replicas' logs");
+      }
     }
-    return new byte[] {1};
-  }
-
-  /**
-   * Returns the encoded result of a {@link Settlement} command whose side effect does not exist or
-   * was not changed.
-   */
-  public static byte[] noSuchEffect() {
-    return new byte[] {0};
+    if (next != null && next.dead() && tracksOrder) {
+      effects.addDeadLetter(next);
+    } else if (next != null) {
+      effects.add(next);
+    }
+    return Settlement.Result.CHANGED;
   }
 
   /**
@@ -132,7 +145,9 @@ public final class Outbox {
   private static @Nullable WaitingEffect next(
       WaitingEffect effect, Settlement settlement, long timeNanos) {
     return switch (settlement) {
-      case Settlement.Done done -> null;
+      // A duplicate must not apply a failed result again.
+      case Settlement.Done done ->
+          effect.dead() && effect.trouble().startsWith(RESULT_FAILED) ? effect : null;
       case Settlement.Dropped dropped -> null;
       case Settlement.Again again -> effect.afterManualRetry(timeNanos);
       case Settlement.Failed failed ->

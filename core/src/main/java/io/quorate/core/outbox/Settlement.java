@@ -15,6 +15,26 @@ public sealed interface Settlement {
   /** The encoded size of {@link Done}, excluding the state machine command that it may carry. */
   int DONE_BYTES = 17;
 
+  /** The outcome of a settlement. Its ordinal is the command's result, in one byte. */
+  enum Result {
+    /** The effect does not exist, or the settlement is a duplicate. */
+    UNCHANGED,
+    /** The settlement took effect. */
+    CHANGED,
+    /** The retry was refused, because later effects of the key may have been executed. */
+    OVERTAKEN;
+
+    /** Encodes this result. */
+    public byte[] encode() {
+      return new byte[] {(byte) ordinal()};
+    }
+
+    /** Decodes the result of {@link #encode}. */
+    public static Result decode(byte[] bytes) {
+      return values()[bytes[0]];
+    }
+  }
+
   /** Returns the id of the effect. */
   Origin origin();
 
@@ -37,8 +57,13 @@ public sealed interface Settlement {
   /** The last attempt failed, and the effect becomes a dead letter. */
   record Died(Origin origin, int attempt, String trouble) implements Settlement {}
 
-  /** An operator's request to retry the effect immediately and reset its attempt count. */
-  record Again(Origin origin) implements Settlement {}
+  /**
+   * An operator's request to retry the effect immediately and reset its attempt count.
+   *
+   * @param forced whether it also applies to an {@linkplain WaitingEffect#isOvertaken overtaken}
+   *     effect, as all requests of earlier releases do
+   */
+  record Again(Origin origin, boolean forced) implements Settlement {}
 
   /** An operator's request to discard the effect. */
   record Dropped(Origin origin) implements Settlement {}
@@ -46,7 +71,9 @@ public sealed interface Settlement {
   /** Returns true if the payload is an operator's request to retry or drop a side effect. */
   static boolean isOperators(byte[] payload, int offset, int length) {
     return length > 0
-        && (payload[offset] == TypeCodes.AGAIN || payload[offset] == TypeCodes.DROPPED);
+        && (payload[offset] == TypeCodes.AGAIN
+            || payload[offset] == TypeCodes.AGAIN_FORCED
+            || payload[offset] == TypeCodes.DROPPED);
   }
 
   /**
@@ -83,7 +110,8 @@ public sealed interface Settlement {
           case TypeCodes.ANSWERED -> new Done(origin, in.getBytes());
           case TypeCodes.FAILED -> new Failed(origin, in.getInt(), in.getLong(), in.getText());
           case TypeCodes.DIED -> new Died(origin, in.getInt(), in.getText());
-          case TypeCodes.AGAIN -> new Again(origin);
+          case TypeCodes.AGAIN -> new Again(origin, false);
+          case TypeCodes.AGAIN_FORCED -> new Again(origin, true);
           case TypeCodes.DROPPED -> new Dropped(origin);
           default -> throw new IllegalArgumentException("unknown effect outcome type " + number);
         };
@@ -102,8 +130,9 @@ public sealed interface Settlement {
     private static final byte ANSWERED = 2;
     private static final byte FAILED = 3;
     private static final byte DIED = 4;
-    private static final byte AGAIN = 5;
+    private static final byte AGAIN_FORCED = 5;
     private static final byte DROPPED = 6;
+    private static final byte AGAIN = 7;
 
     private TypeCodes() {}
 
@@ -112,7 +141,7 @@ public sealed interface Settlement {
         case Done done -> done.answer() == null ? DONE : ANSWERED;
         case Failed failed -> FAILED;
         case Died died -> DIED;
-        case Again again -> AGAIN;
+        case Again again -> again.forced() ? AGAIN_FORCED : AGAIN;
         case Dropped dropped -> DROPPED;
       };
     }

@@ -21,29 +21,37 @@ public final class Timers {
   private final TreeMap<String, Timer> byName = new TreeMap<>();
   private final TreeSet<Timer> byTime = new TreeSet<>(Timer.ORDER);
 
-  /** Adds a timer, replacing any with the same name. */
-  void put(Timer timer) {
-    if (timer.name().length() > NAME_CHARS_MAX) {
+  /** Throws unless a command may schedule a timer with this name. */
+  void checkCanAdd(String name) {
+    if (name.length() > NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "timer name must have at most "
-              + NAME_CHARS_MAX
-              + " characters, not "
-              + timer.name().length());
+          "timer name must have at most " + NAME_CHARS_MAX + " characters, not " + name.length());
     }
-    if (byName.size() >= MAX && !byName.containsKey(timer.name())) {
+    if (byName.size() >= MAX && !byName.containsKey(name)) {
       throw new IllegalStateException("the group has reached its limit of " + MAX + " timers");
     }
+  }
+
+  /**
+   * Adds a timer, and returns the one that it replaces. It ignores the limit, which a rollback can
+   * exceed if it restores cancelled timers and keeps scheduled ones.
+   */
+  @Nullable Timer put(Timer timer) {
     Timer replaced = byName.put(timer.name(), timer);
     if (replaced != null) {
       byTime.remove(replaced);
     }
     byTime.add(timer);
+    return replaced;
   }
 
-  /** Removes a timer. Returns false if there is none with that name. */
-  boolean cancel(String name) {
-    Timer cancelled = byName.remove(name);
-    return cancelled != null && byTime.remove(cancelled);
+  /** Removes and returns a timer, or returns null if there is none with that name. */
+  @Nullable Timer remove(String name) {
+    Timer removed = byName.remove(name);
+    if (removed != null) {
+      byTime.remove(removed);
+    }
+    return removed;
   }
 
   /**

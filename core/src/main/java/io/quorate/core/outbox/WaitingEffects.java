@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Effects with the same type and key form a queue, and only its head may be attempted. An effect
  * without a key is a queue of its own. Dead letters are in no queue, so they block nothing.
  * Invariant: {@link #ready} holds the head of each queue.
+ *
+ * <p>Attempts are not logged before they start, so any later effect in the queue of a dead letter
+ * may have been executed. It has then {@linkplain WaitingEffect#isOvertaken overtaken} the dead
+ * letter, even if it fails or is dropped.
  */
 public final class WaitingEffects {
   /** The maximum number of effects, including dead letters. */
@@ -26,6 +30,10 @@ public final class WaitingEffects {
   private record QueueKey(String type, String key) {
     static final Comparator<QueueKey> ORDER =
         Comparator.comparing(QueueKey::type).thenComparing(QueueKey::key);
+
+    static QueueKey of(WaitingEffect waiting) {
+      return new QueueKey(waiting.effect().type(), waiting.effect().key());
+    }
   }
 
   private static final Comparator<WaitingEffect> BY_TIME =
@@ -36,19 +44,39 @@ public final class WaitingEffects {
   private final TreeMap<QueueKey, TreeSet<Origin>> queues = new TreeMap<>(QueueKey.ORDER);
   private final TreeMap<String, TreeSet<WaitingEffect>> ready = new TreeMap<>();
 
-  /** Adds an effect, which must not be present. */
-  void add(WaitingEffect effect) {
-    if (all.size() >= MAX) {
+  /** The dead letters that are {@linkplain WaitingEffect#lastOfKey last of their key}. */
+  private final TreeMap<QueueKey, Origin> lastDead = new TreeMap<>(QueueKey.ORDER);
+
+  /** Throws unless a command may emit this many effects. */
+  void checkCanAdd(int count) {
+    if (all.size() + count > MAX) {
       // Do not reword this message. A state machine can catch the exception and store its text, so
       // all releases must use the same text.
       throw new IllegalStateException(MAX + " effects wait, the most that may");
     }
+  }
+
+  /** Adds an effect, which must not be present. */
+  void add(WaitingEffect effect) {
     Check.that(
         all.put(effect.origin(), effect) == null, "an effect with the same id is already pending");
     if (!effect.dead()) {
       alive.add(effect.origin());
       enqueue(effect);
+    } else if (effect.lastOfKey()) {
+      lastDead.put(QueueKey.of(effect), effect.origin());
     }
+  }
+
+  /** Adds a new dead letter, and records whether later effects of its key exist. */
+  void addDeadLetter(WaitingEffect dead) {
+    QueueKey key = QueueKey.of(dead);
+    TreeSet<Origin> waiting = queues.get(key);
+    boolean last =
+        !key.key.isEmpty()
+            && !lastDead.containsKey(key)
+            && (waiting == null || waiting.higher(dead.origin()) == null);
+    add(dead.withLastOfKey(last));
   }
 
   /** Returns the effect with the given id, or null if it has completed or is unknown. */
@@ -61,13 +89,9 @@ public final class WaitingEffects {
     all.remove(effect.origin());
     if (alive.remove(effect.origin())) {
       dequeue(effect);
+    } else {
+      lastDead.remove(QueueKey.of(effect), effect.origin());
     }
-  }
-
-  /** Replaces an effect with its updated state. */
-  void replace(WaitingEffect former, WaitingEffect next) {
-    remove(former);
-    add(next);
   }
 
   private void enqueue(WaitingEffect effect) {
@@ -76,7 +100,12 @@ public final class WaitingEffects {
       readySetOf(effect).add(effect);
       return;
     }
-    QueueKey queueKey = new QueueKey(effect.effect().type(), key);
+    QueueKey queueKey = QueueKey.of(effect);
+    Origin dead = lastDead.get(queueKey);
+    if (dead != null && dead.compareTo(effect.origin()) < 0) {
+      lastDead.remove(queueKey);
+      all.put(dead, getExisting(dead).withLastOfKey(false));
+    }
     TreeSet<Origin> waiting = queues.computeIfAbsent(queueKey, none -> new TreeSet<>());
     Origin first = waiting.isEmpty() ? null : waiting.first();
     waiting.add(effect.origin());
@@ -96,7 +125,7 @@ public final class WaitingEffects {
       removeFromReady(effect);
       return;
     }
-    QueueKey queueKey = new QueueKey(effect.effect().type(), key);
+    QueueKey queueKey = QueueKey.of(effect);
     TreeSet<Origin> waiting = checkPresent(queues.get(queueKey));
     boolean first = waiting.first().equals(effect.origin());
     waiting.remove(effect.origin());

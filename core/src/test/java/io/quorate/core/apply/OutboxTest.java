@@ -3,6 +3,8 @@
 package io.quorate.core.apply;
 
 import static io.quorate.core.apply.RecordingStateMachine.bytes;
+import static io.quorate.core.outbox.Settlement.Result.CHANGED;
+import static io.quorate.core.outbox.Settlement.Result.OVERTAKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,11 +164,150 @@ class OutboxTest {
   }
 
   @Test
-  void timersAndEffectsSurviveCommandFailure() {
-    apply("fail in 1 s a later", "fail do mail - hello");
-    assertThat(applier.failureCount()).isEqualTo(2);
-    assertThat(applier.outbox().timers().size()).isEqualTo(1);
-    assertThat(due("mail")).containsExactly("hello");
+  void failedCommandLeavesNoTimerEffectOrEvent() {
+    apply("in 1 s a first; in 2 s b second; publish before");
+
+    apply("fail in 3 s a replaced; cancel b; in 1 s c new; cancel c; do p k 1; publish lost");
+    apply("publish after");
+
+    assertThat(applier.failureCount()).isOne();
+    assertThat(due("p")).isEmpty();
+    assertThat(events()).containsExactly("1.0 before", "3.0 after");
+    assertThat(fireAll()).containsExactly("first", "second");
+  }
+
+  @Test
+  void failedCommandOfAnEarlierReleaseKeepsEverything() {
+    log.released = true;
+    apply("in 1 s a first; in 2 s b second");
+
+    apply("fail in 3 s a replaced; cancel b; do p k 1; publish kept");
+
+    assertThat(due("p")).containsExactly("1");
+    assertThat(events()).containsExactly("2.0 kept");
+    assertThat(fireAll()).containsExactly("replaced");
+  }
+
+  @Test
+  void failedCommandOfATimerKeepsOnlyItsScheduleCalls() {
+    apply("in 9 s b other");
+    applier
+        .outbox()
+        .schedule(START, "a", 0, bytes("fail in 5 s a again; cancel b; do p k 1; publish x"));
+    applier.outbox().commit();
+
+    fireDue();
+
+    assertThat(due("p")).isEmpty();
+    assertThat(events()).isEmpty();
+    assertThat(fireAll()).containsExactly("again", "other");
+  }
+
+  @Test
+  void failedResultOfAHandlerBecomesADeadLetter() {
+    apply("do p k 1");
+    Origin one = first("p").origin();
+    var failing = new Settlement.Done(one, bytes("fail in 1 s a lost"));
+
+    assertThat(settle(failing)).containsExactly(1);
+    assertThat(settle(failing)).as("a duplicate").containsExactly(0);
+
+    assertThat(applier.failureCount()).isOne();
+    assertThat(applier.outbox().timers().size()).isZero();
+    assertThat(page(true).effects().getFirst().trouble()).contains("executed", "command 2");
+    assertThat(retry(one)).isEqualTo(CHANGED);
+    settle(new Settlement.Done(one, bytes("paid")));
+    assertThat(machine.commands()).endsWith("paid");
+    assertThat(page(false).effects()).isEmpty();
+  }
+
+  @Test
+  void failedResultOfAnEarlierReleaseCompletesItsEffect() {
+    log.released = true;
+    apply("do p k 1");
+    settle(new Settlement.Done(first("p").origin(), bytes("fail now")));
+    assertThat(page(false).effects()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void overtakenDeadLetterNeedsAForcedRetry(boolean emittedLater) {
+    apply("do p ann grant");
+    Origin grant = first("p").origin();
+    if (emittedLater) {
+      kill(grant);
+    }
+    apply("do p ann revoke");
+    kill(grant);
+    assertThat(retry(grant)).as("revoke may be in flight").isEqualTo(OVERTAKEN);
+    settle(new Settlement.Done(first("p").origin(), null));
+
+    assertThat(retry(grant)).isEqualTo(OVERTAKEN);
+    assertThat(due("p")).isEmpty();
+    settle(new Settlement.Again(grant, true));
+    assertThat(due("p")).containsExactly("grant");
+  }
+
+  @Test
+  void unrelatedEffectsDoNotOvertake() {
+    apply("do p ann 1", "do p - 2");
+    Origin keyed = new Origin(1, 0);
+    Origin unkeyed = new Origin(2, 0);
+    kill(keyed);
+    kill(unkeyed);
+
+    apply("do p ben 3", "do q ann 4", "do p - 5", "fail do p ann 6");
+
+    assertThat(retry(keyed)).isEqualTo(CHANGED);
+    assertThat(retry(unkeyed)).isEqualTo(CHANGED);
+  }
+
+  @Test
+  void retriedLaterDeadLetterOvertakesAForcedOneThatDiedAgain() {
+    apply("do p ann grant", "do p ann revoke");
+    Origin grant = new Origin(1, 0);
+    Origin revoke = new Origin(2, 0);
+    kill(grant);
+    kill(revoke);
+    settle(new Settlement.Again(grant, true));
+    kill(grant);
+
+    assertThat(retry(revoke)).isEqualTo(CHANGED);
+    settle(new Settlement.Done(revoke, null));
+    assertThat(retry(grant)).isEqualTo(OVERTAKEN);
+  }
+
+  @Test
+  void deadLetterOfAnEarlierReleaseCountsAsOvertaken() {
+    log.released = true;
+    apply("do p ann grant");
+    Origin grant = first("p").origin();
+    kill(grant);
+    log.released = false;
+
+    assertThat(retry(grant)).isEqualTo(OVERTAKEN);
+  }
+
+  private void kill(Origin effect) {
+    settle(new Settlement.Died(effect, 1, "no answer"));
+  }
+
+  private Settlement.Result retry(Origin effect) {
+    return Settlement.Result.decode(settle(new Settlement.Again(effect, false)));
+  }
+
+  private List<String> events() {
+    return applier.events().readFrom(new Origin(1, 0)).stream()
+        .map(event -> event.index() + "." + event.ordinal() + " " + text(event.payload()))
+        .toList();
+  }
+
+  /** Fires the pending timers, and returns their commands. */
+  private List<String> fireAll() {
+    int before = machine.commands().size();
+    log.timeNanos += 100 * NANOS_PER_SECOND;
+    fireDue();
+    return machine.commands().subList(before, machine.commands().size());
   }
 
   @Test
@@ -202,14 +343,14 @@ class OutboxTest {
     settle(new Settlement.Died(one, 1, "no such card"));
     assertThat(due("p")).containsExactly("2");
 
-    settle(new Settlement.Again(one));
+    settle(new Settlement.Again(one, true));
     assertThat(due("p"))
         .as("the retried effect returns to the head of its queue")
         .containsExactly("1");
     assertThat(first("p").failures()).isZero();
     assertThat(settle(new Settlement.Dropped(one))).containsExactly(1);
     assertThat(due("p")).containsExactly("2");
-    assertThat(settle(new Settlement.Again(one))).containsExactly(0);
+    assertThat(settle(new Settlement.Again(one, true))).containsExactly(0);
   }
 
   @Test
@@ -348,10 +489,10 @@ class OutboxTest {
     Origin origin = effect.origin();
     return switch (random.nextInt(5)) {
       case 0 -> new Settlement.Done(origin, bytes("do q - again" + "!".repeat(random.nextInt(99))));
-      case 1 -> new Settlement.Done(origin, null);
+      case 1 -> new Settlement.Done(origin, random.nextBoolean() ? null : bytes("fail do p k1 x"));
       case 2 -> new Settlement.Failed(origin, effect.failures() + 1, NANOS_PER_SECOND, "bußy");
       case 3 -> new Settlement.Died(origin, effect.failures() + 1, "no");
-      default -> new Settlement.Again(origin);
+      default -> new Settlement.Again(origin, random.nextBoolean());
     };
   }
 

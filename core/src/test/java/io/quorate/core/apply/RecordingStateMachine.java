@@ -16,7 +16,8 @@ import java.util.List;
 /**
  * Records each command with its index, and interprets it. {@code in 5 s name command} sets a timer,
  * {@code cancel name} cancels it, {@code do type key payload} emits an effect, and {@code publish a
- * b} publishes two events. {@code fail …} runs the rest of the command and then throws.
+ * b} publishes two events. {@code fail …} runs the rest of the command and then throws. Semicolons
+ * separate several steps.
  */
 final class RecordingStateMachine implements StateMachine {
   private final List<String> lines = new ArrayList<>();
@@ -35,7 +36,17 @@ final class RecordingStateMachine implements StateMachine {
     String text = new String(command, StandardCharsets.UTF_8);
     lines.add(context.index() + " " + text);
     boolean fails = text.startsWith("fail ");
-    String[] words = (fails ? text.substring(5) : text).split(" ", 5);
+    String answer = "";
+    for (String step : (fails ? text.substring(5) : text).split("; ", -1)) {
+      answer = run(step.split(" ", 5), context);
+    }
+    if (fails) {
+      throw new IllegalStateException("injected failure");
+    }
+    return bytes(answer);
+  }
+
+  private static String run(String[] words, ApplyContext context) {
     String answer = "";
     switch (words[0]) {
       case "in" ->
@@ -53,10 +64,7 @@ final class RecordingStateMachine implements StateMachine {
       }
       default -> {}
     }
-    if (fails) {
-      throw new IllegalStateException("injected failure");
-    }
-    return bytes(answer);
+    return answer;
   }
 
   @Override

@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -16,6 +17,10 @@ final class TestLog {
   final List<Entry> entries = new ArrayList<>();
   long epoch = 1;
   long timeNanos = 1_000_000;
+
+  /** Whether entries are written as by b337d15d9, whose commands are not atomic. */
+  boolean released;
+
   private Slab.Writer slab = new Slab.Writer(64);
   private ChainHash hash = ChainHash.ROOT;
   private long nextIndex = 1;
@@ -41,9 +46,14 @@ final class TestLog {
 
   /** Encodes the commands added since the last entry as a new entry. */
   Entry seal() {
+    byte[] frame = slab.frame();
+    for (int at = Entry.HEADER_BYTES; released && at < frame.length; ) {
+      frame[at + 3] = 0;
+      at += Slab.RECORD_HEADER_BYTES + Bytes.getInt(frame, at + 4);
+    }
     Entry entry =
         Entry.seal(
-            slab.frame(),
+            frame,
             EntryKind.COMMANDS,
             entries.size() + 1,
             epoch,

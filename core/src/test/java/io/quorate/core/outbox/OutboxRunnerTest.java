@@ -57,6 +57,7 @@ class OutboxRunnerTest {
   @BeforeEach
   void beginFirstAttempt() {
     outbox.emit(ID, timeNanos, Effect.of("payments", new byte[0]));
+    outbox.commit();
     advance(Duration.ZERO);
   }
 
@@ -127,7 +128,7 @@ class OutboxRunnerTest {
     advance(Duration.ZERO);
     assertThat(attempts).hasSize(3);
 
-    settle(new Settlement.Again(first));
+    settle(new Settlement.Again(first, true));
 
     assertNextAttemptWaitsForAttempt(3);
   }
@@ -144,6 +145,7 @@ class OutboxRunnerTest {
     Origin first = new Origin(8, 0);
     outbox.emit(first, timeNanos, Effect.of("payments", "ann", new byte[0]));
     outbox.emit(new Origin(9, 0), timeNanos, Effect.of("payments", "ann", new byte[0]));
+    outbox.commit();
     advance(Duration.ZERO);
     return first;
   }
@@ -166,11 +168,11 @@ class OutboxRunnerTest {
   }
 
   private void retry() {
-    settle(new Settlement.Again(ID));
+    settle(new Settlement.Again(ID, false));
   }
 
   private void settle(Settlement settlement) {
-    outbox.apply(CommandKind.EFFECT, settlement.encode(), timeNanos, (command, trigger) -> {});
+    outbox.settle(settlement, 0, timeNanos, true, (command, trigger) -> true);
     advance(Duration.ZERO);
   }
 
@@ -217,7 +219,13 @@ class OutboxRunnerTest {
 
     @Override
     public void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag) {
-      sink.done(tag, 0, epoch, outbox.apply(kind, payload, timeNanos, (command, trigger) -> {}));
+      sink.done(
+          tag,
+          0,
+          epoch,
+          outbox
+              .settle(Settlement.decode(payload), 0, timeNanos, true, (command, trigger) -> true)
+              .encode());
     }
   }
 }

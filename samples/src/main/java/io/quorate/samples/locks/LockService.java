@@ -29,8 +29,10 @@ public final class LockService implements StateMachine {
     return Json.write(
         switch (command) {
           case Command.Acquire acquire when holder == 0 -> {
-            tokens.put(acquire.lock(), context.index());
-            yield scheduleExpiry(acquire.lock(), context.index(), acquire.millis(), context);
+            // An exception does not undo changes to the map, so the map changes last.
+            long token = scheduleExpiry(acquire.lock(), context.index(), acquire.millis(), context);
+            tokens.put(acquire.lock(), token);
+            yield token;
           }
           case Command.Renew renew when holder == renew.token() ->
               scheduleExpiry(renew.lock(), holder, renew.millis(), context);

@@ -9,7 +9,6 @@ import io.quorate.samples.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,7 +60,7 @@ public final class MessageQueue implements StateMachine {
   private long send(Command.Send send, ApplyContext context) {
     String deduplicationId = send.deduplicationId();
     if (!deduplicationId.isEmpty()) {
-      Long earlier = deduplicationIds.putIfAbsent(deduplicationId, context.index());
+      Long earlier = deduplicationIds.get(deduplicationId);
       if (earlier != null) {
         return earlier;
       }
@@ -69,19 +68,21 @@ public final class MessageQueue implements StateMachine {
           "forget " + deduplicationId,
           context.time().plus(DEDUPLICATION_INTERVAL),
           Json.write(new Command.Forget(deduplicationId)));
+      deduplicationIds.put(deduplicationId, context.index());
     }
     add(new Message(context.index(), send.group(), send.body(), 0, false));
     return context.index();
   }
 
   private List<Message> receive(Command.Receive receive, ApplyContext context) {
-    List<Message> received = new ArrayList<>();
-    while (received.size() < receive.most() && !receivable.isEmpty()) {
-      Message message = existing(receivable.first()).received();
-      put(message);
-      hide(message.receipt(), receive.visibilityMillis(), context);
-      received.add(message);
-    }
+    List<Message> received =
+        receivable.stream()
+            .limit(Math.max(0, receive.most()))
+            .map(id -> existing(id).received())
+            .toList();
+    // An exception discards the timers but not changes to the queue, so the queue changes last.
+    received.forEach(message -> hide(message.receipt(), receive.visibilityMillis(), context));
+    received.forEach(this::put);
     return received;
   }
 

@@ -4,6 +4,7 @@ package io.quorate.rocksdb;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.apply.RocksDigestSelector;
+import io.quorate.core.apply.StateTransaction;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.ReplicaLogger;
@@ -24,6 +25,8 @@ import org.slf4j.Logger;
  * An on-disk key-value store that holds the state of a {@link RocksStateMachine}. Keys are sorted
  * in unsigned lexicographic byte order. The state may be larger than memory, and a snapshot pauses
  * commands for only milliseconds regardless of its size.
+ *
+ * <p>If {@code apply} throws an exception, the writes that it made on its own thread are undone.
  *
  * <p>Writes are not synced, because the replicated log makes commands durable. After a restart, the
  * state is restored from the latest snapshot and the log is replayed. For a large state, taking a
@@ -77,6 +80,7 @@ public final class RocksState implements AutoCloseable {
 
   private ContentDigest contents = new ContentDigest();
   private boolean marked;
+  private @Nullable Savepoint savepoint;
 
   private RocksState(StateDirectory directory, long cacheBytes, long largeBytes) {
     this.directory = directory;
@@ -161,11 +165,16 @@ public final class RocksState implements AutoCloseable {
   }
 
   private void recordChange(byte kind, byte[] key, byte[] value) {
-    contents.replace(key, database.get(key), kind == PUT ? value : null);
-    if (marked) {
-      database.delete(MARK);
-      marked = false;
+    unmark();
+    byte[] before = database.get(key);
+    if (savepoint == null && StateTransaction.current() instanceof StateTransaction transaction) {
+      savepoint = new Savepoint();
+      transaction.join(savepoint);
     }
+    if (savepoint != null) {
+      savepoint.log.record(key, before);
+    }
+    contents.replace(key, before, kind == PUT ? value : null);
     sha256.update(changeHash);
     sha256.update(ByteBuffer.allocate(5).put(kind).putInt(key.length).flip());
     sha256.update(key);
@@ -208,10 +217,18 @@ public final class RocksState implements AutoCloseable {
     marked = true;
   }
 
+  private void unmark() {
+    if (marked) {
+      database.delete(MARK);
+      marked = false;
+    }
+  }
+
   /** Replaces the state with the contents of a snapshot. See {@link RocksStateMachine#restore}. */
   public void restore(InputStream in) throws IOException {
     StateSnapshotFormat.Reader snapshot = new StateSnapshotFormat.Reader(in);
     byte[] expectedDigest = snapshot.digest();
+    savepoint = null; // The determinism audit restores in the middle of a command.
     database.close();
     try {
       if (restoreFromCheckpoint(expectedDigest)) {
@@ -294,6 +311,29 @@ public final class RocksState implements AutoCloseable {
   public void close() {
     database.close();
     directory.close();
+  }
+
+  /** The state before the first write of the current command. */
+  private final class Savepoint implements StateTransaction.Participant {
+    private final UndoLog log = new UndoLog(database);
+    private final byte[] savedHash = changeHash;
+    private final byte[] savedContents = contents.toBytes();
+
+    @Override
+    public void rollBack() {
+      if (savepoint == this) {
+        unmark();
+        log.undo();
+        changeHash = savedHash;
+        contents = new ContentDigest(savedContents);
+      }
+    }
+
+    @Override
+    public void release() {
+      savepoint = null;
+      log.close();
+    }
   }
 
   /** A point-in-time view of the state. */

@@ -6,6 +6,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import java.io.IOError;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -255,6 +256,16 @@ final class StateDatabase implements AutoCloseable {
           () -> {
             StateDatabase.this.scan(all, new byte[0], visitor);
             return true;
+          });
+    }
+
+    boolean contains(byte[] key) {
+      return runGuarded(
+          "read",
+          () -> {
+            all.seek(key);
+            all.status();
+            return all.isValid() && Arrays.equals(all.key(), key);
           });
     }
 

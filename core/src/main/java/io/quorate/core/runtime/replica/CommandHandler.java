@@ -12,7 +12,7 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.outbox.Outbox;
+import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -183,7 +183,7 @@ final class CommandHandler {
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
       // There is no side effect to change, so reply without logging the command. A group that does
       // not use side effects may include older replicas that cannot apply it.
-      ReplyUtils.done(sink, tag, 0, 0, Outbox.noSuchEffect());
+      ReplyUtils.done(sink, tag, 0, 0, Settlement.Result.UNCHANGED.encode());
       return false;
     }
     if (refusal == null) {

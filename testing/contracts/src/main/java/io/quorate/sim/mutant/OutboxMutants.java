@@ -7,6 +7,7 @@ public final class OutboxMutants {
   private static final String REQUEST_HANDLER = "io.quorate.core.runtime.replica.RequestHandler";
   private static final String TIMER_PROPOSER = "io.quorate.core.runtime.apply.TimerScheduler";
   private static final String OUTBOX = "io.quorate.core.outbox.Outbox";
+  private static final String CONTEXT = "io.quorate.core.apply.DefaultApplyContext";
   private static final String RUNNER = "io.quorate.core.outbox.OutboxRunner";
   private static final String FREEZE = "new FrozenOutbox(timers.toArray(), effects.toArray())";
 
@@ -76,5 +77,20 @@ public final class OutboxMutants {
   public static SourceMutant effectsNotSaved() {
     return SourceMutant.named("omit effects from snapshots")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");
+  }
+
+  /** Returns a mutant in which a command that throws keeps its timers and effects. */
+  public static SourceMutant failedCommandKeepsEffects() {
+    return SourceMutant.named("keep the timers and effects of a command that throws")
+        .replace(
+            CONTEXT,
+            "outbox.rollBack(/* keepScheduled= */ record.kind() == CommandKind.TIMER);",
+            "");
+  }
+
+  /** Returns a mutant in which a command that throws keeps its events. */
+  public static SourceMutant failedCommandKeepsEvents() {
+    return SourceMutant.named("keep the events of a command that throws")
+        .replace(CONTEXT, "uncommittedEvents.discard();", "");
   }
 }

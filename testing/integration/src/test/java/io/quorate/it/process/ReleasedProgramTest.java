@@ -39,6 +39,7 @@ class ReleasedProgramTest {
   static Stream<Arguments> storedData() throws IOException {
     return Stream.of(
             dataOf("released.Reminders", "reminders.zip", "timers and effects were resumed"),
+            dataOf("released.Payouts", "payouts.zip", "failed commands were replayed"),
             dataOf("released.Jobs", "coordination.zip", "locks, counters and maps were kept"),
             dataOf("released.Workers", "workers.zip", "guarded writes were kept"))
         .flatMap(List::stream);

@@ -7,6 +7,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.StateTransaction;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
 import java.io.DataInputStream;
@@ -117,7 +118,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     byte[] result = null;
     RuntimeException thrown = null;
     try {
-      result = machine.apply(command, recording);
+      // Roll a RocksState back here, before the invariants are checked.
+      result = new StateTransaction().apply(machine, command, recording);
     } catch (RuntimeException e) {
       thrown = e;
     }
@@ -152,7 +154,9 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
     log = tree.follow(log, index, applied);
     index = context.index();
     log.onApplied(node, applied, config.audit() && !mixed ? stateHash() : null);
-    log.events().onPublished(index, context.published());
+    if (outcome.thrown() == null) {
+      log.events().onPublished(index, context.published());
+    }
     checkInvariants(applied);
     return applied;
   }

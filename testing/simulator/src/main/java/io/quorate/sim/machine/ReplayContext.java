@@ -8,6 +8,7 @@ import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.SeededRandom;
+import io.quorate.core.apply.StateTransaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -71,7 +72,7 @@ final class ReplayContext implements ApplyContext {
   /** Applies a command in this context. */
   CommandOutcome apply(StateMachine machine, byte[] command) {
     try {
-      return outcome(machine.apply(command, this), null);
+      return outcome(new StateTransaction().apply(machine, command, this), null);
     } catch (RuntimeException e) {
       return outcome(null, e);
     }

@@ -7,11 +7,13 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.SeededRandom;
+import io.quorate.core.apply.StateTransaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +39,40 @@ public final class TestContext implements ApplyContext {
   private final Map<String, Timer> timers = new TreeMap<>();
   private final List<Effect> effects = new ArrayList<>();
   private final List<byte[]> events = new ArrayList<>();
+
+  // The former values of the timers that the current command has changed, and its new timers.
+  private final Map<String, Optional<Timer>> timersBefore = new TreeMap<>();
+  private final Map<String, Timer> scheduled = new TreeMap<>();
+
   private Instant time = Instant.parse("2026-01-01T00:00:00Z");
   private long index = 1;
   private int version = 1;
   private @Nullable RandomGenerator random;
 
-  /** Applies the next command of the log. */
+  /**
+   * Applies the next command of the log. If it throws, its timers, effects, events and {@code
+   * RocksState} writes are discarded, as on a replica.
+   */
   public byte[] apply(StateMachine machine, byte[] command) {
+    return apply(machine, command, /* keepScheduled= */ false);
+  }
+
+  private byte[] apply(StateMachine machine, byte[] command, boolean keepScheduled) {
     next();
-    return machine.apply(command, this);
+    int effectsBefore = effects.size();
+    int eventsBefore = events.size();
+    try {
+      return new StateTransaction().apply(machine, command, this);
+    } catch (Exception e) {
+      effects.subList(effectsBefore, effects.size()).clear();
+      events.subList(eventsBefore, events.size()).clear();
+      timersBefore.forEach(
+          (name, before) -> timers.compute(name, (key, now) -> before.orElse(null)));
+      if (keepScheduled) {
+        timers.putAll(scheduled);
+      }
+      throw e;
+    }
   }
 
   /** Sets the active version without migrating a state machine. The initial version is 1. */
@@ -72,6 +99,8 @@ public final class TestContext implements ApplyContext {
   /** Advances to the next index, for tests that call the state machine directly. */
   public TestContext next() {
     index++;
+    timersBefore.clear();
+    scheduled.clear();
     random = null;
     return this;
   }
@@ -84,7 +113,7 @@ public final class TestContext implements ApplyContext {
       Timer timer = next.getValue();
       timers.remove(next.getKey());
       time = timer.due().isAfter(time) ? timer.due() : time;
-      apply(machine, timer.command());
+      apply(machine, timer.command(), /* keepScheduled= */ true);
       next = firstDue(end);
     }
     time = end;
@@ -145,12 +174,16 @@ public final class TestContext implements ApplyContext {
 
   @Override
   public void schedule(String name, Instant due, byte[] command) {
-    timers.put(name, new Timer(due, command));
+    Timer timer = new Timer(due, command);
+    timersBefore.putIfAbsent(name, Optional.ofNullable(timers.put(name, timer)));
+    scheduled.put(name, timer);
   }
 
   @Override
   public boolean cancel(String name) {
-    return timers.remove(name) != null;
+    Timer cancelled = timers.remove(name);
+    timersBefore.putIfAbsent(name, Optional.ofNullable(cancelled));
+    return cancelled != null;
   }
 
   @Override

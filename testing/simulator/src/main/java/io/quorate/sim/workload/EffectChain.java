@@ -74,6 +74,12 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     return new EffectChain(CommandSource.CLIENT, random.below(NAMES), steps, millis);
   }
 
+  /** Returns a chain of one step, which depends on the id of its command. */
+  static EffectChain singleStep(long id) {
+    int step = 1 + Math.floorMod(id, Step.values().length - 1);
+    return new EffectChain(CommandSource.CLIENT, Math.floorMod(id, NAMES), step, 1);
+  }
+
   /** Returns an effect chain that schedules a single timer. */
   static EffectChain timer(int name, int millis) {
     return new EffectChain(CommandSource.CLIENT, name, Step.SCHEDULE.ordinal(), millis);

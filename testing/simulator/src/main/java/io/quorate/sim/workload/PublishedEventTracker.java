@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class PublishedEventTracker {
   private final TreeMap<Long, List<byte[]>> publishers = new TreeMap<>();
 
-  /** Returns how many events a command publishes. */
+  /** Returns how many events a command publishes. Those of a failing command are discarded. */
   static int countOf(KvCommand command) {
     return switch (command.op()) {
-      case GET, FAIL -> 0;
-      case PUT, CAS -> 1;
+      case GET -> 0;
+      case PUT, CAS, FAIL -> 1;
       case ADD -> 2;
     };
   }
@@ -35,6 +35,9 @@ public final class PublishedEventTracker {
   }
 
   void onApplied(long index, KvCommand command) {
+    if (command.op() == KvCommand.Op.FAIL) {
+      return;
+    }
     List<byte[]> payloads = new ArrayList<>();
     for (int ordinal = 0; ordinal < countOf(command); ordinal++) {
       payloads.add(payloadOf(command, ordinal));

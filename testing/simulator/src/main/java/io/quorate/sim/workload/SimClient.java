@@ -197,6 +197,9 @@ final class SimClient {
         effectChecker != null
             && effectRandom.chance(EFFECT_CHAIN_RATE)
             && effectChecker.hasCapacity();
+    if (effectChecker != null && command.op() == KvCommand.Op.FAIL) {
+      return command.with(EffectChain.singleStep(id));
+    }
     return more ? command.with(EffectChain.random(effectRandom)) : command;
   }
 

@@ -97,6 +97,10 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     if (command.chain().cause() == CommandSource.TIMER) {
       onTimerFired(command, timeNanos);
     }
+    if (command.op() == KvCommand.Op.FAIL) {
+      world.coverage().hit("effect chain.discarded");
+      return;
+    }
     int ordinal = 0;
     for (Request request : EffectChain.requests(command, timeNanos)) {
       switch (request) {
@@ -151,7 +155,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     String what =
         from + " attempted " + (tracked == null ? type : tracked) + " in epoch " + attempt.epoch();
     if (tracked == null) {
-      world.fail(what + ", but no command emitted that effect");
+      world.fail(what + ", but no successful command emitted that effect");
       return;
     }
     Oracle oracle = cluster.oracleOf(attempt.epoch());
