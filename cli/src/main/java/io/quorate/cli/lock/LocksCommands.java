@@ -12,6 +12,7 @@ import io.quorate.coordination.Coordination;
 import io.quorate.coordination.Holder;
 import io.quorate.coordination.LockStatus;
 import io.quorate.node.QuorateClient;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,8 +22,12 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate locks}: finds and breaks stuck locks. */
 @Command(
     name = "locks",
-    description = "Lists and revokes locks.",
-    subcommands = {LocksCommands.ListLocks.class, LocksCommands.Revoke.class})
+    description = "Lists and revokes locks, or resumes them after a recovery.",
+    subcommands = {
+      LocksCommands.ListLocks.class,
+      LocksCommands.Revoke.class,
+      LocksCommands.Resume.class
+    })
 public final class LocksCommands extends CommandGroup {
   @Command(name = "list", description = "Lists the holders and waiters of all locks and elections.")
   static final class ListLocks extends Subcommand {
@@ -43,6 +48,14 @@ public final class LocksCommands extends CommandGroup {
           lock.waiters().forEach(waiter -> table.add(lock.name(), "waiting", "-", waiter));
         }
         table.print(out());
+        Duration pause = coordination.recoveryPause();
+        if (pause.isPositive()) {
+          err()
+              .println(
+                  "The group was recovered, and grants no lock for about "
+                      + FormatUtils.formatDuration(pause)
+                      + ". To shorten this, run 'quorate locks resume'.");
+        }
         return 0;
       }
     }
@@ -85,6 +98,40 @@ public final class LocksCommands extends CommandGroup {
                         + ". Lock "
                         + name
                         + " passes on when it is released or expires."));
+        return 0;
+      }
+    }
+  }
+
+  @Command(
+      name = "resume",
+      description = "Shortens the pause in which a restored or recovered group grants no lock.")
+  static final class Resume extends Subcommand {
+    @Mixin private GroupConnectionOptions group;
+
+    @Option(
+        names = "--longest-lease",
+        required = true,
+        paramLabel = "<duration>",
+        description = "The longest lease that any client used before the recovery, such as 10s.")
+    private Duration longestLease;
+
+    @Override
+    public Integer call() {
+      try (QuorateClient client = group.connect();
+          Coordination coordination = Coordination.of(client.log())) {
+        LockErrors.explain(coordination.lock("any")::holder);
+        try {
+          coordination.shortenRecoveryPause(longestLease);
+        } catch (IllegalArgumentException e) {
+          throw CommandException.usageError("--longest-lease must be between 1s and 5m");
+        }
+        Duration pause = coordination.recoveryPause();
+        out()
+            .println(
+                pause.isZero()
+                    ? "The group grants locks."
+                    : "The group grants locks again in " + FormatUtils.formatDuration(pause) + ".");
         return 0;
       }
     }

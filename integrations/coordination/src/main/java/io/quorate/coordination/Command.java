@@ -44,6 +44,13 @@ sealed interface Command {
   /** The timer that ends the pause after a recovery. */
   record ResumeGrants() implements Command {}
 
+  /** States the longest lease in use before a recovery. It is valid in every version. */
+  record ShortenPause(Duration longestLease) implements Command {
+    public ShortenPause {
+      LeaseTiming.check(longestLease);
+    }
+  }
+
   /** Writes or removes an entry. Returns 1 if it existed. */
   record Put(Table table, String key, Optional<byte[]> value, Optional<Duration> ttl)
       implements Write {

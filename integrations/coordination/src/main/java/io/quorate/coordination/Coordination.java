@@ -3,6 +3,7 @@
 package io.quorate.coordination;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.CommandFailed;
@@ -10,6 +11,7 @@ import io.quorate.api.statemachine.Codec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +55,26 @@ public final class Coordination implements AutoCloseable {
     } catch (CommandFailed e) {
       throw GroupClient.oldGroupError();
     }
+  }
+
+  /**
+   * Returns for about how long the group still grants no lock after a restore or forced recovery,
+   * or zero if it grants locks.
+   */
+  public Duration recoveryPause() {
+    return requireNonNullElse(client.read(Query.LOCKS).pause(), Duration.ZERO);
+  }
+
+  /**
+   * Shortens the pause after a restore or forced recovery, which by default outlasts the longest
+   * allowed lease. It has no effect if the group grants locks.
+   *
+   * @param longestLease the longest lease that any client may have had before the recovery. If a
+   *     client had a longer one, two holders can overlap
+   * @throws IllegalArgumentException if that is not a valid lease
+   */
+  public void shortenRecoveryPause(Duration longestLease) {
+    client.submit(new Command.ShortenPause(longestLease));
   }
 
   /** Returns an election, without joining it. */

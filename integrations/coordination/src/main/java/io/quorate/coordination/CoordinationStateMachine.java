@@ -11,6 +11,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,12 +43,13 @@ public final class CoordinationStateMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 2;
+    return 3;
   }
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
     activeVersion = context.version();
+    locks.upgrade(context);
   }
 
   @Override
@@ -89,7 +91,8 @@ public final class CoordinationStateMachine implements StateMachine {
   public byte[] apply(byte[] command, ApplyContext context) {
     locks.advance(context);
     long result = execute(Command.CODEC.decode(command), context);
-    return RESULTS.encode(new Result(result, new TreeMap<>(), List.of()));
+    locks.continuePause(context);
+    return RESULTS.encode(new Result(result, new TreeMap<>(), List.of(), null));
   }
 
   private long execute(Command command, ApplyContext context) {
@@ -101,6 +104,7 @@ public final class CoordinationStateMachine implements StateMachine {
       case Command.Release(String lock, UUID claim) -> locks.release(lock, claim, context);
       case Command.CheckClaim(String lock, UUID claim) -> locks.check(lock, claim, context);
       case Command.ResumeGrants() -> locks.resumeGrants(context);
+      case Command.ShortenPause(Duration lease) -> locks.shortenPause(lease, context);
       case Command.Put put -> result = tables.put(put, context) ? 1 : 0;
       case Command.PutIf putIf -> result = tables.putIf(putIf, context) ? 1 : 0;
       case Command.Add add -> result = tables.add(add, context);
@@ -130,7 +134,8 @@ public final class CoordinationStateMachine implements StateMachine {
                 .filter(table -> !stale || table.kind() != Table.Kind.LOCK)
                 .map(table -> tables.read(table, read.key()))
                 .orElseGet(TreeMap::new),
-            read.table().isEmpty() && !stale ? locks.list() : List.of()));
+            read.table().isEmpty() && !stale ? locks.list() : List.of(),
+            read.table().isEmpty() ? locks.remainingPause(context.index()) : null));
   }
 
   @Override

@@ -24,6 +24,12 @@ record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
    */
   private static final long RECOVERY_GAP = 100_000;
 
+  /**
+   * A gap that internal commands do not reach in practice. A recovery stays below it only within
+   * ten seconds of the previous one, whose pause then continues.
+   */
+  private static final long CERTAIN_RECOVERY_GAP = 10_000_000;
+
   LeaseClock advance(ApplyContext context) {
     long passedNanos = index > 0 && context.epoch() == epoch ? context.timeNanos() - timeNanos : 0;
     return new LeaseClock(
@@ -33,6 +39,10 @@ record LeaseClock(long elapsedNanos, long index, long epoch, long timeNanos) {
   /** Returns true for the first command after a restore or forced recovery. */
   boolean followsRecovery(ApplyContext context) {
     return context.epoch() != epoch && hasGapTo(context.index());
+  }
+
+  boolean hasCertainGapTo(long nextIndex) {
+    return nextIndex - index > CERTAIN_RECOVERY_GAP;
   }
 
   boolean hasGapTo(long nextIndex) {

@@ -13,6 +13,9 @@ final class LeaseTiming {
   /** The state machine also uses this value, so a change needs a new state machine version. */
   static final Duration DEFAULT = Duration.ofSeconds(10);
 
+  /** The state machine waits for a lease of this length after a recovery. */
+  static final Duration MAX = Duration.ofMinutes(5);
+
   /** How often a parked waiter renews. The state machine drops one that misses two renewals. */
   static final Duration PARKED_RENEWAL = Duration.ofHours(1);
 
@@ -24,7 +27,7 @@ final class LeaseTiming {
   private LeaseTiming() {}
 
   static void check(Duration lease) {
-    if (lease.compareTo(Duration.ofSeconds(1)) < 0 || lease.compareTo(Duration.ofMinutes(5)) > 0) {
+    if (lease.compareTo(Duration.ofSeconds(1)) < 0 || lease.compareTo(MAX) > 0) {
       throw new IllegalArgumentException(
           "a lease must be between 1 second and 5 minutes. Renewals extend it, so it"
               + " can be shorter than the work");

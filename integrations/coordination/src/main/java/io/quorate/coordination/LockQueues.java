@@ -90,6 +90,8 @@ final class LockQueues {
   /** Must be called before every command. */
   void advance(ApplyContext context) {
     boolean recovered = clock.followsRecovery(context);
+    // The lost history may have granted longer leases than the recovered data has seen.
+    boolean anyLease = context.version() >= 3 && clock.hasCertainGapTo(context.index());
     clock = clock.advance(context);
     if (recovered) {
       // The lost history may have granted any lock to a client that is still running. The recovered
@@ -97,9 +99,51 @@ final class LockQueues {
       queues.keySet().forEach(lock -> tables.remove(Table.lock(lock), Table.ONLY_KEY, context));
       queues.clear();
       mayHaveParked.clear();
-      pausedUntilNanos = clock.elapsedNanos() + LeaseTiming.countdownNanos(longestLease);
+      pause(anyLease ? LeaseTiming.MAX : longestLease, context);
+    }
+  }
+
+  private void pause(Duration lease, ApplyContext context) {
+    pausedUntilNanos = Math.max(pausedUntilNanos, endOfCountdown(lease));
+    resumeGrants(context);
+  }
+
+  private long endOfCountdown(Duration lease) {
+    return clock.elapsedNanos() + LeaseTiming.countdownNanos(lease);
+  }
+
+  /** Extends a pause that began before version 3, as after the restore of an older backup. */
+  void upgrade(ApplyContext context) {
+    if (context.version() >= 3 && pausedUntilNanos != NONE) {
+      advance(context);
+      pause(LeaseTiming.MAX, context);
+    }
+  }
+
+  /**
+   * Must be called after every successful command. It sets the timer of a pause again, because the
+   * timer is discarded if the command that began the pause was rejected.
+   */
+  void continuePause(ApplyContext context) {
+    if (context.version() >= 3 && pausedUntilNanos != NONE) {
       resumeGrants(context);
     }
+  }
+
+  void shortenPause(Duration statedLease, ApplyContext context) {
+    if (pausedUntilNanos != NONE) {
+      long endNanos = Math.max(endOfCountdown(statedLease), endOfCountdown(longestLease));
+      pausedUntilNanos = Math.min(pausedUntilNanos, endNanos);
+      resumeGrants(context);
+    }
+  }
+
+  /** Returns the rest of the pause as of the last command, or zero if locks are granted. */
+  Duration remainingPause(long index) {
+    return Duration.ofNanos(
+        clock.hasCertainGapTo(index)
+            ? LeaseTiming.countdownNanos(LeaseTiming.MAX)
+            : Math.max(0, pausedUntilNanos - clock.elapsedNanos()));
   }
 
   /**

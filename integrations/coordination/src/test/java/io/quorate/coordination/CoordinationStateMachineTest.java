@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinationStateMachineTest {
@@ -98,6 +99,61 @@ class CoordinationStateMachineTest {
     indexOffset = 1_000_000;
     assertThat(apply(new Command.Renew("lock", id(1)))).isZero();
     assertThat(secondsUntilGranted(() -> {})).isEqualTo(24);
+  }
+
+  @Test
+  void recoveryWaitsForTheLongestAllowedLease() {
+    context.upgrade(machine);
+    recover();
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(360);
+  }
+
+  @Test
+  void upgradeExtendsThePauseOfAnOlderBackup() {
+    recover();
+    assertThat(acquire(99)).isZero();
+    context.next().version(machine.version());
+    machine.upgrade(1, shiftedContext());
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(360);
+  }
+
+  @Test
+  void manyInternalCommandsCauseNoLongPause() {
+    context.upgrade(machine);
+    epochOffset++;
+    indexOffset = 5_000_000;
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(12);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 24", "30, 36"})
+  void operatorShortensThePauseButNotBelowTheRecordedLeases(int stated, int seconds) {
+    context.upgrade(machine);
+    apply(new Command.ShortenPause(LEASE));
+    assertThat(apply(new Command.Acquire("lock", id(1), "ann", LEASE.multipliedBy(2), true)))
+        .isPositive();
+    recover();
+    apply(new Command.ShortenPause(Duration.ofSeconds(stated)));
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(seconds);
+  }
+
+  @Test
+  void pauseEndsAlthoughItsFirstCommandWasRejected() {
+    context.upgrade(machine);
+    long token = acquire(1);
+    context.timers().clear(); // The holder's timer would also find the pause.
+    recover();
+    var write =
+        new Command.Guarded("lock", id(1), token, new Command.Add("n", 1, Optional.empty()));
+    assertThatThrownBy(() -> apply(write)).hasMessageContaining("does not hold");
+    assertThat(context.timers()).isEmpty();
+
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(360);
+  }
+
+  private void recover() {
+    epochOffset = 1L << 50;
+    indexOffset = 1L << 50;
   }
 
   @Test
@@ -281,7 +337,7 @@ class CoordinationStateMachineTest {
 
   private int secondsUntilGranted(Runnable everySecond) {
     int seconds = 0;
-    for (; acquire(99) == 0 && seconds < 100; seconds++) {
+    for (; acquire(99) == 0 && seconds < 1000; seconds++) {
       everySecond.run();
       context.pass(replica, Duration.ofSeconds(1));
     }

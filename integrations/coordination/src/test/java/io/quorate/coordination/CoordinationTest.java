@@ -242,6 +242,7 @@ class CoordinationTest {
         .carryOut(BackupProgress.NONE);
     group.start("n1");
     assertThat(remote.lock("lock").holder()).isEmpty();
+    assertThat(remote.recoveryPause()).isGreaterThan(Duration.ofMinutes(5));
   }
 
   @Test
@@ -529,7 +530,9 @@ class CoordinationTest {
       backups
           .planRestore(backup, group.configFile(), Map.of(), Optional.empty(), OptionalLong.empty())
           .carryOut(BackupProgress.NONE);
-      Lease next = Coordination.of(group.start("n1").log()).lock("lock").acquire();
+      Coordination restored = Coordination.of(group.start("n1").log());
+      restored.shortenRecoveryPause(LeaseTiming.DEFAULT);
+      Lease next = restored.lock("lock").acquire();
       assertThat(previous.isHeld()).isFalse();
       assertThat(next.token()).isGreaterThan(previous.token());
       previous = next;

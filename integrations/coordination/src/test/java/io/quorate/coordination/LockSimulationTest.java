@@ -10,6 +10,7 @@ import io.quorate.sim.ApplicationRun;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.operator.OperatorRun;
 import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.World;
 import java.lang.reflect.InvocationTargetException;
@@ -106,6 +107,9 @@ final class LockSimulationTest {
     public void start(SimCluster cluster, SimWorkload workload) {
       for (int i = 1; i <= 4; i++) {
         workers.add(new SimulatedWorker("worker" + i, cluster, workload, checker(cluster.world())));
+      }
+      if (workload instanceof OperatorRun) {
+        workers.forEach(SimulatedWorker::shortenPauses);
       }
     }
 

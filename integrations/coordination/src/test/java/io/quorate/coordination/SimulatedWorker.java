@@ -47,6 +47,18 @@ final class SimulatedWorker {
     faulty = false;
   }
 
+  /** Acts as the operator who states the longest lease after each recovery. */
+  void shortenPauses() {
+    world.after(
+        5 * SECOND,
+        () -> {
+          if (!finished) {
+            current.send(new Command.ShortenPause(LeaseTiming.DEFAULT));
+            shortenPauses();
+          }
+        });
+  }
+
   Optional<String> describePendingWork() {
     return finished ? Optional.empty() : Optional.of(name + " still waits for the lock");
   }

@@ -89,6 +89,10 @@ final class LockProcessTest {
       assertThat(CliResult.on(group, "locks", "list").out())
           .containsPattern(
               "job +held +" + lease.token() + " +process \\d+.*\njob +waiting +- +ben");
+      assertThat(CliResult.on(group, "locks", "resume", "--longest-lease", "10s").out())
+          .contains("The group grants locks.");
+      assertThat(CliResult.on(group, "locks", "resume", "--longest-lease", "1h").code())
+          .isEqualTo(2);
       assertThat(CliResult.on(group, "locks", "revoke", "job", "--token", "0").code()).isEqualTo(1);
       CliResult.on(group, "locks", "revoke", "job", "--token", "" + lease.token()).assertSucceeds();
       assertThat(CliResult.on(group, "locks", "list").out()).contains("revoked");
