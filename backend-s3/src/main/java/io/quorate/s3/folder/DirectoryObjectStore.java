@@ -7,10 +7,10 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.node.files.OwnerOnly;
 import io.quorate.s3.request.InFlightRequests;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class DirectoryObjectStore implements ObjectStore {
    */
   public static DirectoryObjectStore open(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       Path real = directory.toRealPath();
       return new DirectoryObjectStore(
           real, new ObjectFileStorage(real), StripedFileLocks.open(real));

@@ -5,6 +5,7 @@ package io.quorate.s3.folder;
 import io.quorate.core.log.Checksums;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
+import io.quorate.node.files.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -34,8 +35,11 @@ public final class ObjectFileStorage {
   public ObjectFileStorage(Path directory) throws IOException {
     objects = directory.resolve("objects");
     tmp = directory.resolve("tmp");
-    Files.createDirectories(objects);
-    Files.createDirectories(tmp);
+    OwnerOnly.createDirectories(objects);
+    OwnerOnly.createDirectories(tmp);
+    // The store's directory may hold other files, so it keeps its mode.
+    OwnerOnly.restrict(objects);
+    OwnerOnly.restrict(tmp);
     sync(directory);
     syncDirectories(objects);
   }
@@ -94,7 +98,7 @@ public final class ObjectFileStorage {
   void write(List<String> names, byte[] bytes, int lock) throws IOException {
     Path tempFile = tmp.resolve(Integer.toString(lock));
     boolean written = false;
-    try (FileOutputStream out = new FileOutputStream(tempFile.toFile())) {
+    try (FileOutputStream out = new FileOutputStream(OwnerOnly.ensureFile(tempFile).toFile())) {
       out.write(bytes);
       force(out.getChannel());
       written = true;
@@ -118,7 +122,7 @@ public final class ObjectFileStorage {
     // directory while it is still empty.
     for (int attempt = 1; ; attempt++) {
       try {
-        Files.createDirectories(parent(file));
+        OwnerOnly.createDirectories(parent(file));
         Files.move(
             tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         break;

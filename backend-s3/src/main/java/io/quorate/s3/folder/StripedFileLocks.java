@@ -2,6 +2,7 @@
 
 package io.quorate.s3.folder;
 
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -39,7 +40,7 @@ final class StripedFileLocks implements AutoCloseable {
     this.file = file;
     channel =
         FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            OwnerOnly.ensureFile(file), StandardOpenOption.READ, StandardOpenOption.WRITE);
     for (int i = 0; i < LOCKS; i++) {
       threadLocks[i] = new ReentrantLock();
     }

@@ -11,6 +11,7 @@ import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateStorage;
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -20,7 +21,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class SupportBundleCommand extends Subcommand {
   public Integer call() throws IOException {
     String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Path file = out == null ? Path.of("quorate-" + time.replaceAll("[-:]", "") + ".zip") : out;
-    try (OutputStream fileStream = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+    try (OutputStream fileStream = Files.newOutputStream(OwnerOnly.createFile(file));
         ZipOutputStream zip = new ZipOutputStream(fileStream, StandardCharsets.UTF_8)) {
       addEntry(zip, "versions.txt", describeVersions(time));
       Optional<QuorateConfig> settings = group.settings();

@@ -13,6 +13,7 @@ import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
+import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.node.QuorateClient;
@@ -269,6 +270,7 @@ public final class KvCommands extends CommandGroup {
     @Override
     int run(ReplicatedLog log) {
       KvClient store = KvClient.reading(log);
+      StandardStream.restrictNewFile(out());
       long remaining = limit <= 0 ? Long.MAX_VALUE : limit;
       String after = null;
       boolean more = true;

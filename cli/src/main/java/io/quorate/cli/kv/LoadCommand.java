@@ -24,12 +24,12 @@ import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.samples.kv.KvResult.Loaded;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -179,8 +179,9 @@ final class LoadCommand extends Subcommand {
     }
     // Copy piped input to a temporary file, because it must be read twice.
     Path copy = Files.createTempFile("quorate-load", ".tmp");
-    try (InputStream in = standardInput ? System.in : Files.newInputStream(file)) {
-      Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
+    try (InputStream in = standardInput ? System.in : Files.newInputStream(file);
+        OutputStream out = Files.newOutputStream(copy)) {
+      in.transferTo(out); // Files.copy would replace the file by one that others can read.
       return load(FileSource.check(copy, form));
     } finally {
       Files.deleteIfExists(copy);

@@ -2,6 +2,8 @@
 
 package io.quorate.cli.support;
 
+import io.quorate.node.files.OwnerOnly;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -31,11 +33,13 @@ public final class StandardStream extends PrintWriter {
 
   private final Destination destination;
   private final Charset charset;
+  private final boolean isStandardOutput;
 
   /** Wraps a stream. {@link #checkError} also covers direct writes to it, such as those of JMH. */
   public StandardStream(PrintStream stream, Destination destination) {
     super(stream, true, charsetOf(stream, destination));
     this.destination = destination;
+    this.isStandardOutput = stream.equals(System.out);
     this.charset = charsetOf(stream, destination);
   }
 
@@ -49,6 +53,17 @@ public final class StandardStream extends PrintWriter {
 
   static Destination destinationOf(PrintWriter writer) {
     return writer instanceof StandardStream stream ? stream.destination : Destination.FILE;
+  }
+
+  /** Hides an export from other users, if the shell has created an empty file for it. */
+  public static void restrictNewFile(PrintWriter out) {
+    File file = new File("/dev/fd/1");
+    if (out instanceof StandardStream stream
+        && stream.isStandardOutput
+        && file.isFile()
+        && file.length() == 0) {
+      OwnerOnly.restrict(file.toPath());
+    }
   }
 
   private static Charset charsetOf(PrintStream stream, Destination destination) {

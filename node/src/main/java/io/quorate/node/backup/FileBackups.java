@@ -3,6 +3,7 @@
 package io.quorate.node.backup;
 
 import io.quorate.node.files.OperatingSystem;
+import io.quorate.node.files.OwnerOnly;
 import io.quorate.node.plugin.BackupStore;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -114,7 +115,7 @@ public final class FileBackups implements BackupStore {
     Path parent = directory.getParent();
     if (parent != null && !Files.isDirectory(directory)) {
       createDurably(parent);
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       OperatingSystem.syncDirectory(parent);
     }
   }
@@ -207,7 +208,7 @@ public final class FileBackups implements BackupStore {
     FileDraft(Path file, Path part) throws IOException {
       this.file = file;
       this.part = part;
-      this.out = new FileOutputStream(part.toFile());
+      this.out = new FileOutputStream(OwnerOnly.createFile(part).toFile());
     }
 
     @Override

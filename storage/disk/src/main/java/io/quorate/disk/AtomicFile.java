@@ -6,6 +6,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.FileDescriptors;
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -67,7 +68,8 @@ final class AtomicFile implements SmallFile {
         }
       } else {
         Path draft = path.resolveSibling(path.getFileName() + ".tmp");
-        try (OutputStream out = FileDescriptors.open(draft, () -> Files.newOutputStream(draft))) {
+        try (OutputStream out =
+            FileDescriptors.open(draft, () -> Files.newOutputStream(OwnerOnly.ensureFile(draft)))) {
           out.write(bytes);
         }
         Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);

@@ -10,6 +10,7 @@ import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
@@ -128,6 +129,9 @@ public final class DataDirectory implements AutoCloseable {
                     .formatted(path, made, backend, made));
           }
           raiseFormat(file, identity);
+          // The log and the snapshots may be links to another disk.
+          List.of(path, path.resolve("log"), path.resolve("snapshots"))
+              .forEach(OwnerOnly::restrict);
           // Sync the directory, in case the previous process crashed after creating a file but
           // before syncing it.
           DurableFiles.syncDirectory(path);
@@ -193,6 +197,7 @@ public final class DataDirectory implements AutoCloseable {
                     + node
                     + " are outdated or cannot be repaired, move them aside and retry");
           }
+          OwnerOnly.restrict(path);
           DurableFiles.delete(staging);
           DurableFiles.createDirectories(staging);
           initialize(staging, initializer);
@@ -358,7 +363,7 @@ public final class DataDirectory implements AutoCloseable {
     @Nullable RandomAccessFile file = null;
     boolean opened = false;
     try {
-      file = new RandomAccessFile(path.resolve("lock").toFile(), "rw");
+      file = new RandomAccessFile(OwnerOnly.ensureFile(path.resolve("lock")).toFile(), "rw");
       @Nullable FileLock lock = file.getChannel().tryLock();
       if (lock == null) {
         throw lockedFault(

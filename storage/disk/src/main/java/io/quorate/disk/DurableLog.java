@@ -20,6 +20,7 @@ import io.quorate.disk.files.LogFiles;
 import io.quorate.disk.files.LogWriteBatch;
 import io.quorate.disk.files.MetadataRecord;
 import io.quorate.disk.files.ReopenableFile;
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
@@ -120,6 +121,7 @@ public final class DurableLog implements LogStore {
         }
       }
       files = LogDirectory.open(directory.log(), options, markerState);
+      OwnerOnly.restrict(directory.log()); // RocksDB creates it with the default mode.
       checkNothingDropped(files, markerState);
       checkOwner(directory, files);
       marker = SyncMarker.open(directory.marker());

@@ -6,6 +6,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.disk.DataDirectory;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.files.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,6 +64,7 @@ final class StateDirectory implements AutoCloseable {
       DurableFiles.createDirectories(directory);
       Path path = directory.toRealPath();
       rejectUnrelatedFiles(path);
+      List.of(path, path.resolve("kept")).forEach(OwnerOnly::restrict);
       synchronized (OPEN) {
         if (!OPEN.add(path)) {
           throw inUseFault(path, "this process");
@@ -100,7 +102,8 @@ final class StateDirectory implements AutoCloseable {
   }
 
   private static StateDirectory lock(Path path) throws IOException {
-    RandomAccessFile file = new RandomAccessFile(path.resolve(LOCK).toFile(), "rw");
+    RandomAccessFile file =
+        new RandomAccessFile(OwnerOnly.ensureFile(path.resolve(LOCK)).toFile(), "rw");
     boolean locked = false;
     try {
       locked = file.getChannel().tryLock() != null;
@@ -145,9 +148,10 @@ final class StateDirectory implements AutoCloseable {
     return path.resolve("live");
   }
 
-  /** Deletes the live database. */
+  /** Empties the directory of the live database. RocksDB would create one that others can read. */
   void clearLive() throws IOException {
     DurableFiles.delete(livePath());
+    OwnerOnly.createDirectories(livePath());
   }
 
   /** Lists the checkpoints, oldest first. */
@@ -246,7 +250,6 @@ final class StateDirectory implements AutoCloseable {
   /** Replaces the live database with a clone of a checkpoint. */
   void restoreCheckpoint(Path copy) throws IOException {
     clearLive();
-    Files.createDirectories(livePath());
     for (Path file : DurableFiles.list(copy)) {
       Path to = livePath().resolve(file.getFileName());
       if (file.toString().endsWith(".sst")) {

@@ -4,6 +4,7 @@ package io.quorate.disk.files;
 
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
+import io.quorate.node.files.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,14 +20,18 @@ import java.util.stream.Stream;
 /**
  * File operations that survive a power loss. Data is written through streams because an interrupt
  * closes a channel, which would look like a disk failure. All operations wait for a free
- * descriptor.
+ * descriptor. New files and directories are {@link OwnerOnly}.
  */
 public final class DurableFiles {
   private DurableFiles() {}
 
   /** Opens a file in a mode of {@link RandomAccessFile}. */
   public static RandomAccessFile open(Path file, String mode) throws IOException {
-    return FileDescriptors.open(file, () -> new RandomAccessFile(file.toFile(), mode));
+    return FileDescriptors.open(
+        file,
+        () ->
+            new RandomAccessFile(
+                (mode.equals("r") ? file : OwnerOnly.ensureFile(file)).toFile(), mode));
   }
 
   /** Reads a whole file. */
@@ -42,7 +47,8 @@ public final class DurableFiles {
   public static void replace(Path file, byte[] bytes) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try (FileOutputStream out =
-        FileDescriptors.open(fresh, () -> new FileOutputStream(fresh.toFile()))) {
+        FileDescriptors.open(
+            fresh, () -> new FileOutputStream(OwnerOnly.ensureFile(fresh).toFile()))) {
       out.write(bytes);
       out.getFD().sync();
     }
@@ -64,7 +70,7 @@ public final class DurableFiles {
     if (above != null) {
       createDirectories(above);
     }
-    Files.createDirectories(directory);
+    OwnerOnly.createDirectories(directory);
     if (above != null) {
       syncDirectory(above);
     }

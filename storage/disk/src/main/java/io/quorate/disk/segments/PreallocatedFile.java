@@ -3,6 +3,7 @@
 package io.quorate.disk.segments;
 
 import io.quorate.node.files.FileDescriptors;
+import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,8 @@ final class PreallocatedFile {
   }
 
   static PreallocatedFile begin(Path path, long bytes) throws IOException {
-    return new PreallocatedFile(FileDescriptors.open(path, () -> Files.createFile(path)), bytes);
+    return new PreallocatedFile(
+        FileDescriptors.open(path, () -> OwnerOnly.createFile(path)), bytes);
   }
 
   /** Returns the final size of the file. */

@@ -6,6 +6,7 @@ import static io.quorate.s3.folder.ObjectFileStorage.sync;
 
 import com.google.common.io.ByteStreams;
 import io.quorate.core.log.Checksums;
+import io.quorate.node.files.OwnerOnly;
 import io.quorate.s3.folder.KeyPathMapper;
 import io.quorate.s3.folder.ObjectFileStorage;
 import java.io.FileInputStream;
@@ -67,9 +68,9 @@ final class DirectoryStorage implements ContentStorage {
     this.directory = directory;
     this.lock = lock;
     files = new ObjectFileStorage(directory);
-    metadataDirectory = Files.createDirectories(directory.resolve("about"));
-    buckets = Files.createDirectories(directory.resolve("buckets"));
-    received = Files.createDirectories(directory.resolve("received"));
+    metadataDirectory = OwnerOnly.createDirectories(directory.resolve("about"));
+    buckets = OwnerOnly.createDirectories(directory.resolve("buckets"));
+    received = OwnerOnly.createDirectories(directory.resolve("received"));
     sync(directory);
     for (Path remaining : listDirectory(received)) {
       Files.delete(remaining);
@@ -83,7 +84,7 @@ final class DirectoryStorage implements ContentStorage {
    */
   static DirectoryStorage open(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       Path real = directory.toRealPath();
       synchronized (OPEN_DIRECTORIES) {
         if (!OPEN_DIRECTORIES.add(real)) {
