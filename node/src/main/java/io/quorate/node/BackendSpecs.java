@@ -18,6 +18,7 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.RenamedKeys;
+import io.quorate.node.config.SuspiciousValues;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
@@ -68,18 +69,22 @@ final class BackendSpecs {
   }
 
   /**
-   * Returns the target of a new switch. Replicas validate its settings, but cannot tell a former
-   * key in it from one in a stored switch.
+   * Returns the target of a new switch. Replicas validate its settings, but accept everything that
+   * a stored switch may contain.
    *
-   * @throws ConfigurationException if a key has its former name
+   * @throws ConfigurationException if a key has its former name, or a value is suspicious
    */
   static BackendSpec target(String backend, Config source) {
     for (String name : section(source, backend).root().keySet()) {
-      String key = path(backend) + "." + name;
+      String key = path(backend) + "." + ConfigUtil.joinPath(name);
       String current = RenamedKeys.current(key);
       if (!current.equals(key)) {
         throw new ConfigurationException(
             key + " is not a known key; did you mean " + current + "?");
+      }
+      String problem = source.hasPath(key) ? SuspiciousValues.findProblem(source, key) : null;
+      if (problem != null) {
+        throw new ConfigurationException(key + " " + problem);
       }
     }
     return of(backend, source);
@@ -213,7 +218,7 @@ final class BackendSpecs {
         values.put(
             RenamedKeys.current(path(spec.name()) + "." + parts[0]), value.getAnyRef("value"));
       }
-      return ConfigFactory.parseMap(values, "the backend switch");
+      return ConfigFactory.parseMap(values, SuspiciousValues.STORED_ORIGIN);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
           "the backend settings are malformed: " + e.getMessage(), e);

@@ -12,9 +12,11 @@ import io.quorate.node.config.Quantities;
 import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -30,6 +32,9 @@ import java.util.regex.Pattern;
  *         .set("backend", "raft")
  *         .set("data-dir", directory)
  *         .set("sessions.expire-after", Duration.ofDays(1))
+ *         .set("tls.certificate", "tls/node.pem")
+ *         .set("tls.key", "tls/node.key")
+ *         .set("tls.authority", "tls/authority.pem")
  *         .member("n1", "10.0.0.1:7400")
  *         .member("n2", "10.0.0.2:7400")
  *         .member("n3", "10.0.0.3:7400");
@@ -43,7 +48,9 @@ public final class ConfigBuilder {
   /** An element of a list. Members and tokens may have numbers as names. */
   private static final Pattern ELEMENT =
       Pattern.compile(
-          "(?!(?:quorate\\.)?(?:members|access\\.tokens)\\.\\d+$)(.+)(?:\\.(\\d{1,9})|\\[(\\d{1,9})])");
+          "(?!(?:members|access\\.tokens)\\.\\d+$)(.+)(?:\\.(\\d{1,9})|\\[(\\d{1,9})])");
+
+  private static final String ROOT_PREFIX = ConfigSource.ROOT + ".";
 
   private final Map<String, String> settings = new LinkedHashMap<>();
 
@@ -64,7 +71,7 @@ public final class ConfigBuilder {
           "\"" + key + "\" is not a valid key. Use a dotted path such as 'raft.pre-vote'", e);
     }
     settings.put(
-        key,
+        relative(key),
         switch (value) {
           case Duration time -> Quantities.format(time);
           case Collection<?> names -> joinNames(key, names);
@@ -74,27 +81,59 @@ public final class ConfigBuilder {
   }
 
   /**
-   * Sets flat properties, such as those of a framework or a {@link java.util.Properties} file. The
-   * keys {@code leader.preferred[0]} and {@code leader.preferred.0} are elements of a list, which
-   * replaces the whole list of an earlier call.
+   * Sets flat properties, such as those of a framework, or a {@link Properties} with its defaults.
+   * The keys {@code leader.preferred[0]} and {@code leader.preferred.0} are elements of a list,
+   * which replaces the whole list of an earlier call.
    */
   public ConfigBuilder setAll(Map<?, ?> properties) {
+    Map<String, Object> flat = flatten(properties);
     Map<String, SortedMap<Integer, Object>> lists = new TreeMap<>();
-    properties.forEach((key, value) -> {
-      Matcher element = ELEMENT.matcher(key.toString());
+    flat.forEach((key, value) -> {
+      Matcher element = ELEMENT.matcher(key);
       if (!element.matches()) {
-        set(key.toString(), value);
+        set(key, value);
         return;
       }
       String list = element.group(1);
       int index = Integer.parseInt(element.group(element.group(2) == null ? 3 : 2));
       if (lists.computeIfAbsent(list, unused -> new TreeMap<>()).put(index, value) != null
-          || properties.containsKey(list)) {
-        throw new IllegalArgumentException(list + " is set in two ways. Remove one of them");
+          || flat.containsKey(list)) {
+        throw setTwice(list);
       }
     });
     lists.forEach((key, elements) -> set(key, elements.values()));
     return this;
+  }
+
+  /** Returns all values by their relative keys. The map of a Properties omits its defaults. */
+  private static Map<String, Object> flatten(Map<?, ?> properties) {
+    Map<String, Object> flat = new LinkedHashMap<>();
+    properties.forEach((key, value) -> {
+      if (flat.put(relative(key.toString()), value) != null) {
+        throw setTwice(relative(key.toString()));
+      }
+    });
+    if (properties instanceof Properties layered) {
+      for (Object name : Collections.list(layered.propertyNames())) {
+        String key = name.toString();
+        String value = layered.getProperty(key);
+        if (value != null) {
+          flat.putIfAbsent(relative(key), value);
+        } else if (!flat.containsKey(relative(key))) {
+          throw new IllegalArgumentException(
+              "the default of " + key + " is not a string. Set it with Properties.setProperty");
+        }
+      }
+    }
+    return flat;
+  }
+
+  private static String relative(String key) {
+    return key.startsWith(ROOT_PREFIX) ? key.substring(ROOT_PREFIX.length()) : key;
+  }
+
+  private static IllegalArgumentException setTwice(String key) {
+    return new IllegalArgumentException(key + " is set in two ways. Remove one of them");
   }
 
   private static String joinNames(String key, Collection<?> values) {
@@ -115,9 +154,16 @@ public final class ConfigBuilder {
    * Adds a member of the group.
    *
    * @param address the host and port, such as {@code 10.0.0.1:7400}
+   * @throws IllegalArgumentException if the member already has another address
    */
   public ConfigBuilder member(String node, String address) {
-    return set(ConfigUtil.joinPath("members", NodeId.of(node).value()), address);
+    String key = ConfigUtil.joinPath("members", NodeId.of(node).value());
+    if (!settings.getOrDefault(key, address).equals(address)) {
+      throw new IllegalArgumentException(
+          "%s already has the address %s. Give each member its own name, or replace the address with set"
+              .formatted(node, settings.get(key)));
+    }
+    return set(key, address);
   }
 
   /**

@@ -187,9 +187,6 @@ final class ConfigReader {
       requireTlsCompatibleHosts(members);
     }
     String dataName = root.text("data-dir", "data");
-    if (dataName.isEmpty()) {
-      root.warn("data-dir", "is empty, so the working directory is used. Set it to a path");
-    }
     Path dataDir =
         requested == null
             ? root.path("data-dir", dataName) // Clients create no data directory.
@@ -275,8 +272,6 @@ final class ConfigReader {
       } catch (IllegalArgumentException e) {
         root.problem("group", "cannot be used: " + e.getMessage());
       }
-    } else {
-      root.warn("group", "is empty, so the default name \"unnamed\" is used. Set a group name");
     }
     return GroupId.of("unnamed");
   }
@@ -287,7 +282,7 @@ final class ConfigReader {
     int before = document.problems().size();
     ConfigSection section = root.section("members");
     SortedMap<String, String> texts = section.texts();
-    boolean found = findsMembers(root.clusterWide().optionalText("backend").orElse(""));
+    boolean found = findsMembers(root.clusterWide().name("backend", "", backendNames()));
     if (texts.isEmpty() && document.problems().size() == before && (required || !found)) {
       root.problem(
           "members",
@@ -390,7 +385,7 @@ final class ConfigReader {
     if (text.isEmpty()) {
       return Optional.empty();
     }
-    boolean port = !text.get().isBlank() && text.get().chars().allMatch(Character::isDigit);
+    boolean port = text.get().chars().allMatch(Character::isDigit);
     try {
       return Optional.of(Endpoint.parse(port ? "127.0.0.1:" + text.get() : text.get()));
     } catch (IllegalArgumentException e) {
@@ -455,13 +450,14 @@ final class ConfigReader {
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
-      section.warn(
-          "to", "is empty, so no backups are taken. Set a location, or remove the section");
       return null;
     }
     if (client && to.contains("://") && BackupStoreResolver.schemes().isEmpty()) {
       skip("backup");
       return null;
+    }
+    if (!client && !to.contains("://")) {
+      Path unused = section.newFolder("to", to);
     }
     try {
       return new BackupSchedule(

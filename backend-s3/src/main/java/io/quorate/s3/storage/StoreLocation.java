@@ -98,11 +98,6 @@ public sealed interface StoreLocation {
   private static @Nullable URI readEndpoint(ConfigSection section) {
     String text = section.optionalText("endpoint").orElse("");
     if (text.isEmpty()) {
-      if (section.has("endpoint")) {
-        section.warn(
-            "endpoint",
-            "is empty, so the default AWS endpoint is used. Set a URL, or remove the key");
-      }
       return null;
     }
     @Nullable URI endpoint = null;

@@ -97,7 +97,9 @@ public final class ConfigDocument {
 
   /** Records a configuration error. The message should be one sentence that names the key. */
   public void problem(String message) {
-    problems.add(message);
+    if (!problems.contains(message)) {
+      problems.add(message);
+    }
   }
 
   /** Returns the problems recorded so far, one sentence each. */
@@ -233,11 +235,6 @@ public final class ConfigDocument {
   /** Returns the value at a path, or null if there is none. */
   @Nullable ConfigValue find(String path) {
     return config.hasPath(path) ? config.getValue(path) : null;
-  }
-
-  /** Returns a single value as it was written, which preserves the digits of a number. */
-  String literal(String path) {
-    return config.getString(path);
   }
 
   void read(String path, String value, boolean clusterWide) {

@@ -133,28 +133,18 @@ public final class ConfigSection {
     }
   }
 
-  /**
-   * Warns if a name such as {@code 007} was parsed as a number. The value is not corrected, because
-   * it may be part of the path to existing data.
-   */
-  private void checkDigits(String key, String text) {
-    ConfigValue value = document.find(name(key));
-    if (value != null && value.valueType() == ConfigValueType.NUMBER) {
-      String literal = document.literal(name(key));
-      if (!literal.equals(text)) {
-        warn(
-            key,
-            "is read as the number %s. Write \"%s\" to use it as a string"
-                .formatted(text, literal));
-      }
+  /** Reads a string, and records a problem if it is {@linkplain SuspiciousValues suspicious}. */
+  public String text(String key, String defaultValue) {
+    String problem = has(key) ? SuspiciousValues.findProblem(document.config(), name(key)) : null;
+    if (problem != null) {
+      problem(key, problem);
     }
+    return anyText(key, defaultValue);
   }
 
-  /** Reads a string. */
-  public String text(String key, String defaultValue) {
+  private String anyText(String key, String defaultValue) {
     String value = read(key, defaultValue, text -> text, text -> text);
     checkText(key, value);
-    checkDigits(key, value);
     return value;
   }
 
@@ -178,10 +168,9 @@ public final class ConfigSection {
     return text(key, "");
   }
 
-  /** Reads an optional string. */
+  /** Reads an optional string. The result is never an empty string. */
   public Optional<String> optionalText(String key) {
-    document.read(name(key), "", clusterWide);
-    return has(key) ? Optional.of(text(key, "")) : Optional.empty();
+    return Optional.of(text(key, "")).filter(text -> !text.isBlank());
   }
 
   /** Reads a duration, which must have a unit. */
@@ -311,7 +300,7 @@ public final class ConfigSection {
       document.read(name(key), String.join(", ", names), clusterWide);
       return names;
     }
-    for (String name : text(key, "").split(",")) {
+    for (String name : anyText(key, "").split(",")) {
       if (!name.isBlank()) {
         names.add(name.strip());
       }
@@ -324,7 +313,7 @@ public final class ConfigSection {
     SortedMap<String, String> texts = new TreeMap<>();
     if (document.find(path) instanceof ConfigObject object) {
       for (String key : object.keySet()) {
-        texts.put(key, text(keyOf(key), ""));
+        texts.put(key, anyText(keyOf(key), "").strip());
       }
     }
     return texts;

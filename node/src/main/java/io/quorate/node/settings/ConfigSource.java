@@ -7,6 +7,8 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigUtil;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Loads settings from files, the environment, system properties and overrides. */
@@ -94,7 +97,11 @@ public final class ConfigSource {
       throw new ConfigurationException(name + " is a directory, not a configuration file");
     }
     try {
-      return parse(name, TextFiles.read(file, FILE_SIZE_MAX), options.setOriginDescription(name));
+      String text = TextFiles.read(file, FILE_SIZE_MAX);
+      ConfigParseOptions named = options.setOriginDescription(name);
+      return options.getSyntax() == null && name.endsWith(".properties")
+          ? parseUnlessAmbiguous(file, text, named)
+          : parse(name, text, named);
     } catch (NoSuchFileException e) {
       throw new ConfigurationException("the configuration file " + name + " does not exist");
     } catch (IOException e) {
@@ -102,9 +109,38 @@ public final class ConfigSource {
     }
   }
 
+  /**
+   * Parses a properties file whose syntax was not stated. Typesafe Config reads it as HOCON, so
+   * either reading may be the one under which a group has stored its data.
+   */
+  private static Config parseUnlessAmbiguous(Path file, String text, ConfigParseOptions options) {
+    Config properties = parse(file.toString(), text, options.setSyntax(ConfigSyntax.PROPERTIES));
+    Config hocon;
+    try {
+      hocon = ConfigFactory.parseString(text, options);
+    } catch (ConfigException e) {
+      return properties;
+    }
+    if (!hocon.isResolved() || !texts(hocon).equals(texts(properties))) {
+      throw new ConfigurationException(
+          "%s has different values as Java properties and as HOCON. Read it with 'include file(%s)' for properties, or rename it to *.conf for HOCON"
+              .formatted(file, ConfigUtil.quoteString(file.toAbsolutePath().toString())));
+    }
+    return properties;
+  }
+
+  private static Map<String, String> texts(Config config) {
+    return config.entrySet().stream()
+        .collect(
+            Collectors.toMap(
+                Map.Entry::getKey, each -> String.valueOf(each.getValue().unwrapped())));
+  }
+
   private static Config parse(String name, String text, ConfigParseOptions options) {
     try {
-      return ConfigFactory.parseString(text, options);
+      Config parsed = ConfigFactory.parseString(text, options);
+      RepeatedNames.check(name, text, options.getSyntax());
+      return parsed;
     } catch (ConfigException e) {
       throw syntaxError(name, e);
     }

@@ -62,7 +62,6 @@ record RequiredIncluder(@Nullable Path from, int depth, @Nullable ConfigIncluder
         ConfigIncludeContext required = context.setParseOptions(options(null, depth + 1));
         return load(name, () -> Objects.requireNonNull(standard).include(required, name));
       }
-      // Like Typesafe Config, parse a plain include as HOCON whatever its extension is.
       Path file = from.resolveSibling(name);
       return parse(file, options(file, depth + 1));
     } catch (IllegalArgumentException e) {
