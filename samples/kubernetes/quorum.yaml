@@ -1,5 +1,5 @@
 # Three replicas with Raft, VSR or Paxos. Set the image before you apply this file.
-# Then create the group with "quorate init". See docs/operating/deployment.md.
+# It needs the Secret "orders-tls", and then "quorate init". See docs/operating/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -16,6 +16,7 @@ data:
         orders-2 = "orders-2.orders:7101"
       }
       listen = "0.0.0.0"
+      tls { certificate = tls/node.pem, key = tls/node.key, authority = tls/authority.pem }
       http = "0.0.0.0:9464"
       data-dir = /var/lib/quorate
     }
@@ -83,6 +84,7 @@ spec:
         # Never run "init" automatically: after a lost volume it could create a second group.
         - name: maintenance
           image: example.com/quorate:1
+          workingDir: /run/quorate
           command:
             - sh
             - -c
@@ -106,11 +108,13 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/quorate, readOnly: true}
+            - {name: tls, mountPath: /run/quorate/tls, readOnly: true}
             - {name: data, mountPath: /var/lib/quorate}
             - {name: tmp, mountPath: /tmp}
       containers:
         - name: quorate
           image: example.com/quorate:1
+          workingDir: /run/quorate
           args:
             - serve
             - --config=/etc/quorate/quorate.conf
@@ -141,10 +145,12 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/quorate, readOnly: true}
+            - {name: tls, mountPath: /run/quorate/tls, readOnly: true}
             - {name: data, mountPath: /var/lib/quorate}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, configMap: {name: orders}}
+        - {name: tls, secret: {secretName: orders-tls, defaultMode: 0440}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:

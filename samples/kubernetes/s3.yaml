@@ -1,5 +1,5 @@
 # Two replicas with their log in S3. Set the image, bucket and region before you apply this file.
-# Then create the group with "quorate init". See docs/operating/deployment.md.
+# It needs the Secret "orders-tls", and then "quorate init". See docs/operating/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -11,7 +11,10 @@ data:
       bootstrap = never
       backend = s3
       s3 { bucket = example-orders, region = eu-central-1 }
+      # Only commands such as "status" need these addresses. Further replicas need not be listed.
+      members { orders-0 = "orders-0.orders:7101", orders-1 = "orders-1.orders:7101" }
       listen = "0.0.0.0"
+      tls { certificate = tls/node.pem, key = tls/node.key, authority = tls/authority.pem }
       http = "0.0.0.0:9464"
       data-dir = /var/lib/quorate
     }
@@ -83,6 +86,7 @@ spec:
       containers:
         - name: quorate
           image: example.com/quorate:1
+          workingDir: /run/quorate
           args:
             - serve
             - --config=/etc/quorate/quorate.conf
@@ -114,10 +118,12 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/quorate, readOnly: true}
+            - {name: tls, mountPath: /run/quorate/tls, readOnly: true}
             - {name: data, mountPath: /var/lib/quorate}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, configMap: {name: orders}}
+        - {name: tls, secret: {secretName: orders-tls, defaultMode: 0440}}
         - {name: tmp, emptyDir: {}}
         # With S3, the data directory is only a cache. Replace it with a persistent volume before
         # you run "admin switch-backend", or deleting the pods will delete the group's data.

@@ -1,4 +1,5 @@
 # In the unpacked archive: docker build -t quorate .
+# The replica listens on all addresses, so it starts only with TLS. See README.md.
 FROM docker.io/library/eclipse-temurin:25-jre
 COPY . /opt/quorate
 RUN install -d -o 10001 -g 10001 /var/lib/quorate

@@ -125,6 +125,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   /** Opens and locks the data directory. */
   static NodeEnvironment openDirectory(
       QuorateConfig config, ReplicaPlugins plugins, Shared shared) {
+    plugins.network().checkMayOpen(config.members().get(config.node()));
     StateMachine stateMachine = DeterminismAudit.ifAskedFor(shared.application().stateMachine());
     StorageEngine storage = plugins.storage();
     String stored = storage.storedBackend(config.dataDirectory());

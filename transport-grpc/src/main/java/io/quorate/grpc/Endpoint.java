@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
@@ -65,6 +66,15 @@ public record Endpoint(String host, int port) {
           || isLiteral() && InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
       return false; // The host is not a valid IP address.
+    }
+  }
+
+  /** Returns true if the host resolves, and only to loopback addresses. May block on DNS. */
+  public boolean resolvesToLoopback() {
+    try {
+      return Arrays.stream(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+    } catch (UnknownHostException e) {
+      return false;
     }
   }
 

@@ -33,11 +33,13 @@ record KeyMaterial(
     CertificateExpiry expiry) {
 
   ChannelCredentials channelCredentials() {
-    SslContextBuilder builder = SslContextBuilder.forClient();
-    if (key != null) {
-      builder.keyManager(key, chain);
-    }
+    SslContextBuilder builder = SslContextBuilder.forClient().trustManager(trusted);
     try {
+      if (key != null) {
+        builder
+            .keyManager(key, chain)
+            .trustManager(new ServerTrustManager(chain.getFirst(), trusted));
+      }
       return NettySslContextChannelCredentials.create(build(builder));
     } catch (SSLException e) {
       throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
@@ -45,11 +47,10 @@ record KeyMaterial(
   }
 
   SslContext serverContext(ClientAuth clients) throws SSLException {
-    return build(SslContextBuilder.forServer(key, chain).clientAuth(clients));
+    return build(SslContextBuilder.forServer(key, chain).trustManager(trusted).clientAuth(clients));
   }
 
   private SslContext build(SslContextBuilder builder) throws SSLException {
-    builder.trustManager(trusted);
     // Use the JDK's TLS provider for EdDSA certificates. By default gRPC uses BoringSSL, which does
     // not support EdDSA handshakes.
     boolean usesEdDsa =

@@ -175,6 +175,14 @@ public interface Network {
   }
 
   /**
+   * Throws if {@link #open} would refuse the security settings. A node calls this before it creates
+   * any file. This call may block on DNS.
+   *
+   * @param advertised the replica's address, or null if only its data directory has it
+   */
+  default void checkMayOpen(@Nullable Endpoint advertised) {}
+
+  /**
    * Binds a replica's port. This call blocks, and may wait for the replica's host name to resolve.
    *
    * @throws StartException if the port is in use or not permitted, the host is not local, or the

@@ -2,6 +2,8 @@
 
 package io.quorate.grpc.access;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,6 +24,10 @@ public record AccessRules(
   public static final AccessRules OPEN =
       new AccessRules(Map.of(), Map.of(), AccessLevel.OPERATE, false);
 
+  /** The rules of mutual TLS alone: any certificate may write, and only a replica's may operate. */
+  public static final AccessRules CERTIFIED =
+      new AccessRules(Map.of(), Map.of(), AccessLevel.WRITE, true);
+
   /** Makes immutable copies of the maps. */
   public AccessRules {
     tokens = Map.copyOf(tokens);
@@ -34,6 +40,21 @@ public record AccessRules(
    */
   public boolean mayOperate(CertificateNames certificate) {
     return levelOf(certificate.all()) == AccessLevel.OPERATE;
+  }
+
+  /** Returns rules that allow only what both these and the other rules allow. */
+  AccessRules intersect(AccessRules other) {
+    Map<String, String> commonTokens = new HashMap<>(tokens);
+    commonTokens.entrySet().retainAll(other.tokens.entrySet());
+    Map<String, AccessLevel> commonRights = new HashMap<>(other.rights);
+    commonRights.putAll(rights);
+    commonRights.replaceAll(
+        (name, unused) -> levelOf(List.of(name)).min(other.levelOf(List.of(name))));
+    return new AccessRules(
+        commonTokens,
+        commonRights,
+        defaultLevel.min(other.defaultLevel),
+        namedPeers || other.namedPeers);
   }
 
   AccessLevel levelOf(Iterable<String> names) {

@@ -7,6 +7,7 @@ import io.quorate.grpc.Endpoint;
 import java.net.IDN;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -24,10 +25,24 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names in a remote certificate signed by one of the group's CAs: the subject's common name,
- * followed by the DNS, URI and IP subject alternative names.
+ * The names in a remote certificate signed by one of the group's CAs.
+ *
+ * @param all the subject's common name, followed by the DNS, URI and IP subject alternative names
+ * @param likeness how the certificate compares with this replica's own
  */
-public record CertificateNames(Set<String> all) {
+public record CertificateNames(Set<String> all, Likeness likeness) {
+  /**
+   * A host does not mark a replica, because clients run on the same machines. The common name does.
+   */
+  public enum Likeness {
+    /** The certificates have different common names. */
+    DIFFERENT,
+    /** They have the same common name, or each has none besides one of its hosts. */
+    SAME_KIND,
+    /** They have the same common name, and no other names. Such a certificate fits any address. */
+    SAME_NAME
+  }
+
   private static final int DNS = 2;
   private static final int URI = 6;
   private static final int IP = 7;
@@ -39,59 +54,91 @@ public record CertificateNames(Set<String> all) {
 
   /** Returns the names in a session's peer certificate, or none without TLS or a certificate. */
   public static CertificateNames of(@Nullable SSLSession session) {
-    Set<String> names = new LinkedHashSet<>();
     try {
-      if (session != null
-          && session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
-        addCommonName(certificate, names);
-        addAlternatives(certificate.getSubjectAlternativeNames(), names);
+      if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate remote) {
+        Certificate[] own = session.getLocalCertificates();
+        return of(remote, own == null ? null : (X509Certificate) own[0]);
       }
-    } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
-      // There is no certificate, or its remaining names cannot be parsed.
-      return new CertificateNames(names);
+    } catch (SSLPeerUnverifiedException ignored) {
+      // The caller has no certificate.
     }
-    return new CertificateNames(names);
+    return new CertificateNames(Set.of(), Likeness.DIFFERENT);
   }
 
-  private static void addCommonName(X509Certificate certificate, Set<String> names)
-      throws InvalidNameException {
+  /** Returns the names in a certificate, compared with the local certificate if there is one. */
+  public static CertificateNames of(X509Certificate remote, @Nullable X509Certificate own) {
+    Set<String> names = new LinkedHashSet<>();
+    try {
+      names.addAll(commonNames(remote));
+      names.addAll(alternatives(remote));
+      return new CertificateNames(names, own == null ? Likeness.DIFFERENT : compare(remote, own));
+    } catch (CertificateParsingException | InvalidNameException e) {
+      return new CertificateNames(names, Likeness.DIFFERENT);
+    }
+  }
+
+  private static Likeness compare(X509Certificate remote, X509Certificate own)
+      throws CertificateParsingException, InvalidNameException {
+    Set<String> kind = kind(own);
+    if (!kind.equals(kind(remote))) {
+      return Likeness.DIFFERENT;
+    }
+    return !kind.isEmpty() && alternatives(own).isEmpty() && alternatives(remote).isEmpty()
+        ? Likeness.SAME_NAME
+        : Likeness.SAME_KIND;
+  }
+
+  /** Returns the common names that do not merely repeat a host. */
+  private static Set<String> kind(X509Certificate certificate)
+      throws CertificateParsingException, InvalidNameException {
+    Set<String> kind = commonNames(certificate);
+    kind.removeAll(alternatives(certificate));
+    return kind;
+  }
+
+  private static Set<String> commonNames(X509Certificate certificate) throws InvalidNameException {
+    Set<String> names = new LinkedHashSet<>();
     for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
       if (part.getType().equalsIgnoreCase("CN") && part.getValue() instanceof String name) {
         names.add(name);
       }
     }
+    return names;
   }
 
-  private static void addAlternatives(
-      @Nullable Collection<List<?>> alternatives, Set<String> names) {
-    if (alternatives == null) {
-      return;
-    }
-    for (List<?> each : alternatives) {
-      int kind = (Integer) each.get(0);
-      if ((kind == DNS || kind == URI || kind == IP) && each.get(1) instanceof String name) {
+  private static Set<String> alternatives(X509Certificate certificate)
+      throws CertificateParsingException {
+    Set<String> names = new LinkedHashSet<>();
+    Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+    for (List<?> each : alternatives == null ? List.<List<?>>of() : alternatives) {
+      int type = (Integer) each.get(0);
+      if ((type == DNS || type == URI || type == IP) && each.get(1) instanceof String name) {
         names.add(name);
       }
     }
+    return names;
   }
 
   /**
-   * Returns true if a replica may use this certificate. For a member, the certificate must name the
-   * replica or the host of its address. For a replica that is not a member, the certificate must be
-   * valid for one of the members.
+   * Returns true if a replica may use this certificate. For a replica that is not a member, the
+   * certificate must be valid for one of the members.
    */
   public boolean matchesReplica(NodeId replica, SortedMap<NodeId, Endpoint> members) {
-    Endpoint listens = members.get(replica);
-    return listens == null
-        ? matchesAnyMember(members)
-        : all.contains(replica.value()) || matchesHost(listens.host());
+    Endpoint address = members.get(replica);
+    return address == null ? matchesAnyMember(members) : matchesMember(replica, address);
   }
 
-  /** Returns true if the certificate names any member or a member's host. */
+  /** Returns true if any member may use this certificate. */
   boolean matchesAnyMember(SortedMap<NodeId, Endpoint> members) {
-    return members.entrySet().stream()
-        .anyMatch(member ->
-            all.contains(member.getKey().value()) || matchesHost(member.getValue().host()));
+    return likeness == Likeness.SAME_NAME
+        || members.entrySet().stream()
+            .anyMatch(each -> matchesMember(each.getKey(), each.getValue()));
+  }
+
+  private boolean matchesMember(NodeId member, Endpoint address) {
+    return all.contains(member.value())
+        || likeness == Likeness.SAME_NAME
+        || (likeness == Likeness.SAME_KIND && matchesHost(address.host()));
   }
 
   /** Returns true if a name matches the host, as in a client's host name verification. */

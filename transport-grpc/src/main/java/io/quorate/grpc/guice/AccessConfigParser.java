@@ -2,13 +2,18 @@
 
 package io.quorate.grpc.guice;
 
+import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.AccessRules;
+import io.quorate.grpc.access.InvalidRulesException;
 import io.quorate.node.config.ConfigSection;
+import io.quorate.node.config.ConfigurationException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +26,7 @@ import java.util.regex.Pattern;
  *   write = [shop]
  *   operate = ["ann@example.org"]
  *   tokens { shop = 9f86d0…, dashboard = 60303a… }   # SHA-256 of each token
- *   peers = named               # a replica's certificate must name it, or its host
+ *   peers = named               # or any, if every certificate may act as a replica
  * }
  * }</pre>
  */
@@ -74,6 +79,19 @@ final class AccessConfigParser {
     }
     return new AccessRules(
         tokens, rights, defaultLevel == null ? AccessLevel.NONE : defaultLevel, named);
+  }
+
+  /** Returns a supplier that reads the section again on each call. See {@link AccessControl}. */
+  static Supplier<AccessRules> reloader(ConfigSection section, boolean certificates) {
+    return () -> {
+      List<AccessRules> readable = new ArrayList<>(1);
+      try {
+        var unused = section.again(now -> readable.add(read(now, certificates))).get();
+        return readable.getFirst();
+      } catch (ConfigurationException e) {
+        throw readable.isEmpty() ? e : new InvalidRulesException(readable.getFirst(), e);
+      }
+    };
   }
 
   private static Map<String, String> readTokens(ConfigSection section) {

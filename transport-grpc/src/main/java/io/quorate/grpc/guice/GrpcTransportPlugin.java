@@ -103,8 +103,8 @@ public final class GrpcTransportPlugin implements TransportPlugin {
             ? null
             : new TlsFiles(tls.certificate(), tls.key(), tls.authority(), clientCertificates),
         token,
-        access.map(it -> it.again(now -> AccessConfigParser.read(now, tls != null))).orElse(null),
-        new ListenSettings(listen, resolveTimeout));
+        access.map(it -> AccessConfigParser.reloader(it, tls != null)).orElse(null),
+        new ListenSettings(listen, resolveTimeout, section.parent().flag("insecure", false)));
   }
 
   /** Reads {@code quorate.listen}. The result has port 0 if only a host is given. */

@@ -73,23 +73,38 @@ public final class GrpcNetwork implements Network {
   }
 
   @Override
-  public ReplicaEnd open(Place place) {
-    SortedMap<NodeId, Endpoint> members = endpoints(place.members());
+  public void checkMayOpen(io.quorate.node.config.@Nullable Endpoint advertised) {
+    Endpoint listen =
+        advertised == null
+            ? settings.listen().address()
+            : settings.listen().bindAddress(endpoint(advertised));
+    if (listen != null) {
+      AccessControl unused = protect(listen);
+    }
+  }
+
+  private AccessControl protect(Endpoint listen) {
     TlsFiles tls = settings.tls();
     if (tls != null && !tls.hasCertificate()) {
       throw new StartException(
           "quorate.tls.certificate and quorate.tls.key are missing. A replica needs both; only"
               + " clients may omit them");
     }
-    Supplier<AccessRules> rules = settings.access();
-    AccessControl access = rules == null ? AccessControl.allowAll() : new AccessControl(rules);
+    return ListenGuard.protect(settings, listen);
+  }
+
+  @Override
+  public ReplicaEnd open(Place place) {
+    SortedMap<NodeId, Endpoint> members = endpoints(place.members());
+    Endpoint listen = settings.listen().bindAddress(endpoint(place.address()));
+    AccessControl access = protect(listen);
     callsAsReplica = true; // Even without rules, because the leader may have some.
     ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
     ServerConfig serverConfig =
         new ServerConfig(
             place.group(),
             place.self(),
-            settings.listen().bindAddress(endpoint(place.address())),
+            listen,
             members,
             settings.tls(),
             access,
@@ -109,7 +124,7 @@ public final class GrpcNetwork implements Network {
       GrpcTransport transport =
           new GrpcTransport(peerConfig(place, access, 0), place.codec(), server.channels());
       server.servePeers(transport);
-      if (rules == null && (tls == null || !tls.clientCertificates())) {
+      if (access.rules().equals(AccessRules.OPEN)) {
         log.info(
             "access control is disabled: any client that can reach {} can read, write and"
                 + " administer the group. Configure quorate.access and quorate.tls to restrict"
@@ -242,8 +257,7 @@ public final class GrpcNetwork implements Network {
     SortedMap<NodeId, Endpoint> addresses = endpoints(members);
     Endpoint listen =
         settings.listen().bindAddress(Objects.requireNonNull(addresses.get(status.node())));
-    Supplier<AccessRules> rules = settings.access();
-    AccessControl access = rules == null ? AccessControl.allowAll() : new AccessControl(rules);
+    AccessControl access = ListenGuard.accessControl(settings);
     Supplier<AccessControl> current =
         () -> {
           access.reload(); // No server reloads the rules of a stopped replica.

@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param address the value of {@code quorate.listen}, or null to bind the advertised address. Port
  *     0 stands for the advertised port.
  * @param resolveTimeout how long to wait for the host name to resolve to a local address
+ * @param insecure whether the replica may listen beyond loopback without authentication
  */
-public record ListenSettings(@Nullable Endpoint address, Duration resolveTimeout) {
+public record ListenSettings(
+    @Nullable Endpoint address, Duration resolveTimeout, boolean insecure) {
   /**
    * The default settings, which bind the advertised address and wait up to five minutes for DNS.
    */
-  public static final ListenSettings DEFAULT = new ListenSettings(null, Duration.ofMinutes(5));
+  public static final ListenSettings DEFAULT =
+      new ListenSettings(null, Duration.ofMinutes(5), false);
 
   Endpoint bindAddress(Endpoint advertised) {
     if (address == null) {

@@ -43,15 +43,12 @@ final class PeerAuthenticator {
       return VALID;
     }
     SortedMap<NodeId, Endpoint> known = members.get();
-    if (names.matchesReplica(peer, known)) {
+    if (names.matchesReplica(peer, known) || config.access().rules().mayOperate(names)) {
       return VALID;
     }
     Optional<ConnectionFailureReason> problem = Optional.of(problem(peer, names, known.get(peer)));
     if (known.containsKey(peer)) {
       return CompletableFuture.completedFuture(problem);
-    }
-    if (config.access().rules().mayOperate(names)) {
-      return VALID;
     }
     CompletableFuture<Optional<ConnectionFailureReason>> result = new CompletableFuture<>();
     CompletableFuture<?>[] answers =
@@ -106,7 +103,8 @@ final class PeerAuthenticator {
                     + " quorate.access.operate")
                 .formatted(peer, shown)
             : ("the peer claims to be %s, but its certificate is for %s. Use a"
-                    + " certificate for %s or %s, or set 'quorate.access.peers = any'")
+                    + " certificate for %s, or one for %s with the common name of the other"
+                    + " replicas, or add its name to quorate.access.operate")
                 .formatted(peer, shown, peer, address.host());
     return new ConnectionFailureReason(ConnectionFailureReason.Kind.TLS, text);
   }

@@ -218,6 +218,7 @@ public final class GrpcServer implements AutoCloseable {
           .ifPresentOrElse(faults::add, () -> tls.expiryWarning().ifPresent(warnings::add));
       warnings.addAll(tls.authorityWarnings());
     }
+    config.access().warning().ifPresent(warnings::add);
     long networkFaults = faults.size();
     if (peers != null) {
       counters.putAll(peers.stats().counters());

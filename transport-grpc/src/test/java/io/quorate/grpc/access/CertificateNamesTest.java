@@ -18,7 +18,8 @@ final class CertificateNamesTest {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint(host, 7101));
     members.put(NodeId.of("n2"), new Endpoint("n2.example", 7101));
-    return new CertificateNames(Set.of(name)).matchesReplica(N1, members);
+    return new CertificateNames(Set.of(name), CertificateNames.Likeness.SAME_KIND)
+        .matchesReplica(N1, members);
   }
 
   @Test
@@ -39,8 +40,13 @@ final class CertificateNamesTest {
     members.put(N1, new Endpoint("10.0.0.1", 7101));
     NodeId unknown = NodeId.of("ann");
 
-    assertThat(new CertificateNames(Set.of("10.0.0.1")).matchesReplica(unknown, members)).isTrue();
-    assertThat(new CertificateNames(Set.of("ann", "10.0.0.4")).matchesReplica(unknown, members))
+    assertThat(
+            new CertificateNames(Set.of("10.0.0.1"), CertificateNames.Likeness.SAME_KIND)
+                .matchesReplica(unknown, members))
+        .isTrue();
+    assertThat(
+            new CertificateNames(Set.of("ann", "10.0.0.4"), CertificateNames.Likeness.SAME_KIND)
+                .matchesReplica(unknown, members))
         .isFalse();
   }
 }

@@ -91,7 +91,8 @@ final class PeerAuthenticationTest {
         client,
         true,
         "b rejected this node: the peer claims to be a, but its certificate is for ann, urn:ann."
-            + " Use a certificate for a or 127.0.0.1, or set 'quorate.access.peers = any'");
+            + " Use a certificate for a, or one for 127.0.0.1 with the common name of the other"
+            + " replicas, or add its name to quorate.access.operate");
   }
 
   @Test

@@ -141,7 +141,8 @@ final class CommandPrerequisites implements AutoCloseable {
   }
 
   private void writeAccessFiles() throws IOException {
-    String hash = shell.run(DocumentationFiles.codeBlock(SECURITY, "openssl req"));
+    shell.run(DocumentationFiles.codeBlock(SECURITY, "mkdir -p tls"));
+    String hash = shell.run(DocumentationFiles.codeBlock(SECURITY, "sha256sum"));
     String orders = DocumentationFiles.codeBlock(SECURITY, "tokens {");
     shell.write(
         "orders.conf",

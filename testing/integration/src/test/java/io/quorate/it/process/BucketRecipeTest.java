@@ -43,7 +43,9 @@ final class BucketRecipeTest {
       String settings = manifest.substring(manifest.indexOf("group ="), manifest.indexOf("---"));
       Files.writeString(
           directory.resolve("jobs.properties"),
-          settings + "s3.credentials = none\ns3.endpoint = " + s3.url());
+          settings.replace("/etc/tls", DocumentedCertificates.createIn(directory).toString())
+              + "s3.credentials = none\ns3.endpoint = "
+              + s3.url());
       try (TestProcess first = startPod(manifest, "pod-1", address)) {
         first.awaitLine("report for");
         var properties = new Properties();
@@ -74,7 +76,8 @@ final class BucketRecipeTest {
             .replaceAll("(?s).*args: \\[\"(.*?)\"].*", "$1")
             .replace("/etc/jobs", "..")
             .replace("$(POD_NAME)", name)
-            .replace("$(POD_IP):7101", address)
+            .replace("$(POD_IP)", address.split(":")[0])
+            .replace(":7101", ":" + address.split(":")[1])
             .split("\", \"");
     return TestProcess.java(ChildClassPath.classPath(), "../Nightly.java")
         .arguments(arguments)

@@ -88,20 +88,20 @@ final class KubernetesSampleTest {
     }
     pods.forEach(pod -> awaitOk(pod, "/ready"));
 
-    Pod running = pods.getFirst();
     for (Pod old : pods.reversed()) {
       old.process.terminate();
       assertThat(old.process.awaitExit()).as(old.process.output()).isZero();
-      runKvCommand(running, "put", old.name, "written while stopped");
-      running = start(old.name);
+      runKvCommand("put", old.name, "written while stopped");
+      Pod running = start(old.name);
       publish(running);
       awaitOk(running, "/ready");
     }
-    assertThat(runKvCommand(running, "scan")).contains(pods.stream().map(Pod::name).toList());
+    assertThat(runKvCommand("scan")).contains(pods.stream().map(Pod::name).toList());
   }
 
   private void load(String sample, String overrides) throws IOException {
     dns = new HostsFile(directory);
+    DocumentedCertificates.createIn(directory);
     manifest =
         Files.readString(SAMPLES.resolve(sample))
             .replace(":7101", ":" + grpcPort)
@@ -140,10 +140,10 @@ final class KubernetesSampleTest {
     dns.put(pod.name + ".orders", pod.address);
   }
 
-  private String runKvCommand(Pod pod, String... command) {
+  private String runKvCommand(String... command) {
     List<String> arguments = new ArrayList<>(List.of("kv"));
     arguments.addAll(List.of(command));
-    arguments.add("--connect=" + pod.name + ".orders:" + grpcPort);
+    arguments.add("--config=quorate.conf");
     arguments.add("--timeout=60s");
     try (TestProcess client = dns.start("client", arguments)) {
       return client.awaitSuccess();

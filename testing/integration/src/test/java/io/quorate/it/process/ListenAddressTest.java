@@ -55,7 +55,7 @@ final class ListenAddressTest {
 
   @Test
   void waitsWhileItsRecordIsMissingOrStale() throws IOException {
-    try (TestProcess replica = serve("")) {
+    try (TestProcess replica = serve("insecure = true")) {
       Await.until(
           () -> replica.err().contains("the host name cannot be resolved"), replica::output);
       // No traffic is sent to this address. The replica only tries to bind to it.
@@ -69,7 +69,7 @@ final class ListenAddressTest {
 
   @Test
   void exitsAfterTheResolveTimeout() throws IOException {
-    try (TestProcess replica = serve("grpc.resolve-timeout = 0 s")) {
+    try (TestProcess replica = serve("insecure = true, grpc.resolve-timeout = 0 s")) {
       assertThat(replica.awaitExit()).isEqualTo(1);
       assertThat(replica.err())
           .contains(
