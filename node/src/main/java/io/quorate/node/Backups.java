@@ -262,10 +262,8 @@ public final class Backups {
         || header.lastIndex() != manifest.index()) {
       throw new CorruptSnapshot("the snapshot header does not match the manifest: " + header);
     }
-    for (SnapshotSection section : SnapshotSection.values()) {
-      if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {
-        snapshot.openSection(section).close(); // Closing the section reads and verifies all of it.
-      }
+    for (SnapshotSection section : snapshot.sections()) {
+      snapshot.openSection(section).close(); // Closing the section reads and verifies all of it.
     }
     snapshot.finish();
   }

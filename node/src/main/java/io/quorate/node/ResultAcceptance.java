@@ -2,7 +2,10 @@
 
 package io.quorate.node;
 
+import io.quorate.api.statemachine.StateMachineNames;
+import io.quorate.core.apply.MachineDescription;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Entry;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.verify.ResultHashCheckpoint;
@@ -12,7 +15,11 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.replica.StateMachineNameFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a result mismatch in favor of one replica, when the states cannot be shown to be equal.
@@ -58,6 +65,16 @@ public record ResultAcceptance(boolean running, long index) {
   public static String acceptName(QuorateConfig config, String name) throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     StoppedReplica.requireExists(config, plugins);
+    String logged = loggedName(config, plugins);
+    if (logged != null && !StateMachineNames.matches(logged, name)) {
+      throw new IOException(
+          "the name cannot be changed to "
+              + name
+              + ", because the log belongs to "
+              + logged
+              + " and the replica would halt. "
+              + StateMachineNames.mismatchAdvice(logged));
+    }
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       SmallFile file = replica.files().stateMachineName();
       if (file == null || !replica.files().snapshots().found().isEmpty()) {
@@ -69,6 +86,21 @@ public record ResultAcceptance(boolean running, long index) {
       file.replace(StateMachineNameFile.encode(name));
       return old;
     }
+  }
+
+  /** Returns the first name in the log, which is the one that replicas keep, or null. */
+  private static @Nullable String loggedName(QuorateConfig config, ReplicaPlugins plugins) {
+    List<String> names = new ArrayList<>();
+    Consumer<Entry> reader =
+        entry -> MachineDescription.in(entry).forEach(found -> names.add(found.name()));
+    if (DataDirectoryBackendInfo.readRecord(plugins.storage(), config.dataDirectory()) != null) {
+      return null; // A switch leaves a snapshot, which has the name.
+    }
+    List<String> unusedDamage =
+        QuorateStorage.sharedLog(config)
+            .map(bucket -> bucket.read(config.group(), reader))
+            .orElseGet(() -> plugins.storage().readLog(config.dataDirectory(), reader));
+    return names.isEmpty() ? null : names.getFirst();
   }
 
   private static ResultAcceptance acceptState(QuorateConfig config) throws IOException {

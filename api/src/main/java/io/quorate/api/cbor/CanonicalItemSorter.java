@@ -3,22 +3,32 @@
 package io.quorate.api.cbor;
 
 import java.util.Arrays;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Sorts set elements or map entries by their encoding, so that the output is deterministic. */
 final class CanonicalItemSorter {
   private final CborWriter out;
-  private final Map<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
+  private final SortedMap<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
+  private final boolean requiresOrder;
 
-  CanonicalItemSorter(CborWriter out) {
+  /** Creates a sorter for the items of a set or map. */
+  CanonicalItemSorter(CborWriter out, Object collection) {
     this.out = out;
+    this.requiresOrder = out.requiresOrder && ElementOrder.isLinked(collection);
   }
 
   void add(Consumer<CborWriter> key, Consumer<CborWriter> value) {
-    if (sorted.put(encoded(key), encoded(value)) != null) {
+    byte[] encodedKey = encoded(key);
+    if (sorted.put(encodedKey, encoded(value)) != null) {
       throw new IllegalArgumentException("two set elements or map keys have the same encoding");
+    }
+    if (requiresOrder && !Arrays.equals(sorted.lastKey(), encodedKey)) {
+      throw new IllegalArgumentException(
+          "a linked map or set would lose its order in the snapshot. Declare the component as"
+              + " SequencedMap or SequencedSet, or pass a sorted copy if the order does not"
+              + " matter");
     }
   }
 

@@ -14,6 +14,8 @@ public class CborMapper<T> {
   private final ResolvedType type;
   private final CborFormat format;
   private final boolean lenient;
+  private final Layout layout;
+  private final boolean hasComponents;
 
   protected CborMapper(ResolvedType type, boolean lenient) {
     this(type, lenient, Map.of());
@@ -24,19 +26,49 @@ public class CborMapper<T> {
     this.type = type;
     this.format = new FormatFactory(conversions).of(type);
     this.lenient = lenient;
+    this.layout = LayoutFactory.of(type, conversions);
+    this.hasComponents = format instanceof RecordFormat || format instanceof SealedInterfaceFormat;
+  }
+
+  /** Returns the layout of a default codec, and {@link Layout#NONE} for any other. */
+  public static Layout layoutOf(Object codec) {
+    return codec instanceof CborMapper<?> mapper ? mapper.layout : Layout.NONE;
   }
 
   /** Encodes a value. Equal values in the same order produce identical bytes. */
   public byte[] encode(T value) {
     CborWriter out = new CborWriter();
+    LayoutObserver observer = hasComponents ? LayoutObserver.current() : null;
+    if (observer != null) {
+      observer.onEncode(layout);
+      out.requiresOrder = observer.requiresOrder();
+    }
     format.writeOrNull(out, value);
     return out.toByteArray();
   }
 
   /** Decodes a value, or throws {@link IllegalArgumentException}. */
-  @SuppressWarnings({"unchecked", "NullAway"}) // Returns null only if null was encoded.
   public T decode(byte[] bytes) {
+    return read(new CborReader(bytes, lenient));
+  }
+
+  /**
+   * Decodes a command that is not logged yet. Unlike {@link #decode}, which must replay old logs,
+   * this also refuses what a protobuf parser would ignore.
+   */
+  public T decodeNewCommand(byte[] bytes) {
     CborReader in = new CborReader(bytes, lenient);
+    T value = read(in);
+    in.refuseUnknownFields();
+    return value;
+  }
+
+  @SuppressWarnings({"unchecked", "NullAway"}) // Returns null only if null was encoded.
+  private T read(CborReader in) {
+    LayoutObserver observer = hasComponents ? LayoutObserver.current() : null;
+    if (observer != null) {
+      observer.onDecode(layout);
+    }
     @Nullable Object value;
     try {
       value = format.readOrNull(in);

@@ -19,7 +19,10 @@ import static io.quorate.api.cbor.CborWriter.TRUE;
 import static io.quorate.api.cbor.CborWriter.UNSIGNED;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads untrusted CBOR (RFC 8949). Malformed input causes an {@link IllegalArgumentException}, and
@@ -37,6 +40,7 @@ final class CborReader {
   private final boolean lenient;
   private int position;
   private int depth;
+  private @Nullable List<Object> messages;
 
   /** The additional information (low five bits) of the current item's first byte. */
   private int info;
@@ -51,6 +55,20 @@ final class CborReader {
   CborReader(byte[] bytes, boolean lenient) {
     this.bytes = bytes;
     this.lenient = lenient;
+  }
+
+  void onMessage(Object message) {
+    if (messages == null) {
+      messages = new ArrayList<>();
+    }
+    messages.add(message);
+  }
+
+  /** Throws if a protobuf message that was read has unknown content, unless this is lenient. */
+  void refuseUnknownFields() {
+    if (messages != null && !lenient) {
+      messages.forEach(UnknownFields::refuse);
+    }
   }
 
   void enter() {

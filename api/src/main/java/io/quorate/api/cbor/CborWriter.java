@@ -34,10 +34,14 @@ final class CborWriter {
   private int length;
   private int depth;
 
+  /** See {@link LayoutObserver#requiresOrder}. */
+  boolean requiresOrder;
+
   /** Returns a writer for a nested item that is later copied into this writer. */
   CborWriter nestedWriter() {
     CborWriter part = new CborWriter();
     part.depth = depth;
+    part.requiresOrder = requiresOrder;
     part.enter();
     return part;
   }

@@ -49,7 +49,7 @@ final class CollectionFormat<C extends Collection<@Nullable Object>> extends Cbo
       out.leave();
       return;
     }
-    CanonicalItemSorter items = new CanonicalItemSorter(out);
+    CanonicalItemSorter items = new CanonicalItemSorter(out, value);
     for (Object each : collection) {
       items.add(item -> element.writeOrNull(item, each), item -> {});
     }

@@ -3,6 +3,8 @@
 package io.quorate.api.cbor;
 
 import java.util.Comparator;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -14,6 +16,12 @@ enum ElementOrder {
   NATURAL,
   /** Elements are written in iteration order. */
   INSERTION;
+
+  /** Returns true if only the history of a set or map determines its order. */
+  static boolean isLinked(Object value) {
+    return (value instanceof SequencedMap && !(value instanceof SortedMap))
+        || (value instanceof SequencedSet && !(value instanceof SortedSet));
+  }
 
   /** Returns false if the order depends on a comparator, which cannot be encoded. */
   boolean canRestore(Object value) {

@@ -118,7 +118,7 @@ final class FormatFactory {
     return format;
   }
 
-  private static Set<Class<?>> subtypes(Class<?> sealed) {
+  static Set<Class<?>> subtypes(Class<?> sealed) {
     Set<Class<?>> subtypes = new LinkedHashSet<>();
     for (Class<?> kind : sealed.getPermittedSubclasses()) {
       if (kind.isInterface() && kind.isSealed()) {

@@ -32,7 +32,7 @@ final class MapFormat extends CborFormat {
       writeInOrder(out, (Map<?, ?>) map);
       return;
     }
-    CanonicalItemSorter items = new CanonicalItemSorter(out);
+    CanonicalItemSorter items = new CanonicalItemSorter(out, map);
     ((Map<?, ?>) map)
         .forEach((eachKey, eachValue) ->
             items.add(

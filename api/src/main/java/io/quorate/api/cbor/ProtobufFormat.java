@@ -32,14 +32,20 @@ final class ProtobufFormat extends CborFormat {
 
   /** Returns the format, or null if the type is not a generated protobuf message. */
   static @Nullable CborFormat of(Class<?> type) {
+    Class<?> messageLite = messageLiteOf(type);
+    try {
+      return messageLite == null ? null : new ProtobufFormat(type, messageLite);
+    } catch (ReflectiveOperationException notGenerated) {
+      return null;
+    }
+  }
+
+  /** Returns the interface {@code MessageLite}, or null if the type does not implement it. */
+  static @Nullable Class<?> messageLiteOf(Class<?> type) {
     for (Class<?> each = type; each != null; each = each.getSuperclass()) {
       for (Class<?> implemented : each.getInterfaces()) {
         if (implemented.getSimpleName().equals("MessageLite")) {
-          try {
-            return new ProtobufFormat(type, implemented);
-          } catch (ReflectiveOperationException notGenerated) {
-            return null;
-          }
+          return implemented;
         }
       }
     }
@@ -62,7 +68,9 @@ final class ProtobufFormat extends CborFormat {
   @Override
   Object read(CborReader in) {
     try {
-      return parseFrom.invoke(null, (Object) in.bytes());
+      Object message = parseFrom.invoke(null, (Object) in.bytes());
+      in.onMessage(message);
+      return message;
     } catch (ReflectiveOperationException e) {
       throw failure(e);
     }

@@ -22,7 +22,9 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Currency;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class ScalarFormats {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
   private static final Map<Class<?>, CborFormat> FORMATS = new HashMap<>();
+  private static final Set<Class<?>> TEXT_TYPES = new HashSet<>();
 
   static {
     number(byte.class, Byte.class, Byte.MIN_VALUE, Byte.MAX_VALUE, Long::byteValue);
@@ -112,6 +115,11 @@ final class ScalarFormats {
     return FORMATS.get(type);
   }
 
+  /** Returns true if the type is encoded as the result of its {@code toString}. */
+  static boolean isText(Class<?> type) {
+    return TEXT_TYPES.contains(type);
+  }
+
   private static <N extends Number> void number(
       Class<N> primitive, Class<N> box, long min, long max, Function<Long, N> narrow) {
     primitive(
@@ -151,6 +159,7 @@ final class ScalarFormats {
 
   /** Adds a type for which the JDK specifies the result of {@code toString}. */
   private static <T> void text(Class<T> type, Function<String, T> parse) {
+    TEXT_TYPES.add(type);
     CborFormat text = new ScalarFormat<>(String.class, CborWriter::text, CborReader::text);
     FORMATS.put(
         type, new TypeConversion<>(type, String.class, Object::toString, parse).format(text));

@@ -5,6 +5,7 @@ package io.quorate.api.statemachine;
 import io.quorate.api.cbor.CborMapper;
 import io.quorate.api.cbor.ResolvedType;
 import io.quorate.api.cbor.TypeConversion;
+import io.quorate.api.cbor.UnknownFields;
 import java.util.Map;
 
 /** The default codec, which encodes values as CBOR. */
@@ -27,6 +28,16 @@ final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
   @SuppressWarnings("unchecked") // Safe because each class is mapped to its own codec.
   static <T> Codec<T> of(Class<T> type, boolean lenient) {
     return (Codec<T>) (lenient ? LENIENT : STRICT).get(type);
+  }
+
+  /** Decodes a command with any codec, and refuses it if it would be executed only in part. */
+  static <T> T decodeNewCommand(Codec<T> codec, byte[] bytes) {
+    if (codec instanceof CborCodec<T> own) {
+      return own.decodeNewCommand(bytes);
+    }
+    T command = codec.decode(bytes);
+    UnknownFields.refuse(command);
+    return command;
   }
 
   private static ClassValue<Codec<?>> cache(boolean lenient) {

@@ -36,7 +36,9 @@ public interface Codec<T> {
    * <p>The encoding is a stable CBOR format, specified in {@code docs/using/record-encoding.md}. A
    * later version of a record may append components; missing components are read as zero, null or
    * empty. Decoding fails if an unknown component has a value, because a command must not be
-   * partially executed.
+   * partially executed. For the same reason, the leader refuses a command with an unknown protobuf
+   * field or enum value. A replica or client whose records have a known component at another
+   * position, or with an incompatible type, is refused.
    *
    * <p>A replica halts if it cannot decode a logged command. To prevent that, require a higher
    * version for commands that use a new subtype, constant or component; see {@link

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 public interface StateMachine {
 
   /**
-   * Returns the name that identifies this state machine in snapshots. A replica rejects a snapshot
-   * that was written by a different state machine. The default is the name of the class. For a
-   * subclass that a framework such as Guice or Spring has generated, it is the name of the class
-   * that the subclass was generated from.
+   * Returns the name that identifies this state machine. A replica rejects a log or snapshot that
+   * was written by a different state machine. The default is the name of the class. For a subclass
+   * that a framework such as Guice or Spring has generated, it is the name of the class that the
+   * subclass was generated from.
    */
   default String name() {
     return StateMachineNames.of(getClass());

@@ -66,7 +66,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
   default int requiredVersion(byte[] command) {
     return TypeArgumentCodecs.ACCEPTS_ANY_BYTES.get(getClass())
         ? 1
-        : requiredVersionTyped(commands().decode(command));
+        : requiredVersionTyped(CborCodec.decodeNewCommand(commands(), command));
   }
 
   /**

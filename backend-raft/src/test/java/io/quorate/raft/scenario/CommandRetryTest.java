@@ -120,7 +120,9 @@ final class CommandRetryTest {
       assertThat(awaitReply(callers.get(i))).isEqualTo(awaitReply(callers.get(i % 2)));
     }
     assertThat(s.leader()).isSameAs(leader);
-    assertThat(appliedIndex(leader)).isEqualTo(logged + 2);
+    assertThat(appliedIndex(leader))
+        .as("two commands and the state machine's name")
+        .isEqualTo(logged + 3);
     assertThat(retriesAnswered(leader)).isEqualTo(8);
     s.check();
   }

@@ -42,7 +42,7 @@ public final class AcceptCommand extends Subcommand {
       paramLabel = "<name>",
       description =
           "Only correct the name of the state machine, if a stopped replica has recorded a wrong"
-              + " one and has no snapshot.")
+              + " one, has no snapshot, and its log names no other.")
   private @Nullable String machineName;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

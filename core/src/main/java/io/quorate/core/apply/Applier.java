@@ -3,6 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.GroupId;
+import io.quorate.api.cbor.LayoutObserver;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
@@ -97,7 +98,8 @@ public final class Applier {
     this.stateMachine = stateMachine;
     this.limits = limits;
     this.events = new EventRingBuffer(options.events());
-    this.commands = new CommandExecutor(group, invoker, limits, events, hasher);
+    this.commands =
+        new CommandExecutor(group, invoker, new MachineGuard(stateMachine), limits, events, hasher);
   }
 
   /** Receives exactly one response for each command of an entry, in order. */
@@ -244,6 +246,11 @@ public final class Applier {
     return commands.control;
   }
 
+  /** Returns the guard against a state machine that does not match the stored data. */
+  public MachineGuard guard() {
+    return commands.guard;
+  }
+
   /** Returns the active version of the state machine. */
   public int version() {
     return sessions().version();
@@ -350,9 +357,11 @@ public final class Applier {
   public byte[] query(byte[] query, QueryContext context) {
     checkConsistent();
     commands.rocksDigest.enter(/* query= */ true);
+    LayoutObserver outer = guard().held.enterQuery();
     try {
       return invoker.query(query, context);
     } finally {
+      LayoutObserver.exit(outer);
       commands.rocksDigest.exit();
     }
   }
@@ -372,9 +381,12 @@ public final class Applier {
     SnapshotSource source;
     int format = SnapshotLoader.snapshotVersion(stateMachine, version(), mayPreventRollback);
     commands.rocksDigest.enterSnapshot(control().level());
+    SnapshotRecords written = SnapshotRecords.forWriting();
+    LayoutObserver outer = written.enter();
     try {
       source = snapshotCalls().capture();
     } finally {
+      LayoutObserver.exit(outer);
       commands.rocksDigest.exit();
     }
     SnapshotHeader header =
@@ -390,7 +402,14 @@ public final class Applier {
             seal().encode());
     history.pin();
     return new CapturedSnapshot(
-        header, sessions().snapshot(), control(), source, outbox().freeze(), events.snapshot());
+        header,
+        sessions().snapshot(),
+        control(),
+        source,
+        written,
+        guard().capture(written),
+        outbox().freeze(),
+        events.snapshot());
   }
 
   /**
@@ -411,13 +430,26 @@ public final class Applier {
     SnapshotLoader.verifyVersion(restored.sessions(), stateMachine);
     long stateBytes = snapshot.stateBytes();
     inconsistent = true;
+    SnapshotRecords read = SnapshotRecords.forRestoring();
+    RestoreFailedException failure = null;
     commands.rocksDigest.enterSnapshot(restored.control().level());
+    LayoutObserver outer = read.enter();
     try (InputStream section = snapshot.openSection(SnapshotSection.STATE)) {
-      snapshotCalls().restore(section, stateBytes, header.version());
+      try {
+        snapshotCalls().restore(section, stateBytes, header.version());
+      } catch (RestoreFailedException e) {
+        failure = e;
+      }
     } finally {
+      LayoutObserver.exit(outer);
       commands.rocksDigest.exit();
     }
     Outbox restoredOutbox = SnapshotLoader.readOutbox(snapshot);
+    // A changed record explains a failure, and rules out the older snapshots too.
+    guard().restore(MachineSection.read(snapshot), read);
+    if (failure != null) {
+      throw failure;
+    }
     snapshot.finish();
     commands.restore(restored.sessions(), restored.control(), restoredOutbox);
     events.replaceWith(restoredEvents);

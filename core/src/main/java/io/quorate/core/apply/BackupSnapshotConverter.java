@@ -15,6 +15,7 @@ import io.quorate.core.snapshot.SnapshotSection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 
 /** Converts the snapshot in a backup into the first snapshot of a new group. */
 public final class BackupSnapshotConverter {
@@ -29,11 +30,10 @@ public final class BackupSnapshotConverter {
    */
   public static void copy(SnapshotInput from, SnapshotHeader header, OutputStream out)
       throws IOException {
-    SnapshotOutput to = new SnapshotOutput(out, header, from.hasOutbox());
+    SnapshotOutput to = new SnapshotOutput(out, header, from.sections().getLast());
     copySessions(from, to, header.lastIndex());
-    copySection(SnapshotSection.STATE, from, to);
-    if (from.hasOutbox()) {
-      copySection(SnapshotSection.OUTBOX, from, to);
+    for (SnapshotSection section : afterSessions(from)) {
+      copySection(section, from, to);
     }
     from.finish();
     to.finish();
@@ -44,12 +44,15 @@ public final class BackupSnapshotConverter {
     var events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
     SessionTable sessions =
         SnapshotLoader.readSessions(snapshot, SessionLimits.DEFAULT, events).sessions();
-    snapshot.openSection(SnapshotSection.STATE).close();
-    if (snapshot.hasOutbox()) {
-      snapshot.openSection(SnapshotSection.OUTBOX).close();
+    for (SnapshotSection section : afterSessions(snapshot)) {
+      snapshot.openSection(section).close();
     }
     snapshot.finish();
     return sessions.identity().history();
+  }
+
+  private static List<SnapshotSection> afterSessions(SnapshotInput snapshot) {
+    return snapshot.sections().subList(1, snapshot.sections().size());
   }
 
   private static void copySessions(SnapshotInput from, SnapshotOutput to, long lastIndex)

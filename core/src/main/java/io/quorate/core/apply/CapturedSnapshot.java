@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.api.cbor.LayoutObserver;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.events.EventSnapshot;
 import io.quorate.core.log.Bytes;
@@ -25,6 +26,8 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   private final SessionTableSnapshot sessions;
   private final ControlState control;
   private final SnapshotSource state;
+  private final SnapshotRecords written;
+  private final MachineSection machine;
   private final @Nullable FrozenOutbox outbox;
   private final @Nullable EventSnapshot events;
 
@@ -33,12 +36,16 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       SessionTableSnapshot sessions,
       ControlState control,
       SnapshotSource state,
+      SnapshotRecords written,
+      MachineSection machine,
       @Nullable FrozenOutbox outbox,
       @Nullable EventSnapshot events) {
     this.header = header;
     this.sessions = sessions;
     this.control = control;
     this.state = state;
+    this.written = written;
+    this.machine = machine;
     this.outbox = outbox;
     this.events = events;
   }
@@ -69,21 +76,27 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
    */
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    SnapshotOutput snapshot = new SnapshotOutput(out, header, outbox != null);
+    SnapshotOutput snapshot = new SnapshotOutput(out, header, SnapshotSection.MACHINE);
     try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       SessionSectionCodec.write(section, sessions, events);
       TaggedSections.write(section, control);
     }
     // After a failure, the section is not closed, because that would write to a broken stream.
     OutputStream stateSection = snapshot.openSection(SnapshotSection.STATE);
-    state.writeTo(stateSection);
+    LayoutObserver outer = written.enter();
+    try {
+      state.writeTo(stateSection);
+    } finally {
+      LayoutObserver.exit(outer);
+    }
     stateSection.close();
-    if (outbox != null) {
-      try (OutputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
-        for (int i = 0; i < outbox.count(); i++) {
-          writeRecord(section, outbox.record(i));
-        }
+    try (OutputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
+      for (int i = 0; outbox != null && i < outbox.count(); i++) {
+        writeRecord(section, outbox.record(i));
       }
+    }
+    try (OutputStream section = snapshot.openSection(SnapshotSection.MACHINE)) {
+      section.write(machine.encode());
     }
     snapshot.finish();
   }

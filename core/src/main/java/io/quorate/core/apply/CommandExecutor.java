@@ -3,6 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.GroupId;
+import io.quorate.api.cbor.LayoutObserver;
 import io.quorate.core.apply.Applier.ExecutionListener;
 import io.quorate.core.apply.Applier.ReplyHandler;
 import io.quorate.core.apply.Applier.RetryStatus;
@@ -45,6 +46,7 @@ final class CommandExecutor {
   // These fields are package-private because the Applier reads them directly.
   final LogSealTracker seal = new LogSealTracker();
   final RocksDigestSelector rocksDigest = new RocksDigestSelector();
+  final MachineGuard guard;
   SessionTable sessions;
   Outbox outbox;
   ControlState control = ControlState.INITIAL;
@@ -67,10 +69,12 @@ final class CommandExecutor {
   CommandExecutor(
       GroupId group,
       StateMachineInvoker invoker,
+      MachineGuard guard,
       SessionLimits limits,
       EventRingBuffer events,
       @Nullable ResultHasher hasher) {
     this.invoker = invoker;
+    this.guard = guard;
     this.hasher = hasher;
     this.sessions = new SessionTable(limits);
     this.outbox = new Outbox();
@@ -160,6 +164,10 @@ final class CommandExecutor {
         reply(index, epoch, EMPTY);
       }
       case CONTROL -> applyControl();
+      case MACHINE -> {
+        guard.apply(cursor.payload(), index);
+        reply(index, epoch, EMPTY);
+      }
       case SEAL -> applySeal();
       case TIMER, EFFECT -> applyOutbox();
       case UNDER_EPOCH -> {
@@ -275,9 +283,11 @@ final class CommandExecutor {
   private byte[] execute(byte[] command, @Nullable String trigger) {
     context.reset(index, epoch, timeNanos, sessions.version());
     byte[] result;
+    LayoutObserver outer = guard.held.enterCommand(sessions.version());
     try {
       result = invoker.apply(command, context, cursor, trigger);
     } finally {
+      guard.held.exitCommand(outer, index);
       rocksDigest.throwIfRefused(index);
     }
     if (hasher != null) {
@@ -299,9 +309,11 @@ final class CommandExecutor {
     long session = sessions.open(request, index, epoch, timeNanos);
     if (sessions.version() > versionBefore) {
       context.reset(index, epoch, timeNanos, sessions.version());
+      LayoutObserver outer = guard.held.enterCommand(sessions.version());
       try {
         invoker.upgrade(versionBefore, context);
       } finally {
+        guard.held.exitCommand(outer, index);
         rocksDigest.throwIfRefused(index);
       }
     }

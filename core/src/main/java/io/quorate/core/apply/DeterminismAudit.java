@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Like the wrapped state machine, it is used by one thread at a time. Snapshots and digests are
  * those of the wrapped state machine.
  */
-public final class DeterminismAudit implements StateMachine {
+public final class DeterminismAudit implements StateMachineWrapper {
   /** The system property that enables the audit in a node. */
   public static final String PROPERTY = "determinism.audit";
 
@@ -113,6 +113,11 @@ public final class DeterminismAudit implements StateMachine {
   @Override
   public boolean validatesConcurrently() {
     return audited.validatesConcurrently();
+  }
+
+  @Override
+  public StateMachine wrapped() {
+    return audited;
   }
 
   @Override

@@ -99,11 +99,15 @@ final class SnapshotLoader {
 
   /** Reads the timers and side effects, or returns an empty outbox if the snapshot has none. */
   static Outbox readOutbox(SnapshotInput snapshot) throws IOException {
-    if (!snapshot.hasOutbox()) {
+    if (!snapshot.has(SnapshotSection.OUTBOX)) {
       return new Outbox();
     }
     try (InputStream section = snapshot.openSection(SnapshotSection.OUTBOX)) {
-      FrozenOutbox.Loader loader = new FrozenOutbox.Loader(readRecord(section));
+      byte[] length = section.readNBytes(4);
+      if (length.length == 0) {
+        return new Outbox();
+      }
+      var loader = new FrozenOutbox.Loader(readFully(section, lengthOf(length)));
       while (loader.wantsMore()) {
         loader.load(readRecord(section));
       }
@@ -148,7 +152,11 @@ final class SnapshotLoader {
   }
 
   static int readLength(InputStream section) throws IOException {
-    int length = Bytes.getInt(readFully(section, 4), 0);
+    return lengthOf(section.readNBytes(4));
+  }
+
+  private static int lengthOf(byte[] prefix) throws CorruptSnapshot {
+    int length = prefix.length < 4 ? -1 : Bytes.getInt(prefix, 0);
     if (length < 0) {
       throw new CorruptSnapshot("a snapshot section is truncated");
     }

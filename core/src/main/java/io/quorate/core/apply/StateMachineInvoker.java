@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.api.cbor.UnknownFieldException;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
@@ -267,6 +268,8 @@ final class StateMachineInvoker {
   private void requireDecodable(LoggedCommand command) {
     try {
       int unused = machine.requiredVersion(command.payload().clone());
+    } catch (UnknownFieldException e) {
+      // Earlier releases logged and applied such commands, so this one fails as it did then.
     } catch (Exception | Error e) {
       throw new FatalApplyException(
           "the state machine cannot decode "

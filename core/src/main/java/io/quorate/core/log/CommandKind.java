@@ -52,9 +52,14 @@ public enum CommandKind {
    * Changes the group's own replicated state; see {@code core.apply.ControlCommand}. Proposed by
    * the leader, and only if all members support feature level 1.
    */
-  CONTROL(13);
+  CONTROL(13),
+  /**
+   * Records the name and record layouts of the state machine; see {@code
+   * core.apply.MachineDescription}. Proposed by the leader.
+   */
+  MACHINE(14);
 
-  private static final CommandKind[] BY_NUMBER = new CommandKind[14];
+  private static final CommandKind[] BY_NUMBER = new CommandKind[15];
 
   static {
     for (CommandKind kind : values()) {

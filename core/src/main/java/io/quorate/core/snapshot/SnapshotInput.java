@@ -11,6 +11,7 @@ import io.quorate.core.log.ChainHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +80,12 @@ public final class SnapshotInput {
       throw new CorruptSnapshot("not a snapshot: invalid magic number");
     }
     format = Bytes.getInt(start, 8);
-    if (format > SnapshotOutput.FORMAT_OUTBOX) {
+    if (format > SnapshotOutput.FORMAT_MAX) {
       throw new SnapshotMismatchException(
           "snapshot has format "
               + format
               + ", but this release reads up to format "
-              + SnapshotOutput.FORMAT_OUTBOX
+              + SnapshotOutput.FORMAT_MAX
               + ". Upgrade to a release that supports format "
               + format);
     }
@@ -113,7 +114,7 @@ public final class SnapshotInput {
 
   /** Returns the size of the state machine's section, which must be the next one to be opened. */
   public long stateBytes() throws IOException {
-    long bytes = tail == null ? measuredStateBytes : tail.stateBytes(bytesRead, hasOutbox());
+    long bytes = tail == null ? measuredStateBytes : tail.stateBytes(bytesRead, format - 1);
     Check.that(bytes >= 0, "the snapshot was not opened for a restore");
     return bytes;
   }
@@ -123,9 +124,14 @@ public final class SnapshotInput {
     return header;
   }
 
-  /** Returns true if the snapshot has a section for timers and side effects. */
-  public boolean hasOutbox() {
-    return format == SnapshotOutput.FORMAT_OUTBOX;
+  /** Returns the sections that the snapshot's format has, in order. */
+  public List<SnapshotSection> sections() {
+    return List.of(SnapshotSection.values()).subList(0, format + 1);
+  }
+
+  /** Returns true if the snapshot's format has the section. */
+  public boolean has(SnapshotSection section) {
+    return sections().contains(section);
   }
 
   /**
@@ -217,7 +223,7 @@ public final class SnapshotInput {
           nextBlock();
         }
         if (!ended) {
-          in = tail.afterState(offset, hasOutbox());
+          in = tail.afterState(offset, format - 1);
           ended = true;
         }
       }

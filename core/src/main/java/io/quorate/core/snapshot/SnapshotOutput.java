@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * offset  bytes
  *      0      8  "QUORSNAP"
- *      8      4  format version: 1, or 2 if there are timers or effects
+ *      8      4  format version, 1 to 3: the number of sections after the first
  *     12      4  length h of what follows up to the checksum
  *     16      4    version of the state machine
  *     20      8    slot
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *                  (both UTF-8), body of the last configuration entry
  *   16+h      4  CRC32C of all bytes before
  *
- * then the sections, sessions, state, and with format 2 timers and effects, each:
+ * then the sections (see {@link SnapshotSection}), each:
  *      0      4  number of the section
  *      4         blocks:
  *      0      4    length of the block: 65536, or 1 to 65536 for the last one
@@ -54,13 +54,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotOutput {
   static final byte[] MAGIC = "QUORSNAP".getBytes(StandardCharsets.US_ASCII);
-  static final int FORMAT_PLAIN = 1;
 
-  /**
-   * The format version of snapshots that contain timers or side effects. A separate version makes
-   * older releases reject such a snapshot instead of silently losing that data.
-   */
-  static final int FORMAT_OUTBOX = 2;
+  /** Each new section raises the format, so that older releases refuse it instead of losing it. */
+  static final int FORMAT_MAX = 3;
 
   static final int BLOCK_BYTES_MAX = 65_536;
 
@@ -72,12 +68,12 @@ public final class SnapshotOutput {
   /**
    * Writes the header.
    *
-   * @param outbox whether there will be a section of timers and effects
+   * @param last the last section that will be written
    */
-  public SnapshotOutput(OutputStream out, SnapshotHeader header, boolean outbox)
+  public SnapshotOutput(OutputStream out, SnapshotHeader header, SnapshotSection last)
       throws IOException {
     this.out = out;
-    this.format = outbox ? FORMAT_OUTBOX : FORMAT_PLAIN;
+    this.format = last.number() - 1;
     out.write(encode(header, format));
   }
 

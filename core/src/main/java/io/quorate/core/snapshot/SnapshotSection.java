@@ -8,8 +8,10 @@ public enum SnapshotSection {
   SESSIONS(1),
   /** The state of the user's state machine. */
   STATE(2),
-  /** Pending timers and side effects. Omitted if there are none. */
-  OUTBOX(3);
+  /** Pending timers and side effects. Empty if there are none, and omitted in format 1. */
+  OUTBOX(3),
+  /** The state machine's description and record layouts, from format 3 on. */
+  MACHINE(4);
 
   /** The marker that follows the last section, in place of a section number. */
   static final int END = 0;

@@ -34,10 +34,11 @@ public final class SnapshotSectionLocator {
   }
 
   /** Returns the size of the state, whose section must begin at {@code stateStart}. */
-  long stateBytes(long stateStart, boolean hasOutbox) throws IOException {
-    long endMarker = sizeBytes - 4;
-    long stateEnd =
-        hasOutbox ? endMarker - SnapshotOutput.sectionBytes(lengthBefore(endMarker)) : endMarker;
+  long stateBytes(long stateStart, int laterSections) throws IOException {
+    long stateEnd = sizeBytes - 4; // The end marker follows the last section.
+    for (int i = 0; i < laterSections; i++) {
+      stateEnd -= SnapshotOutput.sectionBytes(lengthBefore(stateEnd));
+    }
     long length = lengthBefore(stateEnd);
     if (stateEnd - SnapshotOutput.sectionBytes(length) != stateStart) {
       throw new CorruptSnapshot("the section lengths do not match the snapshot size " + sizeBytes);
@@ -46,9 +47,9 @@ public final class SnapshotSectionLocator {
   }
 
   /** Returns the bytes after the state section, which must begin at {@code stateStart}. */
-  InputStream afterState(long stateStart, boolean hasOutbox) throws IOException {
+  InputStream afterState(long stateStart, int laterSections) throws IOException {
     return range(
-        stateStart + SnapshotOutput.sectionBytes(stateBytes(stateStart, hasOutbox)), sizeBytes);
+        stateStart + SnapshotOutput.sectionBytes(stateBytes(stateStart, laterSections)), sizeBytes);
   }
 
   /** Returns the content length of the section that ends at the given offset. */

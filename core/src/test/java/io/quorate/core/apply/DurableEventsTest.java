@@ -161,6 +161,8 @@ class DurableEventsTest {
                 table.snapshot(),
                 ControlState.INITIAL,
                 new RecordingStateMachine().capture(),
+                SnapshotRecords.forWriting(),
+                MachineSection.EMPTY,
                 null,
                 null));
     assertThat(copied).hasSizeGreaterThan(20_000);

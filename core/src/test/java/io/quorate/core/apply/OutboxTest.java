@@ -430,16 +430,6 @@ class OutboxTest {
     assertThat(replies.refusals.getLast().text()).contains("at most 256 characters, not 257");
   }
 
-  @Test
-  void emptyOutboxKeepsOriginalSnapshotFormat() throws IOException {
-    apply("hello");
-    assertThat(Bytes.getInt(snapshot(applier), 8)).isEqualTo(1);
-    apply("in 1 s a x");
-    assertThat(Bytes.getInt(snapshot(applier), 8)).isEqualTo(2);
-    apply("cancel a");
-    assertThat(Bytes.getInt(snapshot(applier), 8)).isEqualTo(1);
-  }
-
   /** The same entries must produce the same timers and effects, with or without a restore. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

@@ -127,7 +127,7 @@ class SlabTest {
   @Test
   void commandKindNumbersAreStable() {
     assertThat(Arrays.stream(CommandKind.values()).map(CommandKind::number))
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14);
     for (CommandKind kind : CommandKind.values()) {
       assertThat(CommandKind.ofNumber(kind.number())).isEqualTo(kind);
     }

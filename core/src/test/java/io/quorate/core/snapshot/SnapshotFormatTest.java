@@ -46,7 +46,7 @@ class SnapshotFormatTest {
 
   private static byte[] write(byte[] sessions, byte[] state) throws IOException {
     var out = new ByteArrayOutputStream();
-    var snapshot = new SnapshotOutput(out, HEADER, false);
+    var snapshot = new SnapshotOutput(out, HEADER, SnapshotSection.STATE);
     try (OutputStream section = snapshot.openSection(SnapshotSection.SESSIONS)) {
       section.write(sessions);
     }
@@ -97,7 +97,7 @@ class SnapshotFormatTest {
       byte[] state = new byte[size];
       random.nextBytes(state);
       var out = new ByteArrayOutputStream();
-      var output = new SnapshotOutput(out, HEADER, false);
+      var output = new SnapshotOutput(out, HEADER, SnapshotSection.STATE);
       output.openSection(SnapshotSection.SESSIONS).close();
       OutputStream section = output.openSection(SnapshotSection.STATE);
       int at = 0;
@@ -170,12 +170,12 @@ class SnapshotFormatTest {
   @Test
   void newerFormatReportsRequiredRelease() throws IOException {
     byte[] newer = write(new byte[0], new byte[0]);
-    newer[8] = 3;
+    newer[8] = 4;
     assertThatThrownBy(() -> open(newer))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
-            "snapshot has format 3, but this release reads up to format 2. Upgrade to a release"
-                + " that supports format 3");
+            "snapshot has format 4, but this release reads up to format 3. Upgrade to a release"
+                + " that supports format 4");
   }
 
   @Test
@@ -204,7 +204,7 @@ class SnapshotFormatTest {
 
   @Test
   void enforcesSectionOrder() throws IOException {
-    var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER, false);
+    var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER, SnapshotSection.STATE);
     assertThatThrownBy(() -> output.openSection(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
     OutputStream sessions = output.openSection(SnapshotSection.SESSIONS);
@@ -224,7 +224,7 @@ class SnapshotFormatTest {
   @Test
   void unfinishedSnapshotIsReportedAsTruncated() throws IOException {
     var out = new ByteArrayOutputStream();
-    var output = new SnapshotOutput(out, HEADER, false);
+    var output = new SnapshotOutput(out, HEADER, SnapshotSection.STATE);
     output.openSection(SnapshotSection.SESSIONS).close();
     output.openSection(SnapshotSection.STATE).close();
     assertThatThrownBy(() -> readAll(out.toByteArray()))

@@ -63,7 +63,7 @@ class SnapshotSectionLocatorTest {
   private static int skipState(SnapshotInput snapshot) throws IOException {
     snapshot.openSection(SnapshotSection.STATE).close();
     int length = 0;
-    if (snapshot.hasOutbox()) {
+    if (snapshot.has(SnapshotSection.OUTBOX)) {
       try (InputStream outbox = snapshot.openSection(SnapshotSection.OUTBOX)) {
         length = outbox.readAllBytes().length;
       }
@@ -87,7 +87,9 @@ class SnapshotSectionLocatorTest {
     var header =
         new SnapshotHeader(GroupId.of("g"), "m", 1, 1, 1, new ChainHash(1, 2), 1, 0, new byte[0]);
     var out = new ByteArrayOutputStream();
-    var snapshot = new SnapshotOutput(out, header, outboxBytes > 0);
+    var snapshot =
+        new SnapshotOutput(
+            out, header, outboxBytes > 0 ? SnapshotSection.OUTBOX : SnapshotSection.STATE);
     snapshot.openSection(SnapshotSection.SESSIONS).close();
     try (OutputStream state = snapshot.openSection(SnapshotSection.STATE)) {
       state.write(new byte[stateBytes]);

@@ -48,6 +48,7 @@ final class CommandHandler {
   private final ApplyProgress progress;
   private final GroupIdentityTracker identity;
   private final StateMachineVersionManager versions;
+  private final MachineDescriptionProposer description;
   private final DiskMonitor disk;
   private final RuntimeLimits limits;
   private final ConsensusMetrics metrics;
@@ -79,6 +80,7 @@ final class CommandHandler {
     this.progress = progress;
     this.identity = identity;
     this.versions = versions;
+    this.description = new MachineDescriptionProposer(progress, batcher);
     this.disk = disk;
     this.limits = limits;
     this.metrics = metrics;
@@ -170,7 +172,10 @@ final class CommandHandler {
               RefusalCode.UNSUPPORTED,
               "the session nonce is reserved for internal use. Use a random nonce");
     }
-    if (kind == CommandKind.DIGEST || kind == CommandKind.SEAL || kind == CommandKind.CONTROL) {
+    if (kind == CommandKind.DIGEST
+        || kind == CommandKind.SEAL
+        || kind == CommandKind.CONTROL
+        || kind == CommandKind.MACHINE) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit " + kind + " commands");
     }
     if (refusal == null && kind.isUserCommand() && !apply.limiter().admitsCommand(sink)) {
@@ -197,6 +202,9 @@ final class CommandHandler {
     }
     if (kind != CommandKind.UNDER_EPOCH) {
       loop.onClientCommand(); // A leader task does not show that clients can reach this replica.
+    }
+    if (kind.isUserCommand()) {
+      description.proposeIfMissing();
     }
     if (kind == CommandKind.SESSION) {
       long repeated =

@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.MachineDescription;
 import io.quorate.core.outbox.OutboxStats;
 import io.quorate.core.session.SessionTable;
 
@@ -11,6 +12,7 @@ import io.quorate.core.session.SessionTable;
  * iteration.
  */
 public final class ApplyProgress {
+  private final MachineDescription machine;
   private volatile long appliedSlot;
   private volatile long appliedEpoch;
   private volatile long appliedIndex;
@@ -23,9 +25,11 @@ public final class ApplyProgress {
   private volatile long checkpointDueBytes;
   private volatile int version;
   private volatile int featureLevel;
+  private volatile boolean machineLogged;
 
   /** Creates an instance with the state of a newly restored applier. */
   public ApplyProgress(Applier applier) {
+    machine = applier.guard().own();
     sessionTable = applier.sessions();
     publish(applier, 0);
   }
@@ -37,6 +41,7 @@ public final class ApplyProgress {
   public void publish(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
     featureLevel = applier.control().level();
+    machineLogged = applier.guard().isOwnLogged();
     // Publish the version before the epoch, which readers use to check that the version is current.
     version = applier.version();
     appliedEpoch = applier.appliedEpoch();
@@ -96,6 +101,16 @@ public final class ApplyProgress {
   /** Returns a summary of timers and side effects. */
   public OutboxStats outbox() {
     return outbox;
+  }
+
+  /** Returns the description of this replica's state machine. */
+  public MachineDescription machine() {
+    return machine;
+  }
+
+  /** Returns true if {@link #machine} is the latest description in the applied log. */
+  public boolean isMachineLogged() {
+    return machineLogged;
   }
 
   /** Returns the active feature level. */

@@ -27,7 +27,9 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
   private static final Map<String, Set<String>> CLASSES =
       Map.ofEntries(
           Map.entry("com.google.protobuf", PROTOBUF),
-          Map.entry("io.quorate.core.apply", Set.of("ReloadingClassLoader", "ThreadState")),
+          Map.entry(
+              "io.quorate.core.apply",
+              Set.of("RecordClasses", "ReloadingClassLoader", "ThreadState")),
           Map.entry("io.quorate.core.client", Set.of("ResponseFuture")),
           Map.entry("io.quorate.core.log", Set.of("Bytes")),
           Map.entry("io.quorate.core.runtime", Set.of("CallbackExecutor", "ReplicaLogger")),

@@ -30,7 +30,8 @@ class ReplicatedTextsTest {
   private static final List<String> SOURCES =
       List.of(
           "api/src/main/java/io/quorate/api/{GroupId,NodeId}",
-          "api/src/main/java/io/quorate/api/cbor/*",
+          // Layout* and Unknown* only refuse code and new commands.
+          "api/src/main/java/io/quorate/api/cbor/[!LU]*",
           "api/src/main/java/io/quorate/api/effect/Effect",
           "api/src/main/java/io/quorate/api/statemachine/*",
           "core/src/main/java/io/quorate/core/apply/{DefaultApplyContext,SeededRandom}",

@@ -61,7 +61,9 @@ public class RecreatedGroupTest {
         });
     world.runUntil(index::isDone, world.now() + 10_000_000_000L);
 
-    assertThat(index).as("the index of the first command").isCompletedWithValue(2L);
+    assertThat(index)
+        .as("the index after the id and the state machine's name")
+        .isCompletedWithValue(3L);
   }
 
   private static ReplySink indexTo(CompletableFuture<Long> future) {

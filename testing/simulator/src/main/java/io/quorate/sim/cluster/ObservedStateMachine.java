@@ -6,6 +6,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.StateMachineWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param onCommand receives the index of the command
  */
 record ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery)
-    implements StateMachine {
+    implements StateMachineWrapper {
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     onCommand.accept(context.index());
@@ -44,6 +45,11 @@ record ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnab
   @Override
   public int version() {
     return machine.version();
+  }
+
+  @Override
+  public StateMachine wrapped() {
+    return machine;
   }
 
   @Override

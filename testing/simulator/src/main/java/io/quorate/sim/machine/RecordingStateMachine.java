@@ -8,6 +8,7 @@ import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.StateTransaction;
+import io.quorate.core.apply.StateMachineWrapper;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
 import java.io.DataInputStream;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps one replica's state machine and records what it applies. Prefixes snapshots and query
  * results with their log index.
  */
-final class RecordingStateMachine<M extends StateMachine> implements StateMachine {
+final class RecordingStateMachine<M extends StateMachine> implements StateMachineWrapper {
   private final StateMachine machine;
   private final boolean isNewCode;
   private final NodeId node;
@@ -93,6 +94,11 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   @Override
   public boolean validatesConcurrently() {
     return machine.validatesConcurrently();
+  }
+
+  @Override
+  public StateMachine wrapped() {
+    return machine;
   }
 
   @Override

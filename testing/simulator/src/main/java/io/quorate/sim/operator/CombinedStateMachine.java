@@ -6,6 +6,7 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.StateMachineWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a user's state machine beside the {@link WriteList}, from which the operator learns the
  * history of a replica. The user's commands, queries and results pass through unchanged.
  */
-record CombinedStateMachine(WriteList writes, StateMachine user) implements StateMachine {
+record CombinedStateMachine(WriteList writes, StateMachine user) implements StateMachineWrapper {
   private StateMachine receiverOf(byte[] request) {
     return WriteList.isOwn(request) ? writes : user;
   }
@@ -39,6 +40,11 @@ record CombinedStateMachine(WriteList writes, StateMachine user) implements Stat
   public void upgrade(int fromVersion, ApplyContext context) {
     writes.upgrade(fromVersion, context);
     user.upgrade(fromVersion, context);
+  }
+
+  @Override
+  public StateMachine wrapped() {
+    return user;
   }
 
   @Override

@@ -351,6 +351,7 @@ public final class Oracle {
         case KEEP_ALIVE -> world.coverage().hit("session.keep-alive logged");
         case EXPIRE_SESSIONS -> world.coverage().hit("session.expiry logged");
         case CONTROL -> world.coverage().hit("apply.control logged");
+        case MACHINE -> world.coverage().hit("apply.machine logged");
         case DIGEST -> world.coverage().hit("apply.results logged");
         case CHECKPOINT -> world.coverage().hit("apply.checkpoint logged");
         case TIMER -> world.coverage().hit("outbox.timer logged");

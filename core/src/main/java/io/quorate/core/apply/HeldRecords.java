@@ -1,0 +1,134 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.cbor.Layout;
+import io.quorate.api.cbor.LayoutObserver;
+import io.quorate.api.cbor.Layouts;
+import io.quorate.api.statemachine.StateMachine;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the records that commands encode or decode. Their bytes may outlive the command in a
+ * {@code RocksState}, a timer or an effect, which a snapshot copies without a codec. A layout may
+ * change incompatibly only when a later version writes it under a new snapshot version. Confined to
+ * the thread of its {@link Applier}.
+ */
+final class HeldRecords extends LayoutObserver {
+  /** A layout, with the active version and the snapshot version when it was last used. */
+  record Held(int version, int snapshotVersion, Layout layout) {}
+
+  private final StateMachine machine;
+  private final Layouts logged;
+  private final Map<String, Held> byType = new TreeMap<>();
+
+  // The layouts that need no further check in this version, for commands and for queries.
+  private final Map<String, Layout> recorded = new TreeMap<>();
+  private final Map<String, Layout> readable = new TreeMap<>();
+
+  private int version;
+  private boolean inQuery;
+  private @Nullable String conflict;
+
+  /**
+   * Creates an empty instance.
+   *
+   * @param logged the layouts that need no tracking, because the log has them
+   */
+  HeldRecords(StateMachine machine, Layouts logged) {
+    this.machine = machine;
+    this.logged = logged;
+  }
+
+  /** Observes a command or an upgrade. Returns the argument for {@link #exitCommand}. */
+  @Nullable LayoutObserver enterCommand(int activeVersion) {
+    if (activeVersion != version) {
+      version = activeVersion;
+      recorded.clear();
+    }
+    inQuery = false;
+    conflict = null;
+    return enter();
+  }
+
+  /**
+   * Halts the replica if the command met a conflict, even if the state machine caught the error.
+   */
+  void exitCommand(@Nullable LayoutObserver previous, long index) {
+    exit(previous);
+    if (conflict != null) {
+      throw new FatalApplyException("cannot apply command " + index + ": " + conflict, null);
+    }
+  }
+
+  /** Observes a query, which fails on a conflict. Returns the argument for {@link #exit}. */
+  @Nullable LayoutObserver enterQuery() {
+    inQuery = true;
+    return enter();
+  }
+
+  @Override
+  protected void onEncode(Layout layout) {
+    if (inQuery || isChecked(layout, recorded)) {
+      return;
+    }
+    Held old = byType.get(layout.type());
+    if (old != null
+        && (old.version >= version || old.snapshotVersion == machine.snapshotVersion())) {
+      refuseIf(SnapshotRecords.conflict(List.of(old.layout), layout));
+    }
+    remember(layout);
+  }
+
+  @Override
+  protected void onDecode(Layout layout) {
+    if (isChecked(layout, inQuery ? readable : recorded)) {
+      return;
+    }
+    refuseIf(SnapshotRecords.conflict(layoutsOf(list()), layout));
+    if (inQuery) {
+      readable.put(layout.type(), layout);
+    } else {
+      remember(layout);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A codec has one layout, and this runs for each command.
+  private boolean isChecked(Layout layout, Map<String, Layout> checked) {
+    return layout == logged.commands()
+        || layout == logged.results()
+        || layout == logged.queries()
+        || layout.equals(checked.get(layout.type()));
+  }
+
+  private void remember(Layout layout) {
+    byType.put(layout.type(), new Held(version, machine.snapshotVersion(), layout));
+    recorded.put(layout.type(), layout);
+    readable.clear();
+  }
+
+  private void refuseIf(@Nullable String found) {
+    if (found != null) {
+      conflict = found;
+      throw new Error(found); // The state machine is less likely to catch an Error.
+    }
+  }
+
+  List<Held> list() {
+    return List.copyOf(byType.values());
+  }
+
+  static List<Layout> layoutsOf(List<Held> held) {
+    return held.stream().map(Held::layout).toList();
+  }
+
+  void restore(List<Held> held) {
+    byType.clear();
+    recorded.clear();
+    readable.clear();
+    held.forEach(each -> byType.put(each.layout.type(), each));
+  }
+}

@@ -1,0 +1,337 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.cbor.CborMapper;
+import io.quorate.api.cbor.Layout;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.Codec;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.TypedStateMachine;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.session.GroupMetadata;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.snapshot.SnapshotMismatchException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Tests which changes of a state machine may read its log and snapshots. */
+class MachineGuardTest {
+  record Pay(String to, long cents) {}
+
+  interface Appended {
+    record Pay(String to, long cents, long fee) {}
+  }
+
+  interface Inserted {
+    record Pay(String to, long fee, long cents) {}
+  }
+
+  interface Removed {
+    record Pay(long cents) {}
+  }
+
+  record Renamed(String receiver, long amount) {}
+
+  record Unordered(Map<String, Long> balances) {}
+
+  record Ordered(SequencedMap<String, Long> balances) {}
+
+  private final TestLog log = new TestLog();
+
+  /** Lets each test choose the records of its state. */
+  private static class Machine<C> implements TypedStateMachine<C, String, String> {
+    private final Class<C> commandType;
+    String name = "bank";
+    int version = 1;
+    int snapshotVersion = 1;
+    byte[] state = {};
+    Runnable onApply = () -> {};
+    Supplier<byte[]> writer = () -> state;
+    Consumer<byte[]> reader = bytes -> state = bytes;
+
+    Machine(Class<C> commandType) {
+      this.commandType = commandType;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public int version() {
+      return version;
+    }
+
+    @Override
+    public int snapshotVersion() {
+      return snapshotVersion;
+    }
+
+    @Override
+    public Codec<C> commands() {
+      return Codec.of(commandType);
+    }
+
+    @Override
+    public Codec<String> results() {
+      return Codec.of(String.class);
+    }
+
+    @Override
+    public Codec<String> queries() {
+      return Codec.of(String.class);
+    }
+
+    @Override
+    public String applyTyped(C command, ApplyContext context) {
+      onApply.run();
+      return "ok";
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return out -> out.write(writer.get());
+    }
+
+    @Override
+    public void restore(InputStream in, int format) throws IOException {
+      reader.accept(in.readAllBytes());
+    }
+  }
+
+  private record Snapshot(SnapshotRef ref, byte[] bytes) {
+    static Snapshot of(Applier applier) throws IOException {
+      try (CapturedSnapshot captured = applier.capture()) {
+        var out = new ByteArrayOutputStream();
+        captured.writeTo(out);
+        return new Snapshot(captured.draft("s"), out.toByteArray());
+      }
+    }
+
+    Applier restore(StateMachine machine) throws IOException {
+      Applier applier = applier(machine);
+      applier.restore(ref, new ByteArrayInputStream(bytes));
+      return applier;
+    }
+  }
+
+  private static Applier applier(StateMachine machine) {
+    return new Applier(GroupId.of("g"), machine, SessionLimits.DEFAULT);
+  }
+
+  private Entry describe(StateMachine machine) {
+    return log.add(CommandKind.MACHINE, 0, 0, 0, MachineDescription.of(machine).encode()).seal();
+  }
+
+  private Entry command() {
+    return log.add(CommandKind.PLAIN, 0, 0, 0, Codec.of(String.class).encode("")).seal();
+  }
+
+  @Test
+  void logRefusesAnotherNameOrLayout() {
+    Entry entry = describe(new Machine<>(Pay.class));
+    var other = new Machine<>(Pay.class);
+    other.name = "shop";
+
+    assertThatThrownBy(() -> applier(other).apply(entry, null))
+        .isInstanceOf(FatalApplyException.class)
+        .hasMessageContaining("belongs to the state machine bank, not to shop");
+    assertThatThrownBy(() -> applier(new Machine<>(Inserted.Pay.class)).apply(entry, null))
+        .hasMessageContaining("Pay.cents is component 2 in the log, but component 3 in this code")
+        .hasMessageContaining("add new ones at the end");
+  }
+
+  @Test
+  void compatibleCodeIsDeployedAndRolledBack() throws IOException {
+    for (Class<?> type : List.of(Pay.class, Appended.Pay.class, Renamed.class, Pay.class)) {
+      describe(new Machine<>(type));
+    }
+    for (Class<?> type : List.of(Pay.class, Appended.Pay.class, Renamed.class)) {
+      Applier applier = applier(new Machine<>(type));
+      log.entries.forEach(entry -> applier.apply(entry, null));
+      assertThat(applier.guard().isOwnLogged()).isEqualTo(type.equals(Pay.class));
+      assertThat(Snapshot.of(applier).restore(new Machine<>(Pay.class)).guard().isOwnLogged())
+          .isTrue();
+    }
+  }
+
+  @Test
+  void descriptionFromAWrongLeaderHaltsNoCorrectReplica() throws IOException {
+    Applier applier = applier(new Machine<>(Pay.class));
+    applier.apply(describe(new Machine<>(Pay.class)), null);
+    applier.apply(describe(new Machine<>(Inserted.Pay.class)), null);
+
+    assertThat(applier.guard().isOwnLogged()).isTrue();
+    assertThatThrownBy(() -> Snapshot.of(applier).restore(new Machine<>(Inserted.Pay.class)))
+        .isInstanceOf(SnapshotMismatchException.class)
+        .hasMessageContaining("Pay.cents");
+  }
+
+  @Test
+  void customCodecReleasesTheLoggedLayout() throws IOException {
+    Machine<Pay> custom =
+        new Machine<>(Pay.class) {
+          @Override
+          public Codec<Pay> commands() {
+            return Codec.of(super.commands()::encode, super.commands()::decode);
+          }
+        };
+    Applier applier = applier(custom);
+    applier.apply(describe(new Machine<>(Inserted.Pay.class)), null);
+    applier.apply(describe(custom), null);
+
+    assertThat(Snapshot.of(applier).restore(new Machine<>(Pay.class)).appliedSlot()).isEqualTo(2);
+  }
+
+  private static Machine<String> reading(Class<?> state) {
+    var machine = new Machine<>(String.class);
+    machine.reader = Codec.of(state)::decode;
+    return machine;
+  }
+
+  @Test
+  void snapshotRefusesAReaderThatWouldMisreadIt() throws IOException {
+    var machine = new Machine<>(String.class);
+    machine.writer = () -> Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Snapshot snapshot = Snapshot.of(applier(machine));
+
+    assertThatThrownBy(() -> snapshot.restore(reading(Inserted.Pay.class)))
+        .isInstanceOf(SnapshotMismatchException.class)
+        .hasMessageContaining("Pay.cents is component 2 in the stored state");
+    assertThatThrownBy(() -> snapshot.restore(reading(Removed.Pay.class)))
+        .as("a failed restore")
+        .isInstanceOf(SnapshotMismatchException.class);
+    snapshot.restore(reading(Appended.Pay.class));
+    snapshot.restore(reading(Renamed.class));
+  }
+
+  @Test
+  void newSnapshotVersionMayChangeTheLayout() throws IOException {
+    var machine = new Machine<>(String.class);
+    machine.writer = () -> Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Machine<String> next = reading(Renamed.class);
+    next.version = 2;
+    next.snapshotVersion = 2;
+    next.writer = () -> Codec.of(Inserted.Pay.class).encode(new Inserted.Pay("ann", 0, 200));
+    Snapshot migrated = Snapshot.of(Snapshot.of(applier(machine)).restore(next));
+
+    List<Inserted.Pay> read = new ArrayList<>();
+    next.reader = bytes -> read.add(Codec.of(Inserted.Pay.class).decode(bytes));
+    migrated.restore(next);
+    assertThat(read).containsExactly(new Inserted.Pay("ann", 0, 200));
+  }
+
+  /** Returns a state with bytes that an earlier build of the class {@link Pay} has encoded. */
+  private Applier holdingAnEarlierPay(Machine<String> machine) {
+    List<Layout.Node> nodes =
+        new ArrayList<>(CborMapper.layoutOf(Codec.of(Inserted.Pay.class)).nodes());
+    nodes.set(
+        0,
+        new Layout.Node(nodes.getFirst().kind(), Pay.class.getName(), nodes.getFirst().members()));
+    Applier applier = applier(machine);
+    applier.guard().held.restore(List.of(new HeldRecords.Held(1, 1, new Layout(nodes))));
+    return applier;
+  }
+
+  @Test
+  void heldRecordSurvivesSnapshotsAndHaltsACommandThatWouldMisreadIt() throws IOException {
+    var machine = new Machine<>(String.class);
+    machine.onApply = () -> machine.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Applier applier = applier(machine);
+    applier.apply(command(), null);
+    var next = new Machine<>(String.class);
+    Snapshot snapshot = Snapshot.of(Snapshot.of(applier).restore(next));
+    Entry entry = command();
+
+    next.onApply = () -> Codec.of(Inserted.Pay.class).decode(next.state);
+    var replies = new RecordingReplyHandler();
+    assertThatThrownBy(() -> snapshot.restore(next).apply(entry, replies))
+        .isInstanceOf(FatalApplyException.class)
+        .hasMessageStartingWith("cannot apply command 2: Pay.cents is component 2");
+    assertThat(replies.lines).isEmpty();
+
+    next.onApply = () -> Codec.of(Appended.Pay.class).decode(next.state);
+    snapshot.restore(next).apply(entry, replies);
+    assertThat(replies.lines).hasSize(1);
+  }
+
+  @Test
+  void editedClassOfAHeldRecordIsRefusedAtTheRestore() throws IOException {
+    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+
+    assertThatThrownBy(() -> snapshot.restore(new Machine<>(String.class)))
+        .isInstanceOf(SnapshotMismatchException.class)
+        .hasMessageContaining("Pay.cents is component 3 in the stored state");
+  }
+
+  @Test
+  void heldRecordChangesOnlyInANewSnapshotVersionThatIsActive() throws IOException {
+    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+    var next = new Machine<>(String.class);
+    next.version = 2;
+    next.onApply = () -> next.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Entry early =
+        new TestLog().add(CommandKind.PLAIN, 0, 0, 0, Codec.of(String.class).encode("")).seal();
+    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(2));
+    Entry activated = command();
+
+    assertThatThrownBy(() -> snapshot.restore(next).apply(activated, null))
+        .hasMessageContaining("Pay.cents");
+    next.snapshotVersion = 2;
+    assertThatThrownBy(() -> snapshot.restore(next).apply(early, null))
+        .hasMessageContaining("Pay.cents");
+
+    Applier migrated = snapshot.restore(next);
+    migrated.apply(activated, null);
+    next.onApply = () -> Codec.of(Pay.class).decode(next.state);
+    Snapshot.of(migrated).restore(next).apply(command(), null);
+  }
+
+  @Test
+  void snapshotFailsInsteadOfLosingTheOrderOfALinkedMap() throws IOException {
+    var balances = new LinkedHashMap<String, Long>();
+    balances.put("ben", 1L);
+    balances.put("ann", 2L);
+    var machine = new Machine<>(String.class);
+    machine.onApply =
+        () -> machine.state = Codec.of(Unordered.class).encode(new Unordered(balances));
+    Applier applier = applier(machine);
+    applier.apply(command(), null);
+    assertThat(Codec.of(Unordered.class).decode(machine.state).balances().keySet())
+        .as("commands encode as they always did")
+        .containsExactly("ann", "ben");
+
+    machine.writer = () -> Codec.of(Unordered.class).encode(new Unordered(balances));
+    assertThatThrownBy(() -> Snapshot.of(applier))
+        .isInstanceOf(SnapshotFailedException.class)
+        .hasMessageContaining("Unordered.balances")
+        .hasMessageContaining("SequencedMap");
+
+    machine.writer = () -> Codec.of(Unordered.class).encode(new Unordered(new TreeMap<>(balances)));
+    Snapshot.of(applier);
+    machine.writer = () -> Codec.of(Ordered.class).encode(new Ordered(balances));
+    Snapshot.of(applier).restore(machine);
+    assertThat(Codec.of(Ordered.class).decode(machine.state).balances().keySet())
+        .containsExactly("ben", "ann");
+  }
+}
