@@ -177,6 +177,19 @@ class OutboxTest {
   }
 
   @Test
+  void commandMayPublishMoreEventsThanAreRetained() {
+    int retained = applier.events().retention().countMax();
+    apply("publish before");
+    apply("publish x; ".repeat(retained) + "publish last");
+
+    assertThat(applier.events().isGone(new Origin(2, 0))).isTrue();
+    assertThat(applier.events().isGone(new Origin(2, 1))).isFalse();
+    assertThat(applier.events().readFrom(new Origin(2, retained)))
+        .singleElement()
+        .satisfies(event -> assertThat(text(event.payload())).isEqualTo("last"));
+  }
+
+  @Test
   void failedCommandOfAnEarlierReleaseKeepsEverything() {
     log.released = true;
     apply("in 1 s a first; in 2 s b second");

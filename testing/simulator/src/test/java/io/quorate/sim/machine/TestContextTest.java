@@ -4,6 +4,7 @@ package io.quorate.sim.machine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
@@ -13,13 +14,14 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class TestContextTest {
 
   /**
    * A state machine that handles the command "remind TEXT" by scheduling TEXT twice, one minute
-   * apart. Any other command is recorded, emitted as an effect and published as an event.
+   * apart. Any other command is recorded, emitted as an effect and published as an event. A command that ends with "!" then changes two timers and throws.
    */
   private static final class ReminderMachine implements StateMachine {
     private final List<String> notes = new ArrayList<>();
@@ -35,6 +37,11 @@ final class TestContextTest {
         notes.add(text + " at " + context.time() + " as " + context.index());
         context.emit(Effect.of("mail", command));
         context.publish(command);
+      }
+      if (text.endsWith("!")) {
+        context.cancel("late");
+        context.schedule("next", context.time().plus(Duration.ofDays(1)), command);
+        throw new IllegalStateException("on purpose");
       }
       return command;
     }
@@ -60,6 +67,22 @@ final class TestContextTest {
     context.pass(reminders, Duration.ofSeconds(30));
     assertThat(reminders.notes).last().isEqualTo("tea at 2026-01-01T00:02:00Z as 4");
     assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void commandThatThrowsLeavesOnlyTheNewTimersOfATimer() {
+    context.apply(reminders, "remind tea".getBytes(UTF_8));
+    var before = Map.copyOf(context.timers());
+    for (String command : List.of("remind coffee!", "coffee!")) {
+      assertThatThrownBy(() -> context.apply(reminders, command.getBytes(UTF_8))).hasMessage("on purpose");
+    }
+    assertThat(context.timers()).isEqualTo(before);
+
+    context.schedule("soon", context.time(), "coffee!".getBytes(UTF_8));
+    assertThatThrownBy(() -> context.pass(reminders, Duration.ZERO)).hasMessage("on purpose");
+    assertThat(context.timers()).containsOnlyKeys("late", "next");
+    assertThat(context.effects()).isEmpty();
+    assertThat(context.events()).isEmpty();
   }
 
   @Test
