@@ -7,6 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.node.plugin.ObjectStorage;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ final class ApplicationObjectStorage implements ObjectStorage {
     @Override
     public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
       store.submit(request, timeoutNanos, listener);
+    }
+
+    @Override
+    public OptionalLong wallNanos() {
+      return store.wallNanos();
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.RuleMutants;
+import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 import java.time.Duration;
@@ -73,6 +74,11 @@ final class PaxosMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            RuntimeMutants.ownClockTrusted(),
+            PaxosScenariosTest.class,
+            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+            "ahead of the true time"),
         story(
             named("keep the backoff after an election")
                 .replace(

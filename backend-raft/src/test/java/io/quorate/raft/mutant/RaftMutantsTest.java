@@ -76,6 +76,16 @@ final class RaftMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            RuntimeMutants.ownClockTrusted(),
+            RaftScenariosTest.class,
+            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+            "ahead of the true time"),
+        story(
+            RuntimeMutants.jumpWithinEpoch(),
+            RaftScenariosTest.class,
+            "timeCatchesUpOnceAMajorityAgrees",
+            "did not succeed"),
         // A leader ignores a corrupt entry that it has already applied, even though its followers
         // still need the entry.
         story(

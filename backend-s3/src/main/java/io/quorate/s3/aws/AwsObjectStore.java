@@ -13,6 +13,7 @@ import io.quorate.s3.request.TransferDeadline;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -265,6 +266,11 @@ public final class AwsObjectStore implements ObjectStore {
             task.run();
           }
         });
+  }
+
+  @Override
+  public OptionalLong wallNanos() {
+    return shared.clock().wallNanos(System.nanoTime());
   }
 
   @Override

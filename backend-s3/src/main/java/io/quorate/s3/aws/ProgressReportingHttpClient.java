@@ -22,10 +22,12 @@ import software.amazon.awssdk.http.async.SdkAsyncHttpResponseHandler;
 import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 
 /**
- * Reports the progress of each request to its {@link TransferDeadline}. This is done in the HTTP
- * client, because the higher layers of the SDK may buffer a whole body to sign it.
+ * Reports the progress of each request to its {@link TransferDeadline}, and the date of each
+ * response to the {@link StoreClock}. This is done in the HTTP client, because the higher layers of
+ * the SDK may buffer a whole body to sign it.
  */
-record ProgressReportingHttpClient(SdkAsyncHttpClient client) implements SdkAsyncHttpClient {
+record ProgressReportingHttpClient(SdkAsyncHttpClient client, StoreClock clock)
+    implements SdkAsyncHttpClient {
   private static final int SLICE_BYTES = 32 << 10;
   private static final SdkHttpExecutionAttribute<TransferDeadline> DEADLINE =
       new SdkHttpExecutionAttribute<>(TransferDeadline.class) {};
@@ -49,7 +51,7 @@ record ProgressReportingHttpClient(SdkAsyncHttpClient client) implements SdkAsyn
         AsyncExecuteRequest.builder()
             .request(request.request())
             .requestContentPublisher(new RequestBody(request.requestContentPublisher(), deadline))
-            .responseHandler(new ResponseHandler(request.responseHandler(), deadline))
+            .responseHandler(new ResponseHandler(request.responseHandler(), deadline, clock))
             .fullDuplex(request.fullDuplex())
             .metricCollector(request.metricCollector().orElse(null))
             .httpExecutionAttributes(request.httpExecutionAttributes())
@@ -94,10 +96,14 @@ record ProgressReportingHttpClient(SdkAsyncHttpClient client) implements SdkAsyn
     }
   }
 
-  private record ResponseHandler(SdkAsyncHttpResponseHandler handler, TransferDeadline deadline)
+  private record ResponseHandler(
+      SdkAsyncHttpResponseHandler handler, TransferDeadline deadline, StoreClock clock)
       implements SdkAsyncHttpResponseHandler {
     @Override
     public void onHeaders(SdkHttpResponse headers) {
+      headers
+          .firstMatchingHeader("Date")
+          .ifPresent(date -> clock.onDateHeader(date, System.nanoTime()));
       handler.onHeaders(headers);
     }
 

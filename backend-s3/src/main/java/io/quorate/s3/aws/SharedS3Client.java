@@ -50,6 +50,7 @@ final class SharedS3Client {
   private final Map<BucketConfig, SharedS3Client> open = OPEN.get();
   private final BucketConfig bucketConfig;
   private final SdkEventLoopGroup eventLoopGroup;
+  private final StoreClock clock = new StoreClock();
   private final S3AsyncClient client;
   private final Executor sendExecutor = ThreadPools.bounded("s3-send", SENDER_THREADS);
   private final Executor blockingExecutor = ThreadPools.bounded("s3-probe", 4);
@@ -64,7 +65,7 @@ final class SharedS3Client {
             .threadFactory(ThreadPools.factory("s3-network"))
             .build();
     try {
-      client = buildClient(bucketConfig, eventLoopGroup);
+      client = buildClient(bucketConfig, eventLoopGroup, clock);
     } catch (RuntimeException e) {
       var unused = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
       throw e;
@@ -91,6 +92,10 @@ final class SharedS3Client {
     }
   }
 
+  StoreClock clock() {
+    return clock;
+  }
+
   S3AsyncClient client() {
     return client;
   }
@@ -111,7 +116,7 @@ final class SharedS3Client {
   }
 
   private static S3AsyncClient buildClient(
-      BucketConfig bucketConfig, SdkEventLoopGroup eventLoopGroup) {
+      BucketConfig bucketConfig, SdkEventLoopGroup eventLoopGroup, StoreClock clock) {
     // The Netty client neither blocks a thread nor resends a request after a lost connection. SDK
     // retries are off too, because repeating a conditional write that has succeeded returns 412.
     var netty =
@@ -126,8 +131,8 @@ final class SharedS3Client {
             .tcpKeepAlive(true);
     S3AsyncClientBuilder builder =
         S3AsyncClient.builder()
-            .httpClientBuilder(
-                defaults -> new ProgressReportingHttpClient(netty.buildWithDefaults(defaults)))
+            .httpClientBuilder(defaults ->
+                new ProgressReportingHttpClient(netty.buildWithDefaults(defaults), clock))
             .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -209,7 +209,7 @@ public final class GroupRestorer {
             vacancy == null ? 1 : vacancy.lastEpoch() + 1,
             creator,
             0,
-            System.currentTimeMillis() * 1_000_000);
+            0); // The first leader sets the time, because this clock may be wrong.
     if (!writeRoot(root.encode(), vacancy == null ? null : vacancy.etag())) {
       throw new StartException(alreadyExistsMessage());
     }

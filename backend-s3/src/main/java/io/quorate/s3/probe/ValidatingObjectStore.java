@@ -8,6 +8,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -177,6 +178,11 @@ public final class ValidatingObjectStore implements ObjectStore {
     } finally {
       probing.set(false);
     }
+  }
+
+  @Override
+  public OptionalLong wallNanos() {
+    return store.wallNanos();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -84,6 +85,11 @@ final class OutageLoggingStore implements ObjectStore {
 
   private long outageSeconds(long nowNanos) {
     return TimeUnit.NANOSECONDS.toSeconds(nowNanos - outageStartNanos);
+  }
+
+  @Override
+  public OptionalLong wallNanos() {
+    return store.wallNanos();
   }
 
   @Override

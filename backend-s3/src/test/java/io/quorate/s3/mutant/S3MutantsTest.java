@@ -26,6 +26,7 @@ import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.RuleMutants;
+import io.quorate.sim.mutant.RuntimeMutants;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 import java.time.Duration;
@@ -66,6 +67,11 @@ final class S3MutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            RuntimeMutants.ownClockTrusted(),
+            S3ScenariosTest.class,
+            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+            "ahead of the true time"),
         story(
             SourceMutant.named("write no heartbeats to the bucket")
                 .replace(
@@ -300,11 +306,7 @@ final class S3MutantsTest implements MutantSuite {
             "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
-            SourceMutant.named("follow wall clock jumps")
-                .replace(
-                    "io.quorate.core.runtime.loop.ReplicaLoop",
-                    "Now steady = time.at(read, ",
-                    "Now steady = new ConsensusClock(read).at(read, "),
+            RuntimeMutants.wallClockTrusted(),
             S3ScenariosTest.class,
             "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),

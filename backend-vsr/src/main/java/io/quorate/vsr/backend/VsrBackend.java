@@ -18,6 +18,7 @@ import io.quorate.vsr.protocol.VsrReplica;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.group.Quorums;
 import io.quorate.vsr.protocol.log.Superblock;
+import java.time.Duration;
 import java.util.List;
 
 /** The VSR backend. All replicas that it creates share one {@code VsrConfig}. Thread-safe. */
@@ -43,6 +44,11 @@ public final class VsrBackend implements Backend {
   @Override
   public Needs needs() {
     return Needs.CHECKPOINTS;
+  }
+
+  @Override
+  public Duration clockTolerance() {
+    return config.safeguards().clockToleranceMax();
   }
 
   @Override

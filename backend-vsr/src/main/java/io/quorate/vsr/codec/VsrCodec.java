@@ -163,7 +163,6 @@ public final class VsrCodec implements MessageCodec {
         .setQuorumAgeNanos(
             commit.quorumAgeNanos() == Long.MAX_VALUE ? 0 : commit.quorumAgeNanos() + 1)
         .setEchoedRound(commit.echoedRound())
-        .setSentNanos(commit.sentNanos())
         .setPauseNanos(commit.pauseNanos())
         .build();
   }
@@ -174,8 +173,6 @@ public final class VsrCodec implements MessageCodec {
             .setOp(ok.op())
             .setCheckpoint(ok.checkpoint())
             .setRound(ok.round())
-            .setSentNanos(ok.sentNanos())
-            .setWallNanos(ok.wallNanos())
             .setDiskFull(ok.diskFull());
     HeaderCodec.setHashIfPresent(ok.hash(), part::setHash);
     return part.build();
@@ -363,7 +360,6 @@ public final class VsrCodec implements MessageCodec {
         notNegative(head.getRound(), "round"),
         age == 0 ? Long.MAX_VALUE : age - 1,
         notNegative(head.getEchoedRound(), "round"),
-        head.getSentNanos(),
         notNegative(head.getPauseNanos(), "pause"));
   }
 
@@ -374,8 +370,6 @@ public final class VsrCodec implements MessageCodec {
         head.hasHash() ? HeaderCodec.decodeHash(head.getHash()) : null,
         notNegative(head.getCheckpoint(), "op"),
         notNegative(head.getRound(), "round"),
-        head.getSentNanos(),
-        head.getWallNanos(),
         head.getDiskFull());
   }
 

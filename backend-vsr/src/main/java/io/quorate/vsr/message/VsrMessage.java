@@ -174,7 +174,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param quorumAgeNanos an upper bound on the time since a quorum last confirmed the primary, or
    *     {@link Long#MAX_VALUE} if unknown
    * @param echoedRound the highest round that the primary has seen this backup echo
-   * @param sentNanos the primary's monotonic clock, which the backup echoes
    * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
    *     io.quorate.core.quorum.QuiescenceTracker}
    */
@@ -186,7 +185,6 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long round,
       long quorumAgeNanos,
       long echoedRound,
-      long sentNanos,
       long pauseNanos)
       implements FromPrimary {
     @Override
@@ -214,19 +212,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * The reply to {@link Commit}. It also acknowledges ops, like {@link PrepareOk}.
    *
    * @param round copied from the heartbeat
-   * @param sentNanos copied from the heartbeat
-   * @param wallNanos the backup's wall clock when it replied
    * @param diskFull whether the backup's disk is too full to store new commands
    */
   record CommitOk(
-      long view,
-      long op,
-      @Nullable ChainHash hash,
-      long checkpoint,
-      long round,
-      long sentNanos,
-      long wallNanos,
-      boolean diskFull)
+      long view, long op, @Nullable ChainHash hash, long checkpoint, long round, boolean diskFull)
       implements ToPrimary {
     @Override
     public boolean isHeartbeat() {

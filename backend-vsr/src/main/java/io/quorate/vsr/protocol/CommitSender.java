@@ -27,9 +27,9 @@ record CommitSender(
    */
   void sendTo(BackupProgress peer, long pauseNanos, Now now, Effects out) {
     if (peer.isCongested()) {
-      send(peer, 0, 0, Long.MAX_VALUE, 0, now, out);
+      send(peer, 0, 0, Long.MAX_VALUE, 0, out);
     }
-    send(peer, log.last(), log.commit(), heartbeats.quorumAgeNanos(now), pauseNanos, now, out);
+    send(peer, log.last(), log.commit(), heartbeats.quorumAgeNanos(now), pauseNanos, out);
   }
 
   private void send(
@@ -38,7 +38,6 @@ record CommitSender(
       long commit,
       long quorumAgeNanos,
       long pauseNanos,
-      Now now,
       Effects out) {
     out.send(
         new Outgoing(
@@ -51,7 +50,6 @@ record CommitSender(
                 heartbeats.round(),
                 quorumAgeNanos,
                 peer.round(),
-                now.monotonicNanos(),
                 pauseNanos)));
   }
 

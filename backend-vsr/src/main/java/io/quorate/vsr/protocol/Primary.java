@@ -36,7 +36,6 @@ import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
-import io.quorate.vsr.protocol.clock.GroupClock;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
@@ -59,7 +58,6 @@ final class Primary implements LeaderOperations {
   private final VsrConfig config;
   private final VsrLog log;
   private final GroupConfiguration group;
-  private final GroupClock clock;
   private final CheckpointCompactor checkpoints;
   private final LeaderCoordinator<BackupProgress> coordinator;
   private final FollowerTracker<BackupProgress> peers;
@@ -67,8 +65,6 @@ final class Primary implements LeaderOperations {
   private final CommitSender commitSender;
   private final StateTransfer stateTransfer;
   private final long lastInheritedOp;
-  private final long clockSyncDeadlineNanos;
-  private boolean acceptingProposals;
 
   Primary(
       VsrConfig config,
@@ -82,8 +78,6 @@ final class Primary implements LeaderOperations {
     this.log = log;
     this.group = group;
     this.checkpoints = checkpoints;
-    this.clock =
-        new GroupClock(group.voters().size(), config.safeguards().clockToleranceMax().toNanos());
     this.coordinator =
         new LeaderCoordinator<>(
             this, "vsr §4.2 handover", log, group.self(), timeout, settings(config), now);
@@ -92,7 +86,6 @@ final class Primary implements LeaderOperations {
     this.commitSender = new CommitSender(log, group, peers, heartbeats, checkpoints);
     this.stateTransfer = new StateTransfer(log, sender, config.snapshots().chunkBytes());
     this.lastInheritedOp = log.last();
-    this.clockSyncDeadlineNanos = now.monotonicNanos() + config.patienceMaxNanos();
   }
 
   private static LeaderSettings settings(VsrConfig config) {
@@ -115,35 +108,24 @@ final class Primary implements LeaderOperations {
     commitTo(commit, out);
     advanceCommit(now, out);
     heartbeats.startRound(0, now, out);
-    maybeStartAcceptingProposals(now, out);
+    if (mayAppend()) {
+      // This empty op renews all client sessions, so that they do not expire because of an outage.
+      // VSR does not need it to commit ops from earlier views.
+      prepareControl(EntryKind.TAKEOVER, new byte[0], now, out);
+    }
   }
 
   private void sendStartView(NodeId to, long nonce, Effects out) {
     out.send(new Outgoing(to, new StartView(log.view(), log.commit(), log.summary(), nonce)));
   }
 
-  /**
-   * Starts accepting proposals once the wall clocks of a majority of replicas agree, or the wait
-   * for clock samples has timed out. The primary first prepares an empty op that renews all client
-   * sessions, so that they do not expire because of an outage. VSR does not need this op to commit
-   * ops from earlier views.
-   */
-  private void maybeStartAcceptingProposals(Now now, Effects out) {
-    if (log.nextVoters() != null) {
-      // No op may be prepared in this view after a configuration entry that changes the voters.
-      return;
-    }
-    if (!acceptingProposals
-        && (clock.isSynchronized(now) || now.monotonicNanos() >= clockSyncDeadlineNanos)) {
-      acceptingProposals = true;
-      prepareControl(EntryKind.TAKEOVER, new byte[0], now, out);
-    }
+  private long consensusTime(Now now) {
+    return Math.max(log.timeFloorNanos(), now.wallNanos());
   }
 
   /** Prepares an internal op that has no commands. */
   private void prepareControl(EntryKind kind, byte[] payload, Now now, Effects out) {
-    long time = clock.nextTimestamp(log.timeFloorNanos(), now);
-    prepare(log.newEntry(kind, payload, time), out);
+    prepare(log.newEntry(kind, payload, consensusTime(now)), out);
     advanceCommit(now, out);
   }
 
@@ -164,15 +146,13 @@ final class Primary implements LeaderOperations {
 
   /** Returns the time at which {@link #tick} must next be called. */
   long deadlineNanos() {
-    long heartbeatNanos = heartbeats.deadlineNanos();
-    return acceptingProposals || log.nextVoters() != null
-        ? heartbeatNanos
-        : Math.min(heartbeatNanos, clockSyncDeadlineNanos);
+    return heartbeats.deadlineNanos();
   }
 
+  /** No op may be prepared in this view after a configuration entry that changes the voters. */
   @Override
   public boolean mayAppend() {
-    return acceptingProposals && log.nextVoters() == null;
+    return log.nextVoters() == null;
   }
 
   /**
@@ -181,7 +161,7 @@ final class Primary implements LeaderOperations {
    */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
-    Entry entry = log.newEntry(proposal, clock.nextTimestamp(log.timeFloorNanos(), now));
+    Entry entry = log.newEntry(proposal, consensusTime(now));
     out.proposed(proposal, entry);
     prepare(entry, out);
   }
@@ -191,21 +171,13 @@ final class Primary implements LeaderOperations {
     BackupProgress peer = peer(from);
     peer.recordContact(now);
     switch (message) {
-      case PrepareOk ok -> { // VRR §4.1 step 5
-        acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
-        if (!clock.hasSample(from, now)) {
-          commitSender.sendTo(peer, 0, now, out);
-        }
-      }
+      case PrepareOk ok -> // VRR §4.1 step 5
+          acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
       case CommitOk ok -> {
         peer.recordHeartbeatAck(ok.round());
         peers.reportDisk(from, ok.diskFull(), now);
-        if (group.isVoter(from)) {
-          clock.recordSample(from, ok.sentNanos(), ok.wallNanos(), now);
-        }
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
         heartbeats.confirmRounds(now, out);
-        maybeStartAcceptingProposals(now, out);
       }
       case RequestStartView request -> onRequestStartView(peer, request.nonce(), out);
       case StateAck ack ->
@@ -466,7 +438,6 @@ final class Primary implements LeaderOperations {
     // Transfer leadership if the disk is full. If the transfer fails, this replica remains primary
     // so that it can serve reads. A stalled disk is handled below by stepping down.
     coordinator.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
-    maybeStartAcceptingProposals(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
       coordinator.requestStepDown("the disk is stalled");
     } else if (heartbeats.hasLostQuorum(now)) {
@@ -488,11 +459,6 @@ final class Primary implements LeaderOperations {
     }
   }
 
-  /** Returns true if the wall clocks of a majority agree on the time. */
-  boolean clocksAgree(Now now) {
-    return clock.isSynchronized(now);
-  }
-
   LeaderCoordinator<BackupProgress> coordinator() {
     return coordinator;
   }
@@ -503,9 +469,5 @@ final class Primary implements LeaderOperations {
       throw new IllegalStateException(node + " is not a known peer");
     }
     return peer;
-  }
-
-  void retainClockSample(NodeId backup, long atNanos) {
-    clock.retainSample(backup, atNanos);
   }
 }

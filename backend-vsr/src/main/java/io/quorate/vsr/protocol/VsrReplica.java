@@ -560,11 +560,6 @@ public final class VsrReplica implements ReplicaCore {
     if (log.op() > log.last()) {
       details.put("ops_missing", Long.toString(log.op() - log.last()));
     }
-    if (primary != null) {
-      boolean agree = primary.clocksAgree(lastNow);
-      details.put(
-          "clocks", agree ? "agree" : "disagree: using the median clock for consensus time");
-    }
     boolean inStateTransfer =
         state.status() == ViewStatus.VIEW_CHANGE && primaryMessages.isWaitingForSnapshot();
     String phase = inStateTransfer ? "state-transfer" : state.status().label();
@@ -589,9 +584,7 @@ public final class VsrReplica implements ReplicaCore {
   @Override
   public void onPeerAlive(NodeId peer, long atNanos) {
     router.onPeerAlive(peer, atNanos);
-    if (primary != null) {
-      primary.retainClockSample(peer, atNanos);
-    } else if (peer.equals(state.primary())) {
+    if (primary == null && peer.equals(state.primary())) {
       viewChange.onPrimaryAlive(atNanos);
     }
   }

@@ -85,6 +85,11 @@ final class VsrMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        story(
+            RuntimeMutants.ownClockTrusted(),
+            VsrScenariosTest.class,
+            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+            "ahead of the true time"),
         new MutantCase(
             commitMarkerBelieved(),
             new Worlds(LongRandomFaults.class, 242, 150),
@@ -178,10 +183,7 @@ final class VsrMutantsTest implements MutantSuite {
             committedByOldVoters(
                     "prepare ops after a reconfiguration op (rule: Prepare no ops in the old"
                         + " configuration after a reconfiguration op)")
-                .replace(
-                    PRIMARY,
-                    "return acceptingProposals && log.nextVoters() == null;",
-                    "return acceptingProposals;")
+                .replace(PRIMARY, "return log.nextVoters() == null;", "return true;")
                 .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,"),
             "oldVotersPrepareNoOpsAfterReconfiguration",
             "without the committed"),
@@ -255,11 +257,7 @@ final class VsrMutantsTest implements MutantSuite {
             "forfeitDoesNotEndALaterLease",
             "yields=true"),
         story(
-            RuntimeMutants.wallClockTrusted()
-                .replace(
-                    "io.quorate.vsr.protocol.clock.GroupClock",
-                    "clock.slewTowards(estimateNanos, now.monotonicNanos())",
-                    "estimateNanos"),
+            RuntimeMutants.wallClockTrusted(),
             VsrScenariosTest.class,
             "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Tests both sides of the recovery protocol after a disk loss (VRR §4.3). */
 public final class DiskLossRecoveryTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   private static VsrFixture replicaAfterDiskLoss() {
@@ -264,6 +264,6 @@ public final class DiskLossRecoveryTest {
     n1.receive(lost, new DoViewChange(3, 2, 0, summary(2, 2, 2), 3, List.of(), List.of()))
         .persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.status().lastSlot()).as("op 3 of the stale log is not selected").isEqualTo(2);
+    assertThat(n1.epochs()).as("op 3 of the stale log is not selected").containsExactly(2L, 2L, 3L);
   }
 }

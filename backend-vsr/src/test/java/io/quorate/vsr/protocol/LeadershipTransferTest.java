@@ -79,7 +79,7 @@ final class LeadershipTransferTest {
   @Test // The transfer target becomes primary without waiting for a view-change timeout.
   void targetBecomesPrimaryImmediately() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
-    n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0, 0)).persist();
+    n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
     n1.receive(N2, new StartViewChange(1, 3, true)).persist();
     n1.receive(N2, new DoViewChange(3, 1, 1, summary(1), 1, List.of(), List.of())).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
@@ -131,7 +131,7 @@ final class LeadershipTransferTest {
   void transferFailsIfViewEnds() {
     VsrFixture n1 = VsrFixture.servingPrimary();
     long request = n1.transfer(N3);
-    n1.receive(N2, new Commit(4, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0, 0));
+    n1.receive(N2, new Commit(4, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.out().adminResults).containsEntry(request, "NOT_READY");
   }
 }

@@ -61,7 +61,7 @@ public final class LostTruncationTest {
   }
 
   private static void recover(VsrFixture n1) {
-    n1.receive(N2, new Commit(4, 4, 4, 0, 1, Long.MAX_VALUE, 0, 0, 0)).persist();
+    n1.receive(N2, new Commit(4, 4, 4, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
     assertThat(n1.out().commits).isEmpty();
     long nonce = n1.lastSentTo(N2, RequestStartView.class).nonce();
     n1.receive(N2, new StartView(4, 4, summary(LOG_OF_VIEW_4), nonce)).persist();

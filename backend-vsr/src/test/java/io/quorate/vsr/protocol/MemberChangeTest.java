@@ -98,7 +98,7 @@ public final class MemberChangeTest {
     learner.receive(N2, new Members(0, new GroupView(1, new Configuration(members, 0)))).persist();
     learner.receive(N3, new StartViewChange(1, 2, false)).persist();
 
-    learner.receive(N2, new Commit(0, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0, 0)).persist();
+    learner.receive(N2, new Commit(0, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
 
     assertThat(learner.sentTo(N2, RequestStartView.class))
         .as("the notification of the primary")

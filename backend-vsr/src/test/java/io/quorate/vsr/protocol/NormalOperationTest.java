@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Tests normal operation (VRR §4.1), from Prepare to commit. */
 final class NormalOperationTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 77, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
@@ -249,8 +249,6 @@ final class NormalOperationTest {
     CommitOk response = n1.lastSentTo(N2, CommitOk.class);
     assertThat(response.op()).isEqualTo(1);
     assertThat(response.hash()).isEqualTo(n1.hashOf(1));
-    assertThat(response.sentNanos()).isEqualTo(77);
-    assertThat(response.wallNanos()).isEqualTo(n1.now().wallNanos());
   }
 
   @Test // VRR §4: a message from an earlier view is dropped, and its sender gets StartView.
@@ -343,21 +341,11 @@ final class NormalOperationTest {
     assertThat(n1.isSaturated()).isFalse();
   }
 
-  // The primary delays its first op until it has clock samples from a majority or a timeout
-  // expires.
   @Test
-  void firstOpWaitsForClockSamplesFromMajority() {
-    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1).propose("early");
-    assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);
-    assertThat(n1.status().lastSlot()).isEqualTo(1);
-    n1.answerHeartbeat(N3, 0);
+  void viewStartsWithAnOpThatRenewsSessions() {
+    VsrFixture n1 = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1);
+    assertThat(n1.status().lastSlot()).isEqualTo(2);
     assertThat(n1.lastSentTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
-    VsrFixture withoutSamples = VsrFixture.newPrimary(VsrConfig.defaults(), 0, 1);
-    for (int i = 0; i < 7; i++) {
-      withoutSamples.acknowledge(N2, 1).run(50); // PrepareOk does not carry a clock sample.
-    }
-    assertThat(withoutSamples.status().lastSlot()).isEqualTo(2);
-    assertThat(withoutSamples.status().details().get("clocks")).startsWith("disagree");
   }
 
   @Test

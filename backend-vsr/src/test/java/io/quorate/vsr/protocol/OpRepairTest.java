@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 public final class OpRepairTest {
   private static Commit commit(long op, long commit) {
-    return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   private static DoViewChange doViewChange(long normal, long... viewsOfOrigin) {

@@ -81,7 +81,7 @@ final class QuiescenceTest {
   }
 
   private static Commit commit(long pauseNanos) {
-    return new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0, pauseNanos);
+    return new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, pauseNanos);
   }
 
   @Test

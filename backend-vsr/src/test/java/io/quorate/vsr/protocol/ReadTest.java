@@ -27,7 +27,7 @@ public final class ReadTest {
       VsrConfig.defaults().with(new Safeguards(true, 0.1, Duration.ofMillis(500), 0, 0));
 
   private static Commit commit(long round, long quorumAgeNanos, long echoedRound) {
-    return new Commit(1, 1, 1, 0, round, quorumAgeNanos, echoedRound, 0, 0);
+    return new Commit(1, 1, 1, 0, round, quorumAgeNanos, echoedRound, 0);
   }
 
   /** Returns a backup in view 1 that has received a heartbeat from its primary, n2. */
@@ -95,7 +95,7 @@ public final class ReadTest {
   void viewChangeRejectsPendingReads() {
     VsrFixture n1 = VsrFixture.servingPrimary(1);
     long read = n1.read();
-    n1.receive(N2, new Commit(4, 2, 2, 0, 1, Long.MAX_VALUE, 0, 0, 0));
+    n1.receive(N2, new Commit(4, 2, 2, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().readSlots).isEmpty();
   }
@@ -213,7 +213,7 @@ public final class ReadTest {
   void leaseDoesNotDelayStartedView() {
     VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist();
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
-    n1.receive(N3, new Commit(2, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0, 0));
+    n1.receive(N3, new Commit(2, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Tests restarts from disk, which replace the diskless recovery of VRR §4.3. */
 public final class RestartTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   /**

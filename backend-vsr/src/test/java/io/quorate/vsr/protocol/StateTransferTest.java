@@ -52,7 +52,7 @@ public final class StateTransferTest {
   }
 
   private static Commit commit(long view, long op, long commit, long checkpoint) {
-    return new Commit(view, op, commit, checkpoint, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, op, commit, checkpoint, 1, Long.MAX_VALUE, 0, 0);
   }
 
   /** Returns the primary of view 3, whose log starts after op 3. */

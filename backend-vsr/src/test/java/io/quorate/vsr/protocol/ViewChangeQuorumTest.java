@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests vote counting, log collection and failed view changes (VRR §4.2). */
 final class ViewChangeQuorumTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   private static DoViewChange doViewChange(
@@ -145,7 +145,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.epochs()).containsExactly(1L, 2L);
+    assertThat(n1.epochs()).containsExactly(1L, 2L, 3L);
   }
 
   // A DoViewChange that arrives after the new primary has selected a log does not change the

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests view changes (VRR §4.2) and restarts. */
 public final class ViewChangeTest {
   private static Commit commit(long view, long op, long commit) {
-    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   private static DoViewChange doViewChange(

@@ -97,7 +97,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
 
   /**
    * Makes n1 the primary of view 3. n2 reports the same log with the given commit-number. No op has
-   * been prepared or acknowledged in the new view.
+   * been acknowledged in the new view.
    */
   static VsrFixture newPrimary(VsrConfig config, long commit, long... viewsOfOrigin) {
     VsrFixture n1 = new VsrFixture().config(config).stored(3, 2, viewsOfOrigin).start();
@@ -127,16 +127,7 @@ final class VsrFixture extends ProtocolCoreFixture<VsrFixture> {
 
   VsrFixture answerHeartbeat(NodeId backup, VsrMessage.Commit commit, long op) {
     return receive(
-        backup,
-        new VsrMessage.CommitOk(
-            commit.view(),
-            op,
-            hashOf(op),
-            0,
-            commit.round(),
-            commit.sentNanos(),
-            now().wallNanos(),
-            false));
+        backup, new VsrMessage.CommitOk(commit.view(), op, hashOf(op), 0, commit.round(), false));
   }
 
   /** Delivers a backup's PrepareOk in the current view. */

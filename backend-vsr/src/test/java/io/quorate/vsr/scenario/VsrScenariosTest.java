@@ -5,7 +5,6 @@ package io.quorate.vsr.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.effect.EffectOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
@@ -140,59 +139,6 @@ public final class VsrScenariosTest implements QuorumContract {
     s.until(
         () -> s.count("members.other voters proposed") > before, SOON, "n4 is proposed as a voter");
     return joining;
-  }
-
-  /**
-   * The primary's clock is ahead of consensus time, so it tries to fire a timer too early and has
-   * to wait. A second timer with an earlier deadline must still fire on time.
-   */
-  @Test
-  void prematureTimerDoesNotBlockOthers() {
-    Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
-    SimNode ahead = s.follower(1);
-    s.crash(ahead);
-    ahead.clock().step(Duration.ofMinutes(1).toNanos());
-    s.restart(ahead);
-    while (s.leader() != ahead) {
-      SimNode old = s.leader();
-      s.crash(old);
-      s.untilAnotherLeads(SOON, old);
-      s.restart(old);
-    }
-    s.await(s.client(1).schedule(1, Duration.ofSeconds(62)));
-    s.run(Duration.ofSeconds(4));
-    s.await(s.client(1).schedule(2, Duration.ofSeconds(1)));
-    s.until(() -> s.count("timer.fired") == 1, SOON, "the second timer fires");
-    s.until(() -> s.count("timer.fired") == 2, Duration.ofSeconds(90), "the first timer fires");
-    s.check();
-  }
-
-  /**
-   * The primary's clock is a month ahead of the majority, so it wrongly considers a timer due. That
-   * timer must not block timers that are scheduled later.
-   */
-  @Test
-  void timerFiresOnTimeWhenPrimaryClockIsAhead() {
-    Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
-    SimNode wrong = s.leader();
-    s.crash(wrong);
-    wrong.clock().step(Duration.ofDays(30).toNanos());
-    SimNode leader = s.untilAnotherLeads(SOON, wrong);
-    s.restart(wrong);
-    while (leader != wrong) {
-      s.run(Duration.ofSeconds(2));
-      s.crash(leader);
-      SimNode next = s.untilAnotherLeads(SOON, leader);
-      s.restart(leader);
-      leader = next;
-    }
-    s.run(Duration.ofSeconds(2));
-    s.await(s.client(1).schedule(1, Duration.ofDays(20)));
-    s.run(Duration.ofSeconds(2));
-    s.await(s.client(1).schedule(2, Duration.ofSeconds(5)));
-    s.run(Duration.ofSeconds(6));
-    assertThat(s.count("timer.fired")).isEqualTo(1);
-    s.check();
   }
 
   @Test

@@ -40,7 +40,7 @@ final class ViewInvariantTest {
   }
 
   private static Commit commit(long view) {
-    return new Commit(view, 0, 0, 0, 1, Long.MAX_VALUE, 0, 0, 0);
+    return new Commit(view, 0, 0, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
   private static LogSummary log(long op, Run... runs) {
@@ -97,10 +97,7 @@ final class ViewInvariantTest {
   void detectsAckInEarlierView() {
     invariant.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
     assertViolation(
-        N1,
-        N2,
-        new CommitOk(1, 1, null, 0, 1, 0, 0, false),
-        "the view of n1 decreased to 1 from 4");
+        N1, N2, new CommitOk(1, 1, null, 0, 1, false), "the view of n1 decreased to 1 from 4");
   }
 
   @Test // After sending DoViewChange, a replica must not acknowledge ops in an earlier view.
@@ -150,7 +147,7 @@ final class ViewInvariantTest {
               invariant.onLeave(N2, N1, prepare(1, 1, 10));
               invariant.onLeave(N1, N2, new PrepareOk(1, 1, null, 0));
               invariant.onLeave(N1, N3, doViewChange(2, 1));
-              invariant.onLeave(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0, false));
+              invariant.onLeave(N1, N2, new CommitOk(1, 1, null, 0, 1, false));
               invariant.onLeave(N1, N2, new StartViewChange(1, 3, false));
               invariant.onLeave(N3, N1, commit(2));
               invariant.onLeave(N3, N1, prepare(2, 1, 99));

@@ -72,6 +72,7 @@ final class RequestFilters {
         List.of(message),
         List.of(frame.names().get(i)),
         List.of(frame.shown().get(i)),
+        frame.clock(),
         frame.sender());
   }
 

@@ -8,6 +8,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
+import java.time.Duration;
 
 /**
  * A consensus protocol implementation. It creates the protocol state machine of each replica and
@@ -64,6 +65,11 @@ public interface Backend {
    */
   default int votersNeeded(int voters) {
     return needs().objects() ? 1 : voters / 2 + 1;
+  }
+
+  /** Returns how far a wall clock may be off, in either direction, and still count as correct. */
+  default Duration clockTolerance() {
+    return Duration.ofMillis(500);
   }
 
   /** Thrown if the protocol cannot perform the requested recovery. */

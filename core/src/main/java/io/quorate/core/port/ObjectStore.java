@@ -4,6 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,6 +48,14 @@ public interface ObjectStore extends AutoCloseable {
    */
   default SortedMap<String, Long> counters() {
     return new TreeMap<>();
+  }
+
+  /**
+   * Returns the store's current time in nanoseconds since 1970, as far as its responses have shown
+   * it. It counts as one vote on consensus time. This method is thread-safe, and sends no request.
+   */
+  default OptionalLong wallNanos() {
+    return OptionalLong.empty();
   }
 
   /** Closes the store. Requests in flight complete as {@code Unclear}. */

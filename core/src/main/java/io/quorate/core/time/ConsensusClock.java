@@ -2,35 +2,205 @@
 
 package io.quorate.core.time;
 
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.RoleChange;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replica's estimate of consensus time. All threads of the replica share one instance, so the
  * time is monotonic across threads.
  *
- * <p>It starts from the wall clock, and then advances with the monotonic clock. Later wall clock
- * changes affect it only gradually. It is never behind the time of the applied log.
+ * <p>It starts from the last entry and advances with the monotonic clock. A wall clock moves it
+ * only if a majority agrees: at once on a follower, and gradually on a leader. Rule: Take the time
+ * from a majority.
  */
 public final class ConsensusClock {
+  /** The entries with which a group is created have a time close to zero. */
+  private static final long UNSET_BELOW_NANOS = 1_000_000_000;
+
+  private static final long VOTE_INTERVAL_NANOS = 100_000_000;
+
+  /** The clocks that vote. Only the replica loop calls these methods. */
+  public interface Voters {
+    /** Returns the voters, or null if every clock that is heard has a vote, as with S3. */
+    @Nullable List<NodeId> replicas();
+
+    /** Returns the time of the object store, if there is one that reports it. */
+    OptionalLong storeNanos();
+  }
+
+  private final NodeId self;
+  private final Voters voters;
+  private final long toleranceNanos;
+  private final PeerClocks peers = new PeerClocks();
   private final SlewingClock time;
 
-  /** Creates a clock that starts at the given reading. */
-  public ConsensusClock(Now now) {
-    time = new SlewingClock(now.wallNanos(), now.monotonicNanos());
+  /** The wall clock without its jumps since the start. */
+  private final SlewingClock steadyWall;
+
+  /** The time that {@link #time} approaches, as an offset from the monotonic clock. */
+  private OptionalLong targetOffset = OptionalLong.empty();
+
+  /** The unconfirmed time with which this replica would start to lead, also as an offset. */
+  private OptionalLong takeoverOffset = OptionalLong.empty();
+
+  private boolean isSet;
+  private boolean hasOtherVoters;
+  private boolean agreed;
+  private long ledEpoch = -1;
+  private long nextVoteNanos = Long.MIN_VALUE;
+
+  /**
+   * Creates a clock.
+   *
+   * @param lastEntryNanos the time of the last entry or snapshot, or 0 if there is none
+   * @param toleranceNanos the largest difference between two clocks that agree
+   * @param expectsPeers whether other replicas are known to run, although none was heard yet
+   */
+  public ConsensusClock(
+      NodeId self,
+      Voters voters,
+      long toleranceNanos,
+      long lastEntryNanos,
+      boolean expectsPeers,
+      Now now) {
+    this.self = self;
+    this.voters = voters;
+    this.toleranceNanos = toleranceNanos;
+    this.hasOtherVoters = expectsPeers;
+    time = new SlewingClock(0, now.monotonicNanos());
+    steadyWall = new SlewingClock(now.wallNanos(), now.monotonicNanos());
+    advanceTo(lastEntryNanos);
   }
 
   /**
-   * Returns the given clock reading with its wall-clock time replaced by the estimated consensus
-   * time.
+   * Returns the estimated consensus time. A replica that knows no time yet returns its wall clock.
    *
-   * @param reading the local clock reading
    * @param minNanos the consensus time of the applied state
    */
-  public synchronized Now at(Now reading, long minNanos) {
-    time.slewTowards(reading.wallNanos(), reading.monotonicNanos());
-    long wallNanos = time.advanceTo(minNanos);
-    return wallNanos == reading.wallNanos()
-        ? reading
-        : new Now(reading.monotonicNanos(), wallNanos);
+  public synchronized long timeNanos(Now reading, long minNanos) {
+    long timeNanos = advance(reading, minNanos);
+    return isSet ? timeNanos : reading.wallNanos();
+  }
+
+  /** Returns the reading to send to a peer. */
+  public synchronized ClockReading readingForPeer(Now reading, boolean mayOvertake) {
+    long timeNanos = advance(reading, 0);
+    return new ClockReading(ownVote(reading, timeNanos), timeNanos, mayOvertake);
+  }
+
+  /** Records a peer's reading. It counts from the next turn of the replica loop. */
+  public synchronized void onReading(NodeId peer, ClockReading theirs, long monotonicNanos) {
+    peers.record(peer, theirs, monotonicNanos);
+    nextVoteNanos = Long.MIN_VALUE;
+  }
+
+  /**
+   * Returns the clock reading for a turn of the protocol core, with its wall-clock time replaced by
+   * consensus time. Only this method lets the time jump, so it cannot do so between a leader's
+   * first entry and {@link #endTurn}.
+   */
+  public synchronized Now beginTurn(Now reading, long minNanos, RoleChange role) {
+    long nowNanos = reading.monotonicNanos();
+    long timeNanos = advance(reading, minNanos);
+    if (nowNanos >= nextVoteNanos || role.role() == Role.CANDIDATE) {
+      nextVoteNanos = nowNanos + VOTE_INTERVAL_NANOS;
+      vote(ownVote(reading, timeNanos), timeNanos, role.leader(), nowNanos);
+    }
+    // Sessions and locks measure durations within an epoch. Rule: Never jump within an epoch.
+    if (role.epoch() != ledEpoch) {
+      if (takeoverOffset.isPresent()) {
+        timeNanos = Math.max(timeNanos, takeoverOffset.getAsLong() + nowNanos);
+      } else if (targetOffset.isPresent()) {
+        timeNanos = advanceTo(targetOffset.getAsLong() + nowNanos);
+      }
+    }
+    return timeNanos == reading.wallNanos() ? reading : new Now(nowNanos, timeNanos);
+  }
+
+  /** Keeps the time of a turn if the replica became the leader in it. */
+  public synchronized void endTurn(Now turn, RoleChange role) {
+    if (role.role() == Role.LEADER && role.epoch() != ledEpoch) {
+      ledEpoch = role.epoch();
+      time.advanceTo(turn.wallNanos());
+      isSet = true;
+    }
+  }
+
+  /** Returns false if there are several clocks, and no majority of them is known to agree. */
+  public synchronized boolean clocksAgree() {
+    return agreed;
+  }
+
+  /** Returns how far the time of a turn is behind that of the majority, or 0 if none agrees. */
+  public synchronized long lagNanos(Now turn) {
+    return agreed && targetOffset.isPresent()
+        ? targetOffset.getAsLong() + turn.monotonicNanos() - turn.wallNanos()
+        : 0;
+  }
+
+  private long advance(Now reading, long minNanos) {
+    long nowNanos = reading.monotonicNanos();
+    steadyWall.slewTowards(reading.wallNanos(), nowNanos);
+    if (targetOffset.isPresent()) {
+      time.slewTowards(targetOffset.getAsLong() + nowNanos, nowNanos);
+    } else {
+      time.run(nowNanos);
+    }
+    return advanceTo(minNanos);
+  }
+
+  private long advanceTo(long minNanos) {
+    isSet |= minNanos >= UNSET_BELOW_NANOS;
+    return time.advanceTo(minNanos);
+  }
+
+  /**
+   * Returns the wall clock, unless it has jumped ahead of consensus time since the start. One
+   * faulty time server can move all clocks at once, and consensus time could not move back.
+   */
+  private long ownVote(Now reading, long timeNanos) {
+    return Math.min(reading.wallNanos(), Math.max(steadyWall.timeNanos(), timeNanos));
+  }
+
+  private void vote(long ownNanos, long timeNanos, @Nullable NodeId leader, long nowNanos) {
+    List<NodeId> replicas = voters.replicas();
+    LongStream.Builder known = LongStream.builder();
+    if (replicas == null || replicas.contains(self)) {
+      known.add(ownNanos);
+    }
+    peers.addVotes(known, peer -> replicas == null || replicas.contains(peer), nowNanos);
+    voters.storeNanos().ifPresent(known);
+    long[] votes = known.build().toArray();
+    int count = replicas == null ? votes.length : replicas.size();
+    boolean alone = count == 1 && (replicas == null || replicas.contains(self));
+    hasOtherVoters |= !alone && votes.length > 1;
+
+    // A wrong clock must not win just by outliving the others.
+    OptionalLong target =
+        alone && hasOtherVoters
+            ? OptionalLong.empty()
+            : MajorityTime.find(votes, count, toleranceNanos, timeNanos);
+    agreed = alone || target.isPresent();
+    OptionalLong takeover = OptionalLong.empty();
+    if (alone) {
+      takeover = target; // Other replicas may still connect before this one leads.
+    } else if (target.isEmpty() && !isSet) {
+      // A time that is behind can be corrected later, but one that is ahead cannot.
+      takeover = OptionalLong.of(LongStream.of(votes).min().orElse(ownNanos));
+    } else if (target.isEmpty() && leader != null) {
+      target = peers.consensusTime(leader, nowNanos);
+    }
+    targetOffset = offset(target, nowNanos);
+    takeoverOffset = offset(takeover, nowNanos);
+  }
+
+  private static OptionalLong offset(OptionalLong time, long nowNanos) {
+    return time.isPresent() ? OptionalLong.of(time.getAsLong() - nowNanos) : time;
   }
 }

@@ -28,11 +28,20 @@ public final class SlewingClock {
 
   /** Advances the clock, slews it towards {@code referenceNanos}, and returns the new time. */
   public long slewTowards(long referenceNanos, long monotonicNanos) {
+    long limit = run(monotonicNanos) / SLEW_DIVISOR;
+    timeNanos += Math.max(-limit, Math.min(referenceNanos - timeNanos, limit));
+    return timeNanos;
+  }
+
+  /** Advances the clock without a reference, and returns the time that has passed. */
+  long run(long monotonicNanos) {
     long passed = Math.max(0, monotonicNanos - readNanos);
     readNanos += passed;
     timeNanos += passed;
-    long limit = passed / SLEW_DIVISOR;
-    timeNanos += Math.max(-limit, Math.min(referenceNanos - timeNanos, limit));
+    return passed;
+  }
+
+  long timeNanos() {
     return timeNanos;
   }
 

@@ -11,6 +11,7 @@ import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage;
+import io.quorate.core.time.ClockReading;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
 import java.nio.BufferUnderflowException;
@@ -42,14 +43,17 @@ import java.util.List;
  * the epoch (8), slot (8) and round-trip time (8) unless it is a wake-up.
  *
  * <p>An {@link IndirectPing} consists of a zero byte, "relays1", the hop (1) and the target's name.
+ * A {@link ClockReading} consists of a zero byte, "clocks1" and its two times (8 each).
  */
 public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
   private static final long BALANCE_MAGIC = 0x31_72_65_66_65_72_70_00L;
   private static final long STATE_MAGIC = 0x31_73_65_74_61_74_73_00L;
   private static final long SLEEP_MAGIC = 0x31_70_65_65_6c_73_61_00L;
+  private static final long CLOCK_MAGIC = 0x31_73_6b_63_6f_6c_63_00L;
   private static final long PING_MAGIC = 0x31_73_79_61_6c_65_72_00L;
   private static final int PING_TARGET_AT = 9;
+  private static final int CLOCK_BYTES = 24;
   private static final int WAKE_BYTES = 8;
   private static final int SLEEP_BYTES = 32;
   private static final int STATE_REQUEST_BYTES = 16;
@@ -95,6 +99,9 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
       return message instanceof SleepMessage.Sleep sleep
           ? ofLongs(SLEEP_MAGIC, sleep.epoch(), sleep.slot(), sleep.roundTripNanos())
           : ofLongs(SLEEP_MAGIC);
+    }
+    if (message instanceof ClockReading reading) {
+      return ofLongs(CLOCK_MAGIC, reading.wallNanos(), reading.consensusNanos());
     }
     if (message instanceof IndirectPing ping) {
       byte[] target = ping.target().value().getBytes(StandardCharsets.UTF_8);
@@ -158,6 +165,9 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     if (head.length == SNAPSHOT_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
       return new VerificationMessage.NewestSnapshot(
           Bytes.getLong(head, 8), Bytes.getLong(head, 16), (int) Bytes.getLong(head, 24));
+    }
+    if (head.length == CLOCK_BYTES && Bytes.getLong(head, 0) == CLOCK_MAGIC) {
+      return new ClockReading(Bytes.getLong(head, 8), Bytes.getLong(head, 16), false);
     }
     if (head.length > PING_TARGET_AT && Bytes.getLong(head, 0) == PING_MAGIC) {
       return decodePing(head);

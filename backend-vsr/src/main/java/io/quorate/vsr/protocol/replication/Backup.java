@@ -96,14 +96,7 @@ public final class Backup {
     long op = Math.min(log.durable(), log.last());
     VsrMessage response =
         new CommitOk(
-            log.view(),
-            op,
-            log.hashAt(op),
-            log.checkpoint(),
-            message.round(),
-            message.sentNanos(),
-            now.wallNanos(),
-            state.diskFull());
+            log.view(), op, log.hashAt(op), log.checkpoint(), message.round(), state.diskFull());
     log.send(new Outgoing(from, response), out);
   }
 

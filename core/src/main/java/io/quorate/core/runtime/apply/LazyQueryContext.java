@@ -40,7 +40,7 @@ final class LazyQueryContext implements QueryContext {
   @Override
   public long timeNanos() {
     if (!timeCached) {
-      timeNanos = time.at(clock.now(), applier.timeFloorNanos()).wallNanos();
+      timeNanos = time.timeNanos(clock.now(), applier.timeFloorNanos());
       timeCached = true;
     }
     return timeNanos;

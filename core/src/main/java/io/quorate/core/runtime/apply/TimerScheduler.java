@@ -44,14 +44,6 @@ public final class TimerScheduler implements ReplySink {
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  // These fields correct the local estimate of consensus time after a timer was proposed too early.
-  // They record whether that has happened, and the consensus and monotonic times of the last
-  // occurrence.
-  private boolean localClockAhead;
-  private boolean wasEarly;
-  private long referenceTimeNanos;
-  private long referenceMonotonicNanos;
-
   public TimerScheduler(
       Applier applier,
       Batcher batcher,
@@ -81,38 +73,16 @@ public final class TimerScheduler implements ReplySink {
       refused = false;
       notBeforeNanos = nowNanos + RETRY_NANOS;
     }
-    if (wasEarly) {
-      wasEarly = false;
-      localClockAhead = true;
-      referenceTimeNanos = applier.timeFloorNanos();
-      referenceMonotonicNanos = nowNanos;
-    }
     if (nowNanos < notBeforeNanos) {
       return notBeforeNanos;
     }
-    long timeNanos = timeAt(now);
+    long timeNanos = time.timeNanos(now, applier.timeFloorNanos());
     long nextNanos = timers.nextNanos();
     if (nextNanos > timeNanos) {
       long waitNanos = nextNanos - timeNanos;
       return waitNanos < 0 ? Long.MAX_VALUE : saturatedAdd(nowNanos, waitNanos);
     }
     return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + RETRY_NANOS;
-  }
-
-  /**
-   * Estimates the current consensus time. If a timer was once proposed too early, the local clock
-   * is ahead, so the time is extrapolated from the log instead. The extrapolation runs slightly
-   * fast, so a timer may be proposed early a few more times before it fires.
-   */
-  private long timeAt(Now now) {
-    long floorNanos = applier.timeFloorNanos();
-    long estimateNanos = time.at(now, floorNanos).wallNanos();
-    long passedNanos = now.monotonicNanos() - referenceMonotonicNanos;
-    return localClockAhead
-        ? Math.max(
-            floorNanos,
-            Math.min(estimateNanos, referenceTimeNanos + passedNanos + passedNanos / 64))
-        : estimateNanos;
   }
 
   private static long saturatedAdd(long nowNanos, long waitNanos) {
@@ -138,8 +108,6 @@ public final class TimerScheduler implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // A non-empty result means that the timer was not yet due when the command was applied.
-    wasEarly |= result.length == Long.BYTES;
     inFlight.decrementAndGet();
   }
 

@@ -75,10 +75,12 @@ public final class MaintenanceTasks {
   /**
    * Checks whether the state machine is stuck, and transfers leadership if this replica cannot
    * serve clients.
+   *
+   * @param timeLags whether consensus time must jump ahead, which it can only do in a new epoch
    */
-  long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
+  long supervise(ReplicaCore core, boolean timeLags, Now now, OutputDispatcher out) {
     long sampleNanos = healthChecker.watchdog().turn(now.monotonicNanos());
-    if (healthChecker.suspensionReason() == null) {
+    if (healthChecker.suspensionReason() == null && !timeLags) {
       transfers = 0;
       return sampleNanos;
     }

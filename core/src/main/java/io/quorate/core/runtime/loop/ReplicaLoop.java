@@ -43,6 +43,7 @@ public final class ReplicaLoop implements Actor {
   private final ReplicationStallDetector stall;
   private final DiskMonitor disk;
   private final ConsensusClock time;
+  private final ClockMonitor clocks;
   private final HaltController halt;
   private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
@@ -56,7 +57,6 @@ public final class ReplicaLoop implements Actor {
   private long dueNanos = Long.MAX_VALUE;
 
   private volatile ReplicaStatus status;
-  private volatile long aheadSeenNanos;
 
   public ReplicaLoop(
       SleepingCore core,
@@ -70,6 +70,7 @@ public final class ReplicaLoop implements Actor {
       ReplicationStallDetector stall,
       DiskMonitor disk,
       ConsensusClock time,
+      ClockMonitor clocks,
       HaltController halt) {
     this.core = core;
     this.queue = queue;
@@ -82,15 +83,18 @@ public final class ReplicaLoop implements Actor {
     this.stall = stall;
     this.disk = disk;
     this.time = time;
+    this.clocks = clocks;
     this.halt = halt;
     this.status = core.status();
   }
 
   /** Restores the protocol state from disk. Must be called before the loop starts. */
   public void restore(DurableState state, GroupView members, Now now) {
-    core.restore(state, now, out);
+    Now steady = time.beginTurn(now, progress.timeFloorNanos(), out.role());
+    core.restore(state, steady, out);
     core.restoreMembers(members);
     out.flush(core.log());
+    time.endTurn(steady, out.role());
     status = core.status();
   }
 
@@ -145,9 +149,9 @@ public final class ReplicaLoop implements Actor {
     return electionBuffer.isBuffering();
   }
 
-  /** Returns how far consensus time is ahead of this machine's wall clock. Thread-safe. */
-  public long aheadNanos() {
-    return aheadSeenNanos;
+  /** Returns the state of the clocks. Thread-safe. */
+  public ClockMonitor clocks() {
+    return clocks;
   }
 
   /**
@@ -176,13 +180,14 @@ public final class ReplicaLoop implements Actor {
     }
     long nowNanos = read.monotonicNanos();
     long lateNanos = nowNanos > dueNanos ? nowNanos - dueNanos : 0;
-    Now steady = time.at(read, progress.timeFloorNanos());
-    long aheadNanos = steady.wallNanos() - read.wallNanos();
-    dueNanos = Math.max(turnAt(steady, lateNanos, aheadNanos), nowNanos);
+    Now steady = time.beginTurn(read, progress.timeFloorNanos(), out.role());
+    clocks.check(read, steady, out.role());
+    dueNanos = Math.max(turnAt(steady, lateNanos), nowNanos);
+    time.endTurn(steady, out.role());
     return dueNanos;
   }
 
-  private long turnAt(Now now, long lateNanos, long aheadNanos) {
+  private long turnAt(Now now, long lateNanos) {
     core.beginTurn(now.monotonicNanos());
     for (int left = completionsGathered; left > 0; left--) {
       core.step(requireNonNull(queue.completions.poll()), now, out);
@@ -198,7 +203,7 @@ public final class ReplicaLoop implements Actor {
       status = core.status();
       calls.stepAdmin(core, now, out);
     }
-    long due = maintenance.supervise(core, now, out);
+    long due = maintenance.supervise(core, clocks.isLeaderLagging(), now, out);
     boolean held = electionBuffer.shouldBuffer(out.role(), now.monotonicNanos());
     more |= calls.stepReads(held, core, now, out);
     rejectIfDisksFull();
@@ -232,7 +237,6 @@ public final class ReplicaLoop implements Actor {
     boolean changedAsleep = core.takeStatusChanged();
     if (out.takeRoleChanged() || changedAsleep || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
-      aheadSeenNanos = aheadNanos;
       statusDueNanos = now.monotonicNanos() + STATUS_EVERY_NANOS;
     }
     boolean free = !electionBuffer.shouldBuffer(out.role(), now.monotonicNanos()) && held;

@@ -15,6 +15,7 @@ import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.sleep.PeerSignal;
+import io.quorate.core.time.ClockReading;
 import io.quorate.core.verify.VerificationMessage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,7 @@ final class PeerListener implements Transport.Listener {
   private final StateMachineVersionManager versions;
   private final ResultVerifier verifier;
   private final ReplicaEventQueue queue;
+  private final ClockExchange clocks;
   private final Consumer<PeerSignal> sleep;
   private final Runnable onHandshake;
   private final Runnable onPeerChange;
@@ -40,6 +42,7 @@ final class PeerListener implements Transport.Listener {
       StateMachineVersionManager versions,
       ResultVerifier verifier,
       ReplicaEventQueue queue,
+      ClockExchange clocks,
       Consumer<PeerSignal> sleep,
       Runnable onHandshake,
       Runnable onPeerChange) {
@@ -49,6 +52,7 @@ final class PeerListener implements Transport.Listener {
     this.versions = versions;
     this.verifier = verifier;
     this.queue = queue;
+    this.clocks = clocks;
     this.sleep = sleep;
     this.onHandshake = onHandshake;
     this.onPeerChange = onPeerChange;
@@ -73,6 +77,8 @@ final class PeerListener implements Transport.Listener {
     members.setConnected(from, true);
     if (message instanceof VerificationMessage verification) {
       verifier.receive(from, verification);
+    } else if (message instanceof ClockReading reading) {
+      clocks.receive(from, reading);
     } else {
       queue.receive(new Event.Received(from, message));
     }
@@ -87,14 +93,16 @@ final class PeerListener implements Transport.Listener {
   public Handshake handshake(NodeId to) {
     Handshake own = members.handshake(to);
     var stateMachine = new StateMachineInfo(versions.version(), verifier.isEnabled());
-    return new Handshake(own.greeting().with(stateMachine), own.extension());
+    return new Handshake(own.greeting().with(stateMachine), clocks.prependReading(own.extension()));
   }
 
   @Override
   public @Nullable String admit(
       NodeId from, Handshake handshake, boolean dialed, boolean compatible) {
     Greeting theirs = handshake.greeting();
-    String rejectionReason = members.admit(from, handshake, dialed, compatible);
+    long receivedNanos = clocks.clock().monotonicNanos(); // Admission may wait for the disk.
+    String rejectionReason =
+        members.admit(from, ClockExchange.withoutReading(handshake), dialed, compatible);
     onHandshake.run();
     if (!compatible && rejectionReason == null) {
       sawIncompatiblePeer = true;
@@ -103,6 +111,7 @@ final class PeerListener implements Transport.Listener {
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
     // the store still names it as the leader.
     if (compatible && rejectionReason == null && !from.equals(self)) {
+      clocks.receive(from, handshake, receivedNanos);
       connected.put(from, true);
       sleep.accept(new PeerSignal.Connected(from));
       versions.peers().onConnected(from, theirs.stateMachine().version());

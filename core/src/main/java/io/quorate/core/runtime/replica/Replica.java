@@ -38,6 +38,7 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.SnapshotWatchdog;
+import io.quorate.core.runtime.loop.ClockMonitor;
 import io.quorate.core.runtime.loop.CommitPipeline;
 import io.quorate.core.runtime.loop.LeaderBalancer;
 import io.quorate.core.runtime.loop.MaintenanceTasks;
@@ -147,7 +148,13 @@ public final class Replica implements AutoCloseable {
 
     shared =
         new SharedState(
-            components, halt, applier, restored, durable.head(), this::excludeIfRequired);
+            components,
+            generation,
+            halt,
+            applier,
+            restored,
+            durable.head(),
+            this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =
         new PendingRequests(
@@ -237,7 +244,8 @@ public final class Replica implements AutoCloseable {
         io.writer,
         io.reader,
         components.storage().objects(),
-        new PeerSender(components.transport(), components.metrics()),
+        new PeerSender(
+            components.transport(), shared.time, components.clock(), components.metrics()),
         shared.group,
         halt,
         components.observer(),
@@ -291,6 +299,7 @@ public final class Replica implements AutoCloseable {
         shared.stall,
         shared.disk,
         shared.time,
+        new ClockMonitor(shared.time),
         halt);
   }
 
@@ -347,6 +356,7 @@ public final class Replica implements AutoCloseable {
         shared.versions,
         apply.verifier,
         shared.queue,
+        new ClockExchange(shared.time, components.clock()),
         loop.sleep()::signal,
         this::onHandshake,
         generation.onChange());

@@ -183,7 +183,7 @@ final class ReplicaHealthReporter {
     SortedMap<String, Long> counters = metrics.snapshot();
     counters.putAll(transport.counters());
     limiter.addCountersTo(counters);
-    progress.outbox().addCountersTo(counters, clock.now().wallNanos());
+    progress.outbox().addCountersTo(counters, clock.now().wallNanos() + loop.clocks().aheadNanos());
     counters.put(ReplicaReport.VERSION, (long) healthChecker.verifier().version());
     counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
     counters.put(ReplicaReport.VERIFIED_INDEX, healthChecker.verifier().verifiedIndex());
@@ -191,7 +191,7 @@ final class ReplicaHealthReporter {
         ReplicaReport.STATE_DIFFERS, healthChecker.verifier().stateWarning() == null ? 0L : 1L);
     counters.put("uptime_ms", (clock.monotonicNanos() - startedNanos) / 1_000_000);
     counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
-    counters.put("consensus_time_ahead_ms", loop.aheadNanos() / 1_000_000);
+    counters.put("consensus_time_ahead_ms", loop.clocks().aheadNanos() / 1_000_000);
     storage
         .objects()
         .counters()
@@ -222,6 +222,9 @@ final class ReplicaHealthReporter {
       details.put("last_backup_failed", trouble);
     }
     boolean running = halted == null;
+    if (running) {
+      loop.clocks().addDetailsTo(details, status.role());
+    }
     if (running && loop.sleep().isAsleep()) {
       details.put("asleep", "true");
     }

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.replica;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.batch.AdmissionLimiter;
@@ -10,6 +11,7 @@ import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
@@ -25,6 +27,8 @@ import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplicationStallDetector;
 import io.quorate.core.runtime.shared.StartupReplay;
 import io.quorate.core.time.ConsensusClock;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The queues and trackers that the actors of one replica share. */
@@ -47,6 +51,7 @@ final class SharedState {
   /** Creates the state for an applier that has loaded {@code restored}, if there is a snapshot. */
   SharedState(
       Replica.Components components,
+      Replica.Generation generation,
       HaltController halt,
       Applier applier,
       @Nullable SnapshotRef restored,
@@ -89,7 +94,14 @@ final class SharedState {
     progress = new ApplyProgress(applier);
     stall = new ReplicationStallDetector(progress::appliedSlot, tasks::isApplying);
     corruption = new CorruptionReporter(queue, components.backend().repairs());
-    time = new ConsensusClock(clock.now());
+    time =
+        new ConsensusClock(
+            seat.self(),
+            new ClockVoters(onObjectStore ? null : group, storage.objects()),
+            2 * components.backend().clockTolerance().toNanos(),
+            head.timeFloorNanos(),
+            onObjectStore && generation.state() != null && seat.members().size() > 1,
+            clock.now());
     boolean autoUpgrade = components.applyOptions().autoUpgrade();
     versions =
         new StateMachineVersionManager(
@@ -100,6 +112,20 @@ final class SharedState {
             group,
             progress,
             batcher);
+  }
+
+  /** With an object store, the group is null, because its members need not be running. */
+  private record ClockVoters(@Nullable MembershipTracker group, ObjectStore store)
+      implements ConsensusClock.Voters {
+    @Override
+    public @Nullable List<NodeId> replicas() {
+      return group == null ? null : group.latest().voters();
+    }
+
+    @Override
+    public OptionalLong storeNanos() {
+      return group == null ? store.wallNanos() : OptionalLong.empty();
+    }
   }
 
   /** Returns the definition that the setting or the data directory specifies. */

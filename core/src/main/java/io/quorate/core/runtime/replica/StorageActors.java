@@ -27,7 +27,7 @@ final class StorageActors {
     SnapshotStore store = components.storage().snapshots();
     ConsensusMetrics metrics = components.metrics();
     Clock clock = components.clock();
-    var releases = new PeerSender(components.transport(), metrics);
+    var releases = new PeerSender(components.transport(), shared.time, clock, metrics);
     writer =
         new LogWriter(
             log, releases, shared.halt, metrics, shared.queue, shared.tasks, shared.disk, clock);

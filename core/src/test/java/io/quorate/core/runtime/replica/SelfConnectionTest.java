@@ -24,6 +24,7 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.time.ConsensusClock;
 import io.quorate.core.verify.ResultHistoryFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,17 @@ final class SelfConnectionTest {
   private final ReplicaEventQueue queue =
       new ReplicaEventQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
-      new PeerListener(seat, members, versions, verifier, queue, signal -> {}, () -> {}, () -> {});
+      new PeerListener(
+          seat,
+          members,
+          versions,
+          verifier,
+          queue,
+          new ClockExchange(
+              new ConsensusClock(SELF, null, 0, 0, false, new Now(0, 0)), () -> new Now(0, 0)),
+          signal -> {},
+          () -> {},
+          () -> {});
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {

@@ -15,6 +15,7 @@ public interface BackendContract
         OutboxContract,
         PreferredLeaderContract,
         SleepContract,
+        WrongClockContract,
         SlowReaderContract {
   @Override
   SimBackend backend();

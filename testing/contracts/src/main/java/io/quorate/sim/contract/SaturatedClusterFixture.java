@@ -108,6 +108,7 @@ final class SaturatedClusterFixture {
               List.of(frame.messages().get(i)),
               List.of(frame.names().get(i)),
               List.of(frame.shown().get(i)),
+              frame.clock(),
               frame.sender());
       long arrivalNanos = world.now();
       if (!(frame.shown().get(i) instanceof ProtocolMessage message && message.mayOvertake())) {

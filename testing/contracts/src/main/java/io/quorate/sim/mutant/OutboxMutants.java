@@ -63,7 +63,8 @@ public final class OutboxMutants {
   /** Returns a mutant in which timers use the leader's wall clock instead of consensus time. */
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
-        .replace(TIMER_PROPOSER, "time.at(now, floorNanos).wallNanos();", "now.wallNanos();")
+        .replace(
+            TIMER_PROPOSER, "time.timeNanos(now, applier.timeFloorNanos());", "now.wallNanos();")
         .replace(OUTBOX, "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 

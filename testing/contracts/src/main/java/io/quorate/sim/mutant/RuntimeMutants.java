@@ -6,6 +6,8 @@ package io.quorate.sim.mutant;
 public final class RuntimeMutants {
   private static final String ROUNDS = "io.quorate.core.quorum.ReadIndexTracker";
 
+  private static final String CLOCK = "io.quorate.core.time.ConsensusClock";
+
   private RuntimeMutants() {}
 
   /**
@@ -25,8 +27,23 @@ public final class RuntimeMutants {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
-            "Now steady = time.at(read, ",
-            "Now steady = new ConsensusClock(read).at(read, ");
+            "turnAt(steady, lateNanos)",
+            "turnAt(read, lateNanos)");
+  }
+
+  /** Returns a mutant in which a replica trusts the wall clock with which it starts. */
+  public static SourceMutant ownClockTrusted() {
+    return SourceMutant.named("trust the local clock (rule: Take the time from a majority)")
+        .replace(
+            CLOCK,
+            "MajorityTime.find(votes, count, toleranceNanos, timeNanos)",
+            "OptionalLong.of(ownNanos)");
+  }
+
+  /** Returns a mutant in which a leader that is behind the majority jumps to its time. */
+  public static SourceMutant jumpWithinEpoch() {
+    return SourceMutant.named("catch up as the leader (rule: Never jump within an epoch)")
+        .replace(CLOCK, "    if (role.epoch() != ledEpoch) {", "    if (true) {");
   }
 
   /** Returns a mutant in which a retried command is executed twice. */

@@ -30,7 +30,7 @@ final class ProtocolRuleScanner {
 
   private static final Pattern RULE =
       Pattern.compile("^### (.+)\n((?:(?!#).*\n)+)", Pattern.MULTILINE);
-  private static final Pattern SCOPE = Pattern.compile("\\*(.+?) only\\.\\*");
+  private static final Pattern SCOPE = Pattern.compile("\\*(.+?)(?: only)?\\.\\*");
   private static final Pattern CITATION = Pattern.compile("\\b[Rr]ule: ([A-Z][^.;:,()\"\n]+)");
   private static final Pattern LEFT_OUT = Pattern.compile("\\bKeeps\\(\"([^\"(]+)\"\\)");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)(?:\\.(\\w+))?`");

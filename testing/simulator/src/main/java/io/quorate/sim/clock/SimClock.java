@@ -21,6 +21,7 @@ public final class SimClock implements Clock {
   private long elapsedAtRateChange;
   private long wallOffset;
   private long busyNanos;
+  private boolean stepped;
 
   /**
    * Creates the clocks of a machine.
@@ -60,6 +61,12 @@ public final class SimClock implements Clock {
   /** Steps the wall clock forward or backward. */
   public void step(long nanos) {
     wallOffset += nanos;
+    stepped = true;
+  }
+
+  /** Returns true if the wall clock was ever stepped, so that a replica may have a wrong time. */
+  public boolean wasStepped() {
+    return stepped;
   }
 
   /** Sets the drift of both clocks in parts per million; positive is fast and negative is slow. */

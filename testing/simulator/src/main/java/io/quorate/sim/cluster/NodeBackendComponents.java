@@ -81,7 +81,8 @@ final class NodeBackendComponents {
     Backend backend =
         new InstrumentedBackend(
             next.backend(),
-            new CoreObserver(world, next.oracle(), node.machine(), rules),
+            new CoreObserver(
+                world, next.oracle(), cluster.timeChecker(), node.clock(), node.machine(), rules),
             made -> core = made);
     members = initial.membership();
     SimTransport ownTransport =

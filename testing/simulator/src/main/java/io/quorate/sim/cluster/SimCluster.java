@@ -20,6 +20,7 @@ import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.objectstore.BucketInvariant;
 import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.oracle.ConsensusTimeChecker;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.outside.Receiver;
@@ -59,6 +60,7 @@ public final class SimCluster {
   private final SimAddresses addresses;
   private @Nullable SimBucket bucket;
   private final Oracle oracle;
+  private final ConsensusTimeChecker timeChecker;
   private final DeploymentTracker deployments;
   private final PerNodeSettings settings = new PerNodeSettings();
   private final List<NodeId> members = new ArrayList<>();
@@ -102,6 +104,7 @@ public final class SimCluster {
                 isMember(from) && isMember(to) ? options.peerLink() : options.clientLink());
     bucket = backend.traits().sharedStore() ? newBucket(protocolInvariants) : null;
     oracle = new Oracle(world, backend.traits(), disks);
+    timeChecker = new ConsensusTimeChecker(world, options.nodes(), options.clockOffsetMaxNanos());
     deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
     generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
@@ -127,13 +130,22 @@ public final class SimCluster {
     SimRandom random = world.random("clock/" + owner);
     long ppm = random.between(-options.clockPpmMax(), options.clockPpmMax());
     long offset = random.between(-options.clockOffsetMaxNanos(), options.clockOffsetMaxNanos());
-    return new SimClock(world, random.between(1, 1L << 40), offset + clockStepNanos, ppm);
+    var clock = new SimClock(world, random.between(1, 1L << 40), offset + clockStepNanos, ppm);
+    timeChecker.watch(clock);
+    return clock;
   }
 
-  /** Advances the wall clocks of all machines, including those that join later. */
+  ConsensusTimeChecker timeChecker() {
+    return timeChecker;
+  }
+
+  /** Advances the wall clocks of the store and of all machines, including those that join later. */
   public void stepClocks(long nanos) {
     clockStepNanos += nanos;
     nodes.values().forEach(node -> node.clock().step(nanos));
+    if (bucket != null) {
+      bucket.clock().step(nanos);
+    }
   }
 
   /** Starts all replicas, one after the other within a few milliseconds. */

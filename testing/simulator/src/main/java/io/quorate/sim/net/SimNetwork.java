@@ -41,16 +41,18 @@ public final class SimNetwork {
    *
    * @param names the protocol's names of the messages
    * @param shown the decoded messages, for traces only
+   * @param clock the encoded clock reading in front of the messages, which is not traced
    * @param sender the sending transport, or null to skip the handshake
    */
   public record Frame(
       List<WireMessage> messages,
       List<String> names,
       List<Object> shown,
+      @Nullable WireMessage clock,
       @Nullable SimTransport sender) {
     /** Creates a frame that needs no handshake. */
     public Frame(List<WireMessage> messages, List<String> names, List<Object> shown) {
-      this(messages, names, shown, null);
+      this(messages, names, shown, null, null);
     }
   }
 
@@ -260,7 +262,7 @@ public final class SimNetwork {
       names.add(frame.names().get(i));
       shown.add(frame.shown().get(i));
     }
-    return new Frame(messages, names, shown, frame.sender());
+    return new Frame(messages, names, shown, frame.clock(), frame.sender());
   }
 
   private static long digest(WireMessage message) {

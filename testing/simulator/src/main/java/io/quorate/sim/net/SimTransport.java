@@ -12,6 +12,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage;
+import io.quorate.core.time.ClockReading;
 import io.quorate.core.verify.VerificationMessage;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
@@ -107,7 +108,11 @@ public final class SimTransport implements Transport {
           connections.machine(),
           machine,
           new SimNetwork.Frame(
-              List.of(codec.encode(message)), List.of(message.name()), List.of(message), this));
+              List.of(codec.encode(message)),
+              List.of(message.name()),
+              List.of(message),
+              null,
+              this));
       return;
     }
     crash.call("send to " + to);
@@ -129,7 +134,12 @@ public final class SimTransport implements Transport {
     List<WireMessage> wire = new ArrayList<>(messages.size());
     List<String> names = new ArrayList<>(messages.size());
     List<Object> shown = new ArrayList<>(messages.size());
+    WireMessage clock = null;
     for (ProtocolMessage message : messages) {
+      if (message instanceof ClockReading) {
+        clock = codec.encode(message);
+        continue;
+      }
       // Skip shared messages, because invariants expect only the messages of their
       // own protocol.
       if (!(message instanceof LeaderBalanceMessage
@@ -142,7 +152,10 @@ public final class SimTransport implements Transport {
       shown.add(message);
     }
     network.send(
-        connections.machine(), machine, new SimNetwork.Frame(wire, names, shown, this), ahead);
+        connections.machine(),
+        machine,
+        new SimNetwork.Frame(wire, names, shown, clock, this),
+        ahead);
   }
 
   @Override
@@ -162,24 +175,31 @@ public final class SimTransport implements Transport {
       return;
     }
     Listener to = connections.listener();
+    NodeId name = sender == null ? from : sender.self;
+    if (frame.clock() != null) {
+      to.onMessage(name, decode(frame.clock(), "ClockReading"));
+    }
     for (int i = 0; i < frame.messages().size(); i++) {
-      ProtocolMessage message;
-      try {
-        message = codec.decode(frame.messages().get(i));
-      } catch (MalformedMessage e) {
-        world.fail(
-            "the codec failed to decode a "
-                + frame.names().get(i)
-                + " message that it had encoded: "
-                + e.getMessage());
-        return;
-      }
+      ProtocolMessage message = decode(frame.messages().get(i), frame.names().get(i));
       if (!(message instanceof VerificationMessage)) {
         world.tell(TraceKind.DELIVER, connections.machine().value(), from.value(), message, i);
       }
-      to.onMessage(sender == null ? from : sender.self, message);
+      to.onMessage(name, message);
     }
     to.flush();
+  }
+
+  private ProtocolMessage decode(WireMessage wire, String name) {
+    try {
+      return codec.decode(wire);
+    } catch (MalformedMessage e) {
+      throw new IllegalStateException(
+          "the codec failed to decode a "
+              + name
+              + " message that it had encoded: "
+              + e.getMessage(),
+          e);
+    }
   }
 
   /**

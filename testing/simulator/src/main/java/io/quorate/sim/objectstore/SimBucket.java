@@ -8,6 +8,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
@@ -39,6 +40,7 @@ public final class SimBucket {
   private final TreeMap<String, Integer> writesInFlight = new TreeMap<>();
   private final List<Hold> holds = new ArrayList<>();
   private final List<BucketInvariant> invariants = new ArrayList<>();
+  private final SimClock clock;
   private long requests;
   private String etagSuffix = "";
 
@@ -47,6 +49,12 @@ public final class SimBucket {
     this.world = world;
     this.options = options;
     this.random = world.random("bucket");
+    this.clock = new SimClock(world, 0, 0, 0);
+  }
+
+  /** Returns the clock that the responses show. */
+  public SimClock clock() {
+    return clock;
   }
 
   /** Adds an invariant that observes all requests. */

@@ -12,6 +12,7 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /**
@@ -33,6 +34,7 @@ public final class SimObjectStore implements ObjectStore {
   private final List<SimRequest> waiting = new ArrayList<>();
   private boolean closed;
   private boolean abandoned;
+  private boolean hasResponded;
 
   SimObjectStore(
       World world,
@@ -72,8 +74,14 @@ public final class SimObjectStore implements ObjectStore {
     if (abandoned) {
       return;
     }
+    hasResponded |= !(result instanceof ObjectResult.Unclear);
     counters.count(request, result);
     listener.onDone(result);
+  }
+
+  @Override
+  public OptionalLong wallNanos() {
+    return hasResponded ? OptionalLong.of(bucket.clock().now().wallNanos()) : OptionalLong.empty();
   }
 
   @Override

@@ -12,7 +12,9 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
@@ -36,6 +38,8 @@ public final class CoreObserver {
 
   private final World world;
   private Oracle oracle;
+  private final ConsensusTimeChecker time;
+  private final Clock clock;
   private final NodeId node;
   private final NodeId name;
   private final List<ProtocolInvariant> invariants;
@@ -48,15 +52,24 @@ public final class CoreObserver {
   private long epoch;
   private boolean isLeader;
   private long steps;
+  private long readNanos;
   private boolean stepped;
   private Configuration members = Configuration.UNKNOWN;
   private @Nullable Configuration configured;
   private @Nullable ReplicaStatus lastStatus;
 
   /** Creates an observer for the replica that has just started on a machine. */
-  public CoreObserver(World world, Oracle oracle, NodeId node, List<ProtocolInvariant> invariants) {
+  public CoreObserver(
+      World world,
+      Oracle oracle,
+      ConsensusTimeChecker time,
+      Clock clock,
+      NodeId node,
+      List<ProtocolInvariant> invariants) {
     this.world = world;
     this.oracle = oracle;
+    this.time = time;
+    this.clock = clock;
     this.node = node;
     this.name = oracle.nameOf(node);
     this.invariants = invariants;
@@ -86,6 +99,7 @@ public final class CoreObserver {
       world.coverage().hit("members.restart in a change");
     }
     world.tell(TraceKind.LIFE, node.value(), null, "members: " + active, 0);
+    time.onConfiguration(active, oracle.traits());
     configured = active;
     members = active;
   }
@@ -115,7 +129,8 @@ public final class CoreObserver {
     }
   }
 
-  void beforeStep(Event event) {
+  void beforeStep(Event event, Now now) {
+    readNanos = now.monotonicNanos();
     stepped = true;
     for (ProtocolInvariant invariant : invariants) {
       invariant.onEvent(name, event);
@@ -232,6 +247,7 @@ public final class CoreObserver {
 
   void onPropose(Entry entry) {
     if (entry.kind() == EntryKind.COMMANDS) {
+      time.onPropose(node, entry, clock.monotonicNanos() - readNanos);
       proposed.put(entry.slot(), entry);
     }
   }

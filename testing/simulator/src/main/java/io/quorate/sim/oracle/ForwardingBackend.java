@@ -4,6 +4,7 @@ package io.quorate.sim.oracle;
 
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
+import java.time.Duration;
 
 /**
  * A wrapper that decorates the protocol cores of a backend. It does not forward the recovery
@@ -24,6 +25,11 @@ public abstract class ForwardingBackend implements Backend {
   @Override
   public Needs needs() {
     return backend.needs();
+  }
+
+  @Override
+  public Duration clockTolerance() {
+    return backend.clockTolerance();
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class InstrumentedBackend extends ForwardingBackend {
 
           @Override
           public void step(Event event, Now now, Effects out) {
-            observer.beforeStep(event);
+            observer.beforeStep(event, now);
             core.step(event, now, new ProtocolOutputInterceptor(out, observer));
             observer.afterStep(core);
           }
