@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param type selects the handler; 1 to {@value #NAME_CHARS_MAX} characters
  * @param key the ordering key, at most {@value #NAME_CHARS_MAX} characters. Effects with the same
  *     type and key run one at a time, in the order emitted. An empty key means unordered
- * @param payload the data passed to the handler; must not be modified afterwards
+ * @param payload the data passed to the handler, which {@code emit} copies
  */
 public record Effect(String type, String key, byte[] payload) {
   /** The maximum length of a type or key, in characters. */

@@ -66,7 +66,7 @@ public interface ApplyContext {
    *
    * @param name the timer's name, at most 256 characters; an existing timer with this name is
    *     replaced
-   * @param command a state machine command; must not be modified afterwards
+   * @param command a state machine command, which is copied
    * @throws IllegalStateException if the group already has one million timers
    */
   default void schedule(String name, Instant due, byte[] command) {

@@ -87,7 +87,7 @@ public interface StateMachine {
    * its results and its state differ from those of the majority.
    *
    * @param command the submitted bytes; owned by the callee
-   * @return the result, which must not be null or modified afterwards
+   * @return the result, which must not be null
    */
   byte[] apply(byte[] command, ApplyContext context);
 
@@ -127,8 +127,7 @@ public interface StateMachine {
    * <p>This method runs between commands and must be fast, so maintain the digest incrementally. To
    * change its algorithm, raise {@link #version()}. An exception is treated like a null result.
    *
-   * @return at most 64 bytes, which must not be modified afterwards; or null (the default) for no
-   *     digest
+   * @return at most 64 bytes, or null (the default) for no digest
    */
   default byte @Nullable [] digest() {
     return null;

@@ -88,7 +88,8 @@ final class StateMachineInvoker {
               "the result has " + result.length + " bytes, more than " + resultBytesMax,
               null,
               trigger)
-          : result;
+          // The state machine may reuse the array, or keep it in its state.
+          : result.clone();
     } catch (CommandRejected e) {
       return fail(FailureText.encode(e), e, trigger);
     } catch (Exception e) {
@@ -150,7 +151,7 @@ final class StateMachineInvoker {
       if (answer == null) {
         throw new NullPointerException("the state machine returned null for a query");
       }
-      return answer;
+      return answer.clone();
     } catch (Throwable e) {
       throwIfStorageFailed(e);
       if (!(e instanceof CommandRejected)) {
@@ -168,7 +169,8 @@ final class StateMachineInvoker {
   byte @Nullable [] digest() {
     enter(--queries);
     try {
-      return machine.digest();
+      byte[] digest = machine.digest();
+      return digest == null ? null : digest.clone();
     } catch (Exception | Error e) {
       // An exception in digest() must not halt every replica.
       listener.onFailure("StateMachine.digest() failed, so this digest is not compared", e);

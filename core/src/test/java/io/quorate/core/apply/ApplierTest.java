@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.SessionOptions.Order;
+import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
@@ -21,6 +24,7 @@ import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +65,45 @@ class ApplierTest {
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
     apply();
     return index;
+  }
+
+  @Test
+  void theStateMachineMayReuseTheArrayOfItsResults() {
+    byte[] buffer = new byte[1];
+    var reusing =
+        new StateMachine() {
+          @Override
+          public byte[] apply(byte[] command, ApplyContext context) {
+            return query(command);
+          }
+
+          @Override
+          public byte[] query(byte[] query) {
+            buffer[0] = query[0];
+            return buffer;
+          }
+
+          @Override
+          public SnapshotSource capture() {
+            return out -> {};
+          }
+
+          @Override
+          public void restore(InputStream in, int version) {}
+        };
+    Applier own = new Applier(GROUP, reusing, LIMITS);
+    var request = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, TTL);
+    long session = log.nextIndex();
+    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
+    log.add(CommandKind.SESSION, session, 1, 1, new byte[] {'a'});
+    log.add(CommandKind.SESSION, session, 2, 1, new byte[] {'b'});
+    log.add(CommandKind.SESSION, session, 1, 1, new byte[] {'a'});
+    own.apply(log.seal(), replies);
+    byte[] answer = own.query(new byte[] {'c'}, NOW);
+    own.query(new byte[] {'d'}, NOW);
+
+    assertThat(replies.last()).as("the cached result").endsWith(" a");
+    assertThat(answer).containsExactly('c');
   }
 
   @Test
