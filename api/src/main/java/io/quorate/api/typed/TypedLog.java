@@ -6,6 +6,8 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.cbor.CborMapper;
+import io.quorate.api.cbor.Layouts;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.ResultDropped;
 import io.quorate.api.statemachine.Codec;
@@ -23,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>Methods have the same contracts as those of the underlying log. If an argument cannot be
- * encoded, the codec's exception is thrown immediately.
+ * encoded, the codec's exception is thrown immediately. The first call compares the records with
+ * those of the group, and calls fail with {@link ReadRefused} if they are incompatible.
  *
  * @param <C> the command type
  * @param <R> the result type of commands and queries
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class TypedLog<C, R, Q> implements AutoCloseable {
   private final ReplicatedLog log;
+  private final ReplicatedLog checked;
   private final Codec<C> commands;
   private final Codec<R> results;
   private final Codec<Q> queries;
@@ -40,6 +44,13 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
     this.commands = Objects.requireNonNull(commands, "commands");
     this.results = Objects.requireNonNull(results, "results");
     this.queries = Objects.requireNonNull(queries, "queries");
+    this.checked =
+        LayoutAware.view(
+            log,
+            new Layouts(
+                CborMapper.layoutOf(commands),
+                CborMapper.layoutOf(results),
+                CborMapper.layoutOf(queries)));
   }
 
   /**
@@ -65,14 +76,14 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   /** Submits a command that is applied exactly once. See {@link ReplicatedLog#submit(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submit(C command) {
-    return typed(log.submit(commands.encode(command)), results);
+    return typed(checked.submit(commands.encode(command)), results);
   }
 
   /**
    * Submits a command with a custom timeout. See {@link ReplicatedLog#submit(byte[], Duration)}.
    */
   public CompletableFuture<TypedReceipt<R>> submit(C command, Duration timeout) {
-    return typed(log.submit(commands.encode(command), timeout), results);
+    return typed(checked.submit(commands.encode(command), timeout), results);
   }
 
   /** Opens a session with default options. See {@link ReplicatedLog#openSession()}. */
@@ -83,7 +94,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
   /** Opens a session. See {@link ReplicatedLog#openSession(SessionOptions)}. */
   public CompletableFuture<TypedSession<C, R>> openSession(SessionOptions options) {
     return DecodingFuture.of(
-        log.openSession(options), session -> new TypedSession<>(session, commands, results));
+        checked.openSession(options), session -> new TypedSession<>(session, commands, results));
   }
 
   /**
@@ -93,13 +104,13 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
   public CompletableFuture<TypedSession<C, R>> openSession(
       SessionOptions options, Duration timeout) {
     return DecodingFuture.of(
-        log.openSession(options, timeout),
+        checked.openSession(options, timeout),
         session -> new TypedSession<>(session, commands, results));
   }
 
   /** Submits an idempotent command. See {@link ReplicatedLog#submitIdempotent(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submitIdempotent(C command) {
-    return typed(log.submitIdempotent(commands.encode(command)), results);
+    return typed(checked.submitIdempotent(commands.encode(command)), results);
   }
 
   /**
@@ -107,12 +118,12 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
    * ReplicatedLog#submitIdempotent(byte[], Duration)}.
    */
   public CompletableFuture<TypedReceipt<R>> submitIdempotent(C command, Duration timeout) {
-    return typed(log.submitIdempotent(commands.encode(command), timeout), results);
+    return typed(checked.submitIdempotent(commands.encode(command), timeout), results);
   }
 
   /** Submits a command fenced by an epoch. See {@link ReplicatedLog#submitAs(long, byte[])}. */
   public CompletableFuture<TypedReceipt<R>> submitAs(long epoch, C command) {
-    return typed(log.submitAs(epoch, commands.encode(command)), results);
+    return typed(checked.submitAs(epoch, commands.encode(command)), results);
   }
 
   /** Resubmits the command stored in a retry ticket. See {@link ReplicatedLog#repeat(byte[])}. */
@@ -122,7 +133,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   /** Runs a query. See {@link ReplicatedLog#read(byte[], ReadConsistency)}. */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency) {
-    return DecodingFuture.of(log.read(queries.encode(query), consistency), this::answer);
+    return DecodingFuture.of(checked.read(queries.encode(query), consistency), this::answer);
   }
 
   /**
@@ -130,7 +141,8 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
    * Duration)}.
    */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency, Duration timeout) {
-    return DecodingFuture.of(log.read(queries.encode(query), consistency, timeout), this::answer);
+    return DecodingFuture.of(
+        checked.read(queries.encode(query), consistency, timeout), this::answer);
   }
 
   /** Closes the underlying log. See {@link ReplicatedLog#close()}. */

@@ -7,7 +7,9 @@ import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.cbor.Layouts;
 import io.quorate.api.error.Closed;
+import io.quorate.api.typed.LayoutAware;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Origin;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * reports unknown outcomes to the caller. It is thread-safe, and a single background task handles
  * the timers of its {@link CallScheduler}, {@link SessionManager} and {@link ManagedSession}.
  */
-public final class LogClient implements ReplicatedLog, Actor {
+public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   private static final String CLOSED = "the client was closed";
 
   /** An effectively infinite timeout that can be added to a timestamp without overflow. */
@@ -49,6 +51,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   private final CallScheduler calls;
   private final SessionManager sessions;
   private final ManagedSession managed;
+  private final LayoutChecks layoutChecks;
   private final Function<Receipt, byte[]> readResult;
   private final Function<Receipt, Receipt> commandResult;
   private final Object lock = new Object();
@@ -69,7 +72,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     this.calls = new CallScheduler(directory, clock, options, random, this::wake);
     this.timeoutNanos = calls.timeoutNanos();
     this.sessions = new SessionManager(calls, directory, clock, options, platform.retriesClose());
-    this.managed = new ManagedSession(sessions, calls, clock, options);
+    this.managed = new ManagedSession(sessions, calls, clock);
+    this.layoutChecks = new LayoutChecks(calls, managed, options);
     this.readResult = calls.positions()::onRead;
     this.commandResult = calls.positions()::onReceipt;
   }
@@ -131,12 +135,17 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] command) {
-    return managed.submit(command, timeoutNanos);
+    return layoutChecks.submit(command, timeoutNanos, null);
   }
 
   @Override
   public CompletableFuture<Receipt> submit(byte[] command, Duration timeout) {
-    return managed.submit(command, nanosOf(timeout));
+    return layoutChecks.submit(command, nanosOf(timeout), null);
+  }
+
+  @Override
+  public ReplicatedLog withLayouts(Layouts layouts) {
+    return layoutChecks.view(this, layouts);
   }
 
   @Override

@@ -2,9 +2,9 @@
 
 package io.quorate.core.client;
 
-import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.Closed;
+import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Overloaded;
 import io.quorate.core.log.CommandKind;
@@ -16,8 +16,6 @@ import io.quorate.core.session.OpenSessionCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +35,6 @@ final class ManagedSession {
   private final SessionManager sessions;
   private final CallScheduler calls;
   private final Clock clock;
-  private final ClientOptions options;
 
   /** Empty while {@link #session} is open. */
   private final WaitingCommands waiting = new WaitingCommands();
@@ -51,33 +48,27 @@ final class ManagedSession {
 
   private @Nullable String closedReason;
 
-  ManagedSession(SessionManager sessions, CallScheduler calls, Clock clock, ClientOptions options) {
+  ManagedSession(SessionManager sessions, CallScheduler calls, Clock clock) {
     this.sessions = sessions;
     this.calls = calls;
     this.clock = clock;
-    this.options = options;
   }
 
-  CompletableFuture<Receipt> submit(byte[] command, long timeoutNanos) {
-    Objects.requireNonNull(command, "command");
-    long now = clock.monotonicNanos();
-    PendingSessionCommand call;
+  /** Sends or queues a command. Returns the error if it was refused instead, and otherwise null. */
+  @Nullable ConsensusException submit(PendingSessionCommand call, long now) {
     ClientSession open;
     synchronized (this) {
       if (closedReason != null) {
-        return CompletableFuture.failedFuture(new Closed(closedReason));
+        return new Closed(closedReason);
       }
       open = session == null || session.hasEnded() ? null : session;
       if ((open == null ? waiting.size() : open.window().waitingCount()) >= WAITING_MAX) {
-        return CompletableFuture.failedFuture(
-            new Overloaded(
-                WAITING_MAX + " commands are waiting to be sent. Wait for earlier ones to complete",
-                Duration.ofMillis(10)));
+        return tooManyWaiting();
       }
-      if (open != null && !open.window().admits(timeoutNanos, now)) {
-        return CompletableFuture.failedFuture(LoadShedder.error());
+      if (open != null && !open.window().admits(call.deadlineNanos - now, now)) {
+        return LoadShedder.error();
       }
-      call = new PendingSessionCommand(command, options, now + timeoutNanos);
+
       if (open == null) {
         awaitSession(call);
       } else {
@@ -87,7 +78,13 @@ final class ManagedSession {
     if (open != null) {
       open.sendQueued(now);
     }
-    return call.future;
+    return null;
+  }
+
+  static Overloaded tooManyWaiting() {
+    return new Overloaded(
+        WAITING_MAX + " commands are waiting to be sent. Wait for earlier ones to complete",
+        Duration.ofMillis(10));
   }
 
   /** Queues a command for the next session. The caller holds the lock. */

@@ -124,7 +124,12 @@ public interface Gateway {
      * Deletes the replica if it has the given group id (8 bytes). An empty request only checks that
      * the caller may do so.
      */
-    DESTROY(8);
+    DESTROY(8),
+    /**
+     * The replica's {@code core.apply.MachineDescription}. If the request is not empty, the replica
+     * first applies the whole log, which shows that its code matches the group's.
+     */
+    MACHINE(9);
 
     private final int number;
 

@@ -7,13 +7,17 @@ import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.cbor.Layouts;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.api.typed.LayoutAware;
 import io.quorate.api.watch.Watch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shared log that forwards every call to the log of a node or client. Its users do not own it, so
@@ -21,9 +25,24 @@ import java.util.function.Supplier;
  *
  * @param target supplies the log for each call, or throws {@link Closed} if the log is unavailable
  */
-public record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
+public record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog, LayoutAware {
   public static NonClosingLog of(ReplicatedLog owned) {
     return new NonClosingLog(() -> owned);
+  }
+
+  @Override
+  public ReplicatedLog withLayouts(Layouts layouts) {
+    record View(ReplicatedLog log, ReplicatedLog checked) {}
+    var latest = new AtomicReference<@Nullable View>();
+    return new NonClosingLog(() -> {
+      ReplicatedLog log = target.get();
+      View view = latest.get();
+      if (view == null || !view.log().equals(log)) {
+        view = new View(log, LayoutAware.view(log, layouts));
+        latest.set(view);
+      }
+      return view.checked();
+    });
   }
 
   private <T> CompletableFuture<T> forward(Function<ReplicatedLog, CompletableFuture<T>> call) {

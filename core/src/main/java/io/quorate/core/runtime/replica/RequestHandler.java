@@ -135,6 +135,13 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
           OutboxQuery asked = EffectPage.Query.decode(question);
           read(ReadConsistency.LINEARIZABLE, EMPTY, onOutbox(asked), sink, tag);
         }
+        case MACHINE ->
+            read(
+                question.length > 0 ? ReadConsistency.LINEARIZABLE : ReadConsistency.local(0),
+                EMPTY,
+                (applier, now) -> applier.guard().own().encode(),
+                sink,
+                tag);
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> members.handleQuery(sink, tag);

@@ -234,9 +234,10 @@ class TypedClientApiTest {
   /** A command is reported as applied even if its result cannot be decoded. */
   @Test
   void undecodableResultIsReportedAsApplied() {
+    Codec<IncompatibleResult> results = Codec.of(IncompatibleResult.class);
+    Codec<IncompatibleResult> withoutLayout = Codec.of(results::encode, results::decode);
     TypedLog<Command, IncompatibleResult, String> other =
-        TypedLog.of(
-            node.log(), machine.commands(), Codec.of(IncompatibleResult.class), machine.queries());
+        TypedLog.of(node.log(), machine.commands(), withoutLayout, machine.queries());
     Throwable failure =
         other.submitIdempotent(new Pay("ann", 5)).handle((receipt, thrown) -> thrown).join();
     assertThat(failure).hasMessageContaining("was applied, but its result cannot be decoded");
