@@ -21,7 +21,8 @@ final class TestContextTest {
 
   /**
    * A state machine that handles the command "remind TEXT" by scheduling TEXT twice, one minute
-   * apart. Any other command is recorded, emitted as an effect and published as an event. A command that ends with "!" then changes two timers and throws.
+   * apart. Any other command is recorded, emitted as an effect and published as an event. A command
+   * that ends with "!" then changes two timers and throws.
    */
   private static final class ReminderMachine implements StateMachine {
     private final List<String> notes = new ArrayList<>();
@@ -74,7 +75,8 @@ final class TestContextTest {
     context.apply(reminders, "remind tea".getBytes(UTF_8));
     var before = Map.copyOf(context.timers());
     for (String command : List.of("remind coffee!", "coffee!")) {
-      assertThatThrownBy(() -> context.apply(reminders, command.getBytes(UTF_8))).hasMessage("on purpose");
+      assertThatThrownBy(() -> context.apply(reminders, command.getBytes(UTF_8)))
+          .hasMessage("on purpose");
     }
     assertThat(context.timers()).isEqualTo(before);
 
