@@ -167,7 +167,8 @@ public final class RocksState implements AutoCloseable {
   private void recordChange(byte kind, byte[] key, byte[] value) {
     unmark();
     byte[] before = database.get(key);
-    if (savepoint == null && StateTransaction.current() instanceof StateTransaction transaction) {
+    StateTransaction transaction = StateTransaction.current();
+    if (savepoint == null && transaction != null) {
       savepoint = new Savepoint();
       transaction.join(savepoint);
     }
