@@ -16,6 +16,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.server.GrpcServer;
+import io.quorate.node.ListenCheck;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
@@ -144,6 +145,9 @@ public final class ServeCommand extends Subcommand {
     LogLevelReloader log =
         LogLevelReloader.initialize(
             config, effective.serve(), () -> loadConfig(config, join).serve());
+    if (effective.serve().http().isPresent()) {
+      ListenCheck.verify(effective); // The replica checks this too, but the HTTP port opens first.
+    }
     try (MonitoringServer monitoring =
         effective.serve().http().map(MonitoringServer::open).orElse(null)) {
       return run(effective, log, monitoring, out());
