@@ -2,7 +2,6 @@
 
 package io.quorate.grpc;
 
-import io.quorate.grpc.access.CertificateNames;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -270,7 +270,7 @@ public final class KvCommands extends CommandGroup {
     @Override
     int run(ReplicatedLog log) {
       KvClient store = KvClient.reading(log);
-      StandardStream.restrictNewFile(out());
+      StandardStream.restrictNewFile(spec().commandLine().getOut());
       long remaining = limit <= 0 ? Long.MAX_VALUE : limit;
       String after = null;
       boolean more = true;

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.access;
 
+import io.quorate.grpc.CertificateNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -11,6 +11,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.InboundConnections;
 import java.util.ArrayList;

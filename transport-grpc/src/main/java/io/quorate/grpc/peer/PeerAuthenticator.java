@@ -3,9 +3,9 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
+import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.access.CertificateNames;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.ServerInfo;
 import java.util.ArrayList;

@@ -5,8 +5,10 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.rocksdb.RocksState;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +46,29 @@ final class FileModesTest {
         assertOwnerOnly(path);
       }
     }
+  }
+
+  @Test
+  void exportIsOwnerOnly() throws IOException {
+    Path export = directory.resolve("export");
+    String script =
+        "umask 022; \"$0\" -cp \"$1\" io.quorate.cli.Main kv scan --config \"$2\" > \"$3\"";
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    try (var group = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll()) {
+      CliResult.on(group, "kv", "put", "salary", "90000").assertSucceeds();
+      TestProcess.command(
+              "sh",
+              "-ec",
+              script,
+              java,
+              ChildClassPath.classPath(),
+              group.config(),
+              export.toString())
+          .run();
+    }
+
+    assertThat(export).content().contains("90000");
+    assertOwnerOnly(export);
   }
 
   @Test

@@ -1,11 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.access;
+package io.quorate.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Endpoint;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

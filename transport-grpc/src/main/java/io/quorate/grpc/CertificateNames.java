@@ -1,9 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc.access;
+package io.quorate.grpc;
 
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Endpoint;
 import java.net.IDN;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -129,7 +128,7 @@ public record CertificateNames(Set<String> all, Likeness likeness) {
   }
 
   /** Returns true if any member may use this certificate. */
-  boolean matchesAnyMember(SortedMap<NodeId, Endpoint> members) {
+  public boolean matchesAnyMember(SortedMap<NodeId, Endpoint> members) {
     return likeness == Likeness.SAME_NAME
         || members.entrySet().stream()
             .anyMatch(each -> matchesMember(each.getKey(), each.getValue()));
