@@ -7,7 +7,10 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
@@ -38,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * Takes, verifies and restores backups. A backup is taken from a running group and can be restored
@@ -142,7 +146,14 @@ public final class Backups {
       try {
         progress.begins(from.protocol().self() + " is taking a snapshot");
         snapshot = source.takeSnapshot(from);
-        manifest = manifest(from, BackupSnapshotRequester.groupId(from), snapshot);
+        manifest =
+            manifest(
+                from.backend(),
+                from.protocol().epoch(),
+                BackupSnapshotRequester.groupId(from),
+                snapshot.header(),
+                snapshot.sizeBytes(),
+                snapshot.sha256());
       } catch (IOException e) {
         failures.add(messageOrRethrowInterrupt(e));
         continue;
@@ -172,23 +183,60 @@ public final class Backups {
     return String.valueOf(failure.getMessage());
   }
 
+  /** Writes the newest local snapshot as a backup into the object store that a group has left. */
+  static void keepBeside(
+      RemoteLogManager log, UUID id, SnapshotStore snapshots, String backend, GroupIdentity groupId)
+      throws IOException {
+    SnapshotRef snapshot = snapshots.list().getLast();
+    SnapshotHeader header;
+    try (InputStream in = snapshots.open(snapshot)) {
+      header = new SnapshotInput(in).header();
+    }
+    BackupManifest manifest =
+        manifest(backend, header.epoch(), groupId, header, snapshot.sizeBytes(), snapshot.sha256());
+    String address =
+        log.keepBackup(
+            id,
+            manifest.encode(),
+            out -> {
+              try (InputStream in = snapshots.open(snapshot)) {
+                long unused =
+                    new CheckedContent(
+                            "the snapshot",
+                            in,
+                            manifest.sizeBytes(),
+                            manifest.sha256(),
+                            BackupProgress.NONE)
+                        .transferTo(out);
+              }
+            });
+    if (address != null) {
+      ReplicaLogger.of(Backups.class)
+          .info("kept the state of the switch as the backup {}", address);
+    }
+  }
+
   private static BackupManifest manifest(
-      ReplicaReport from, GroupIdentity groupId, LentSnapshot snapshot) throws IOException {
-    SnapshotHeader header = snapshot.header();
+      String backend,
+      long epoch,
+      GroupIdentity groupId,
+      SnapshotHeader header,
+      long sizeBytes,
+      byte[] sha256) {
     return new BackupManifest(
         Objects.requireNonNullElse(
             Backups.class.getPackage().getImplementationVersion(), "development"),
         header.group(),
-        from.backend(),
+        backend,
         Instant.now().truncatedTo(ChronoUnit.SECONDS),
         header.slot(),
-        Math.max(header.epoch(), from.protocol().epoch()),
+        Math.max(header.epoch(), epoch),
         header.lastIndex(),
         header.timeFloorNanos(),
         header.stateMachine(),
         header.version(),
-        snapshot.sizeBytes(),
-        snapshot.sha256(),
+        sizeBytes,
+        sha256,
         groupId);
   }
 

@@ -6,6 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.peers.Membership;
@@ -53,6 +55,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -403,6 +406,12 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   /** Returns the replica's network endpoint. Valid after {@link #serve}. */
   Network.ReplicaEnd network() {
     return Objects.requireNonNull(replicaEndpoint);
+  }
+
+  @Override
+  public void backUpBeside(RemoteLogManager log, UUID id, LogSeal seal, GroupIdentity group)
+      throws IOException {
+    Backups.keepBeside(log, id, snapshots(), seal.successor().name(), group);
   }
 
   @Override

@@ -55,11 +55,16 @@ record PendingSwitches(QuorateConfig config, ReplicaPlugins plugins) {
   private boolean isNamed(BackendSpec backend) {
     try {
       RemoteLogManager store = locate(backend);
-      RemoteLogManager named = locate(new PeerProbe(config, plugins).settingsOf(backend.name()));
+      RemoteLogManager named = locateNamed(backend.name());
       return store != null && named != null && named.hasSameLocation(store);
     } catch (StartException | ConfigurationException e) {
       return false; // The file has no usable settings for that backend.
     }
+  }
+
+  /** Returns the location in the file's section for a backend, which need not be the active one. */
+  @Nullable RemoteLogManager locateNamed(String backend) {
+    return locate(new PeerProbe(config, plugins).settingsOf(backend));
   }
 
   /** Returns the location of a backend's log, or null if it uses disks. */

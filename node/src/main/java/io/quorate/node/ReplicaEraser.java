@@ -17,6 +17,8 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,10 +177,16 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     return seen == null ? null : new StoredLog(location, seen.id());
   }
 
-  /** Finds the tombstone of a switch, which would stop a new group that uses the same file. */
+  /**
+   * Finds the tombstone of a switch, which would stop a new group that uses the same file. The
+   * backup of that switch is beside it.
+   */
   private @Nullable StoredLog retiredConfiguredLog(GroupIdentity group, LogSeal seal) {
-    RemoteLogManager location = plugins.remoteLog(config);
     try {
+      RemoteLogManager location = plugins.remoteLog(config);
+      if (location == null && config.document().config().hasPath("quorate.s3")) {
+        location = switches().locateNamed("s3");
+      }
       LogState state = location == null ? null : location.state();
       return location != null
               && state != null
@@ -186,7 +194,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
                   || (group.isKnown() && group.equals(state.retiredBy())))
           ? new StoredLog(location, state.id())
           : null;
-    } catch (IOException e) {
+    } catch (IOException | StartException | ConfigurationException e) {
       return null; // The bucket may have been deleted since the group left it.
     }
   }

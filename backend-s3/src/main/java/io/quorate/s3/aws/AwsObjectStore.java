@@ -8,11 +8,13 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.InFlightRequests;
 import io.quorate.s3.request.TransferDeadline;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -242,6 +244,12 @@ public final class AwsObjectStore implements ObjectStore {
    */
   public List<String> lifecycleWarnings(String prefix) {
     return LifecycleRuleValidator.validate(client, bucketConfig.bucket(), prefix, true);
+  }
+
+  /** Returns why the lifecycle rules forbid the creation of a group, if they do. Blocks. */
+  public Optional<String> lifecycleRefusal(ObjectKeys keys) {
+    return LifecycleRuleValidator.findHarmfulRule(client, bucketConfig.bucket(), keys)
+        .map(problem -> "the bucket " + bucketConfig.location() + " is unsafe: " + problem);
   }
 
   /**

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.quorate.s3.layout.ObjectKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
@@ -27,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.TransitionStorageClass;
  */
 final class LifecycleRuleValidator {
   private static final int TIMEOUT_SECONDS = 30;
+  private static final int CREATION_TIMEOUT_SECONDS = 10;
 
   /** HTTP status codes which indicate that a bucket feature is not configured or not supported. */
   private static final List<Integer> NOT_CONFIGURED_STATUSES = List.of(404, 405, 501);
@@ -42,10 +45,7 @@ final class LifecycleRuleValidator {
       S3AsyncClient client, String bucket, String prefix, boolean warnIfUnreadable) {
     List<String> warnings = new ArrayList<>();
     try {
-      List<LifecycleRule> rules =
-          await(client.getBucketLifecycleConfiguration(request -> request.bucket(bucket)))
-              .map(GetBucketLifecycleConfigurationResponse::rules)
-              .orElse(List.of());
+      List<LifecycleRule> rules = readRules(client, bucket, TIMEOUT_SECONDS);
       List<LifecycleRule> covering = new ArrayList<>();
       for (LifecycleRule rule : rules) {
         String scope = scopeOf(rule);
@@ -58,7 +58,7 @@ final class LifecycleRuleValidator {
         }
       }
       // A bucket with suspended versioning still creates delete markers.
-      if (await(client.getBucketVersioning(request -> request.bucket(bucket)))
+      if (await(client.getBucketVersioning(request -> request.bucket(bucket)), TIMEOUT_SECONDS)
           .map(GetBucketVersioningResponse::status)
           .isPresent()) {
         checkVersionsExpire(covering, prefix, warnings);
@@ -79,9 +79,36 @@ final class LifecycleRuleValidator {
     return warnings;
   }
 
-  private static <T> Optional<T> await(CompletableFuture<T> response) {
+  /**
+   * Describes a rule that would delete or archive the data of a group. Returns nothing if the rules
+   * cannot be read, because a replica needs no permission for that.
+   */
+  static Optional<String> findHarmfulRule(S3AsyncClient client, String bucket, ObjectKeys keys) {
+    List<String> problems = new ArrayList<>();
     try {
-      return Optional.of(response.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join());
+      for (LifecycleRule rule : readRules(client, bucket, CREATION_TIMEOUT_SECONDS)) {
+        String scope = scopeOf(rule);
+        if (scope != null
+            && Stream.of(keys.root(), keys.log(), keys.snapshots())
+                .anyMatch(data -> data.startsWith(scope) || scope.startsWith(data))) {
+          checkHarmless(rule, scope, problems);
+        }
+      }
+    } catch (CompletionException e) {
+      return Optional.empty();
+    }
+    return problems.stream().findFirst();
+  }
+
+  private static List<LifecycleRule> readRules(S3AsyncClient client, String bucket, int seconds) {
+    return await(client.getBucketLifecycleConfiguration(request -> request.bucket(bucket)), seconds)
+        .map(GetBucketLifecycleConfigurationResponse::rules)
+        .orElse(List.of());
+  }
+
+  private static <T> Optional<T> await(CompletableFuture<T> response, int seconds) {
+    try {
+      return Optional.of(response.orTimeout(seconds, TimeUnit.SECONDS).join());
     } catch (CompletionException e) {
       if (e.getCause() instanceof S3Exception error
           && NOT_CONFIGURED_STATUSES.contains(error.statusCode())) {

@@ -12,6 +12,8 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.backup.BackupManifest;
+import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.MemberRegistration;
@@ -58,12 +60,13 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       return WaitStrategy.SYSTEM;
     }
 
-    /**
-     * Verifies the store's consistency guarantees. The default implementation does nothing.
-     *
-     * @param scratch the key prefix for temporary objects
-     */
-    default void probe(ObjectStore store, String scratch) throws IOException {}
+    /** Verifies that the store is safe for a group. The default implementation does nothing. */
+    default void probe(ObjectStore store, ObjectKeys keys) throws IOException {}
+
+    /** Opens the backups under a prefix, or returns null if no command could restore them. */
+    default @Nullable BackupStore openBackups(String prefix) throws IOException {
+      return null;
+    }
   }
 
   private record StoredRoot(RootManifest manifest, String etag) {}
@@ -153,7 +156,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       String scratch = keys.probes() + randomId();
       blockingStore.put(scratch, new byte[1]);
       blockingStore.delete(scratch);
-      storeProvider.probe(store, keys.probes());
+      storeProvider.probe(store, keys);
     }
   }
 
@@ -267,12 +270,47 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void destroy(UUID id, GroupIdentity group) throws IOException {
+    deleteBackups(id, group); // A repeated call may no longer find the log.
     List<String> kept = retireAndClean(id, RootManifest.DESTROYED, group);
     if (!kept.isEmpty()) {
       throw new IOException(
           "kept the damaged snapshots "
               + String.join(", ", kept)
               + ", which may belong to another log. Delete their objects, and try again");
+    }
+  }
+
+  @Override
+  public @Nullable String keepBackup(UUID id, byte[] manifest, SnapshotStore.Content content)
+      throws IOException {
+    try (BackupStore backups = storeProvider.openBackups(keys.backups())) {
+      String backup = id.toString();
+      if (backups == null || !id.equals(id()) || backups.manifest(backup) != null) {
+        return null;
+      }
+      try (BackupStore.Draft draft = backups.create(backup, manifest)) {
+        content.writeTo(draft.content());
+        draft.publish();
+      }
+      return backups.describe(backup);
+    }
+  }
+
+  /** Deletes the backups of a log, and those of the group's earlier logs at this location. */
+  private void deleteBackups(UUID id, GroupIdentity group) throws IOException {
+    try (BackupStore backups = storeProvider.openBackups(keys.backups())) {
+      if (backups == null) {
+        return;
+      }
+      for (String backup : backups.list().keySet()) {
+        byte[] manifest = backup.equals(id.toString()) ? null : backups.manifest(backup);
+        if (manifest == null
+            || (group.isKnown()
+                && group.equals(
+                    BackupManifest.decode(backups.describe(backup), manifest).groupId()))) {
+          backups.delete(backup);
+        }
+      }
     }
   }
 

@@ -194,6 +194,11 @@ public final class ObjectKeys {
     return prefix + "probe/";
   }
 
+  /** Returns the location of the backups that switches to disks leave, without a final slash. */
+  public String backups() {
+    return prefix + "backup";
+  }
+
   /** Parses a root, slot or snapshot key of this group. Returns null for any other key. */
   public @Nullable ParsedKey parse(String key) {
     if (key.equals(root())) {

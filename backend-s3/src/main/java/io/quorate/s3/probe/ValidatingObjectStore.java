@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,6 +38,7 @@ public final class ValidatingObjectStore implements ObjectStore {
   private final String rootKey;
   private final String scratchPrefix;
   private final ProbeOptions options;
+  private final Supplier<Optional<String>> settingsCheck;
   private final Executor executor;
   private final AtomicBoolean probing = new AtomicBoolean();
   private volatile boolean verified;
@@ -50,6 +52,7 @@ public final class ValidatingObjectStore implements ObjectStore {
    * @param location the store's name, for use in messages
    * @param rootKey the key of the group's root
    * @param scratchPrefix the key prefix that a probe may use
+   * @param settingsCheck returns why the bucket's settings would lose the data of a new group
    * @param executor the executor that runs the blocking probe while the replica waits
    */
   public ValidatingObjectStore(
@@ -58,12 +61,14 @@ public final class ValidatingObjectStore implements ObjectStore {
       String rootKey,
       String scratchPrefix,
       ProbeOptions options,
+      Supplier<Optional<String>> settingsCheck,
       Executor executor) {
     this.store = store;
     this.location = location;
     this.rootKey = rootKey;
     this.scratchPrefix = scratchPrefix;
     this.options = options;
+    this.settingsCheck = settingsCheck;
     this.executor = executor;
   }
 
@@ -128,6 +133,11 @@ public final class ValidatingObjectStore implements ObjectStore {
   }
 
   private synchronized Optional<String> probe() {
+    Optional<String> unsafe = settingsCheck.get();
+    if (unsafe.isPresent()) {
+      failure = unsafe.get();
+      return unsafe;
+    }
     ProbeReport report =
         StoreProbe.run(
             store, scratchPrefix, options.withLongerTimeouts(probes++), this::logProgress);

@@ -67,6 +67,7 @@ public final class S3ObjectStoreFactory implements ObjectStorage {
             keys.root(),
             keys.probes(),
             ProbeOptions.QUICK,
+            () -> store.lifecycleRefusal(keys),
             store.blockingExecutor());
     Optional<String> refusal = probing.checkAtStartup();
     if (refusal.isPresent()) {

@@ -3,11 +3,21 @@
 package io.quorate.s3.aws;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.port.RemoteLogManager;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.storage.S3ObjectStoreFactory;
+import io.quorate.s3.storage.S3SharedLog;
+import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 final class LifecycleRuleValidatorTest {
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final ObjectKeys KEYS = new ObjectKeys("prod", GROUP);
   private static final String ENABLED = "<Status>Enabled</Status>";
   private static final String EXPIRE_VERSIONS =
       "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
@@ -25,22 +37,35 @@ final class LifecycleRuleValidatorTest {
 
   /** Checks a bucket with the given versioning status and rule, each of which may be empty. */
   private static List<String> warnings(String versioning, String rule) throws IOException {
-    return warnings(
-        new ScriptedServer(exchange -> {
-          int status = 200;
-          String xml;
-          if (exchange.getRequestURI().getQuery().startsWith("versioning")) {
-            xml = "<VersioningConfiguration>" + versioning + "</VersioningConfiguration>";
-          } else if (rule.isEmpty()) {
-            status = 404;
-            xml = "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>";
-          } else {
-            xml = "<LifecycleConfiguration><Rule>" + rule + "</Rule></LifecycleConfiguration>";
-          }
-          byte[] body = xml.getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(status, body.length);
-          exchange.getResponseBody().write(body);
-        }));
+    return warnings(server(versioning, rule));
+  }
+
+  private static ScriptedServer server(String versioning, String rule) throws IOException {
+    return new ScriptedServer(exchange -> {
+      int status = 200;
+      String xml;
+      String query = Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "");
+      if (!exchange.getRequestMethod().equals("GET")) {
+        exchange.getResponseHeaders().add("ETag", "\"1\"");
+        exchange.sendResponseHeaders(200, -1);
+        return;
+      } else if (query.contains("list-type")) {
+        xml = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
+      } else if (query.isEmpty()) {
+        status = 404;
+        xml = "<Error><Code>NoSuchKey</Code></Error>";
+      } else if (query.startsWith("versioning")) {
+        xml = "<VersioningConfiguration>" + versioning + "</VersioningConfiguration>";
+      } else if (rule.isEmpty()) {
+        status = 404;
+        xml = "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>";
+      } else {
+        xml = "<LifecycleConfiguration><Rule>" + rule + "</Rule></LifecycleConfiguration>";
+      }
+      byte[] body = xml.getBytes(StandardCharsets.UTF_8);
+      exchange.sendResponseHeaders(status, body.length);
+      exchange.getResponseBody().write(body);
+    });
   }
 
   private static List<String> warnings(ScriptedServer server) {
@@ -48,6 +73,40 @@ final class LifecycleRuleValidatorTest {
         AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
       return store.lifecycleWarnings("prod/probe/");
     }
+  }
+
+  private static Optional<String> refusal(ScriptedServer server) {
+    try (server;
+        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
+      return store.lifecycleRefusal(KEYS);
+    }
+  }
+
+  private static String expiring(String prefix) {
+    return ENABLED + "<Prefix>" + prefix + "</Prefix><Expiration><Days>30</Days></Expiration>";
+  }
+
+  @Test
+  void refusesToCreateAGroupWhoseLogWouldExpire() throws IOException {
+    assertThat(refusal(server("", expiring(KEYS.log())))).isPresent();
+    try (ScriptedServer server = server("", expiring(""))) {
+      var location = new StoreLocation.Bucket(server.bucketConfig(), true);
+      var storage = new S3ObjectStoreFactory(location, "prod");
+      RemoteLogManager log =
+          new S3SharedLog(location, "prod", 1 << 16, storage).remoteLog(GROUP).orElseThrow();
+      assertThatThrownBy(() -> storage.open(GROUP, NodeId.of("n1")))
+          .hasMessageContaining("expires current objects in the whole bucket");
+      assertThatThrownBy(log::checkVacant).hasMessageContaining("expires current objects");
+    }
+  }
+
+  @Test
+  void harmlessOrUnreadableRulesRefuseNothing() throws IOException {
+    assertThat(refusal(server("", ""))).isEmpty();
+    assertThat(refusal(server("", expiring("logs/")))).isEmpty();
+    assertThat(refusal(server("", expiring(KEYS.probes())))).isEmpty();
+    assertThat(refusal(server(ENABLED, ENABLED + EXPIRE_VERSIONS + EXPIRE_MARKERS))).isEmpty();
+    assertThat(refusal(ScriptedServer.failing(403, "AccessDenied", Map.of()))).isEmpty();
   }
 
   @Test

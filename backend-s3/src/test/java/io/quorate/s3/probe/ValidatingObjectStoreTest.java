@@ -13,6 +13,7 @@ import io.quorate.s3.probe.FaultyObjectStore.Defect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +40,13 @@ final class ValidatingObjectStoreTest {
 
   private static ValidatingObjectStore probing(ObjectStore store) {
     return new ValidatingObjectStore(
-        store, "the bucket orders", ROOT, "orders/probe/", SHORT, Thread::startVirtualThread);
+        store,
+        "the bucket orders",
+        ROOT,
+        "orders/probe/",
+        SHORT,
+        Optional::empty,
+        Thread::startVirtualThread);
   }
 
   @Test

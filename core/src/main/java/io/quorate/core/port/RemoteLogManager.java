@@ -98,6 +98,15 @@ public interface RemoteLogManager {
       throws IOException;
 
   /**
+   * Stores a backup beside a live log, unless it has one. {@link #retire} keeps the backup, and
+   * {@link #destroy} deletes it.
+   *
+   * @return the address of the backup, or null if none was written
+   */
+  @Nullable String keepBackup(UUID id, byte[] manifest, SnapshotStore.Content content)
+      throws IOException;
+
+  /**
    * Permanently blocks writes to a log, and then deletes its objects. A log with a different ID is
    * never modified.
    *

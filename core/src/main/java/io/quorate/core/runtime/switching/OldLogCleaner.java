@@ -83,6 +83,10 @@ final class OldLogCleaner {
       RemoteLogManager log = environment.remoteLog(seal.predecessor());
       UUID id = seal.predecessorLog();
       if (log != null && id != null) {
+        if (!environment.usesObjectStore(seal.successor())) {
+          // The disks were only a cache until now, and may not survive a restart.
+          environment.backUpBeside(log, id, seal, group);
+        }
         log.retire(id, seal.successor().name(), group);
       }
       problem = "";

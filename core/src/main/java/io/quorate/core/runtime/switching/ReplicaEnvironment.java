@@ -4,6 +4,8 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.peers.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Backend;
@@ -17,6 +19,7 @@ import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +90,13 @@ public interface ReplicaEnvironment {
 
   /** Closes and deletes the local log, creates an empty one, and passes it to the initializer. */
   void replaceLog(String backend, Consumer<LogStore> initializer);
+
+  /**
+   * Writes the newest snapshot as a backup beside a log that is about to be deleted. Thread-safe
+   * and blocking.
+   */
+  default void backUpBeside(RemoteLogManager log, UUID id, LogSeal seal, GroupIdentity group)
+      throws IOException {}
 
   /** Returns the disk space that is available for snapshots. Thread-safe. */
   long freeBytes();

@@ -10,6 +10,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -127,6 +129,30 @@ final class DestroyGroupTest {
     assertThat(run("restore", backup).err()).isEmpty();
     group.startAll();
     assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  @Test
+  void leavingS3KeepsABackupUntilTheGroupIsDestroyed() throws IOException {
+    create("s3", "");
+    group.switchBackend(BackendSwitchOptions.to("raft"));
+    group.set("backend", "raft");
+    Await.until("the bucket has a backup", () -> backupInBucket().isPresent());
+    Path copy = Files.copy(backupInBucket().orElseThrow(), directory.resolve("copy"));
+
+    assertThat(destroy("n1")).isEmpty();
+    assertNoSecret();
+
+    assertThat(run("restore", copy.toString()).err()).isEmpty();
+    group.startAll();
+    assertThat(increment("n1")).isEqualTo(2);
+  }
+
+  private Optional<Path> backupInBucket() {
+    try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
+      return files.filter(file -> file.toString().matches(".*/backup/[^.]+")).findAny();
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.empty(); // The old log is being deleted.
+    }
   }
 
   @Test

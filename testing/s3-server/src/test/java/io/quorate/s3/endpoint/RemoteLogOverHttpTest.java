@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.backup.BackupManifest;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.BlockingObjectStoreClient;
@@ -19,6 +21,7 @@ import io.quorate.s3.storage.S3ObjectStoreFactory;
 import io.quorate.s3.storage.S3SharedLog;
 import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +40,23 @@ final class RemoteLogOverHttpTest {
       var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
       RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
       log.checkVacant();
+      GroupIdentity group = GroupIdentity.of(42);
+      byte[] manifest =
+          new BackupManifest(
+                  "test",
+                  GROUP,
+                  "raft",
+                  Instant.EPOCH,
+                  1,
+                  1,
+                  9,
+                  0,
+                  "kv",
+                  1,
+                  STATE.length,
+                  new byte[32],
+                  group)
+              .encode();
 
       for (long epoch = 100; epoch <= 300; epoch += 200) {
         UUID id = new UUID(0, epoch);
@@ -56,19 +76,26 @@ final class RemoteLogOverHttpTest {
         assertThat(log.id()).isEqualTo(id);
         assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
 
+        assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).endsWith("/backup/" + id);
         log.retire(id, "raft");
+        assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).isNull();
         assertThat(log.id()).isNull();
         assertThat(shared.occupant(GROUP)).contains("switched to the raft backend");
       }
 
       try (ObjectStore store = AwsObjectStore.open(location.access())) {
         ObjectKeys keys = new ObjectKeys("p", GROUP);
+        assertThat(BlockingObjectStoreClient.forInspection(store).list(keys.backups() + "/"))
+            .hasSize(4);
+        assertThat(store.wallNanos()).as("the time in the Date header").isPresent();
+        log.destroy(new UUID(0, 300), group);
         assertThat(BlockingObjectStoreClient.forInspection(store).list(keys.prefix()))
             .extracting(ObjectResult.Item::key)
             .filteredOn(key -> !key.startsWith(keys.probes()))
             .containsExactlyInAnyOrder(
                 keys.root(),
                 keys.retired(new UUID(0, 100)),
+                keys.retired(new UUID(0, 300)),
                 keys.slot(100, 101),
                 keys.slot(300, 301));
       }
