@@ -73,6 +73,7 @@ final class NodeBackendComponents {
       ReplicaObserver observer) {
     CrashSwitch crashSwitch = process.crashSwitch();
     opened = next;
+    cluster.timeChecker().allow(next.backend().clockTolerance());
     SimRandom own = process.randomOf(next.number());
     // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
     // violate them, and safety relies on its peers rejecting it.

@@ -7,6 +7,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.log.Entry;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.world.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,11 +19,8 @@ public final class ConsensusTimeChecker {
   private static final long MILLI = 1_000_000;
   private static final long HEALTHY_ERROR_NANOS = 50 * MILLI;
 
-  /** A wrong clock counts as correct while it is within the tolerance of one that is. */
-  private static final long TOLERATED_ERROR_NANOS = 1_100 * MILLI;
-
-  /** Clocks with larger offsets may disagree, and consensus time then omits outages. */
-  private static final long AGREEING_OFFSET_NANOS = 200 * MILLI;
+  /** With a smaller margin, drifting clocks may disagree, and consensus time then omits outages. */
+  private static final long AGREEING_MARGIN_NANOS = 300 * MILLI;
 
   /** Drifting clocks, and corrections after delayed readings, stay below 1% of the time. */
   private static final long DRIFT_DIVISOR = 100;
@@ -31,6 +29,8 @@ public final class ConsensusTimeChecker {
   private final List<SimClock> clocks = new ArrayList<>();
   private final long offsetMaxNanos;
   private int fewestVoters;
+  private long toleranceMinNanos = Long.MAX_VALUE;
+  private long toleranceMaxNanos;
 
   /**
    * Creates a checker.
@@ -47,6 +47,12 @@ public final class ConsensusTimeChecker {
   /** Adds the clock of a machine. */
   public void watch(SimClock clock) {
     clocks.add(clock);
+  }
+
+  /** Records how far a backend of this run allows each clock to be off. */
+  public void allow(Duration tolerance) {
+    toleranceMinNanos = Math.min(toleranceMinNanos, tolerance.toNanos());
+    toleranceMaxNanos = Math.max(toleranceMaxNanos, tolerance.toNanos());
   }
 
   void onConfiguration(Configuration active, Traits traits) {
@@ -69,14 +75,12 @@ public final class ConsensusTimeChecker {
       return;
     }
     long aheadNanos = entry.timeNanos() - SimClock.EPOCH_WALL_NANOS - world.now();
-    long limitNanos =
-        (wrong == 0 ? HEALTHY_ERROR_NANOS : TOLERATED_ERROR_NANOS)
-            + offsetMaxNanos
-            + world.now() / DRIFT_DIVISOR;
+    long limitNanos = HEALTHY_ERROR_NANOS + offsetMaxNanos + world.now() / DRIFT_DIVISOR;
     if (wrong > 0) {
+      limitNanos += 2 * toleranceMaxNanos; // Such a clock still agrees with a correct one.
       world.coverage().hit("clock.checked with a wrong clock");
     }
-    boolean allAgree = wrong == 0 && offsetMaxNanos < AGREEING_OFFSET_NANOS;
+    boolean allAgree = wrong == 0 && toleranceMinNanos - offsetMaxNanos > AGREEING_MARGIN_NANOS;
     if (aheadNanos > limitNanos || (allAgree && -aheadNanos > limitNanos + pausedNanos)) {
       world.fail(
           "consensus time is %s ms %s the true time in %s of %s (wrong clocks: %s)"
