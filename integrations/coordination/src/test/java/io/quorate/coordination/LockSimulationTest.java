@@ -62,7 +62,7 @@ final class LockSimulationTest {
   /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
   static SimResult run(String backend, long seed) {
     String features =
-        "random,-sleep,-groups,-reworded,-proxy,-rollback"
+        "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code"
             + (seed % 3 == 0 ? ",operator" : ",-operator")
             + (seed % 5 == 0 ? ",switch" : "");
     return ApplicationRun.run(

@@ -50,6 +50,7 @@ final class FeatureExtensions implements SimulationExtension {
       case GROUPS -> new SharedMachinesExtension(run);
       case BURSTS -> new BurstExtension(run);
       case REWORDED -> new RewordedResultsExtension(run);
+      case SNAPSHOT_CODE -> SnapshotCodeExtension.attach(run);
       case PREFERRED -> new PreferredLeaderExtension(run);
       case SUBMIT -> new SubmitExtension(run);
       case WATCH -> {

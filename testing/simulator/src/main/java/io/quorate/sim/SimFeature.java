@@ -41,6 +41,8 @@ enum SimFeature {
   PROXY("proxy", 0.2, Scope.OWN_STATE_MACHINE),
   /** After the run, all disks of a second group are rolled back while its clients keep running. */
   ROLLBACK("rollback", 0.1, Scope.OWN_STATE_MACHINE),
+  /** The application's snapshot code throws, hangs, hides errors and reads too little. */
+  SNAPSHOT_CODE("snapshot-code", 0.15, Scope.OWN_STATE_MACHINE),
   ;
 
   /** The runs that select a feature at random. Other runs have it only if they name it. */

@@ -42,6 +42,11 @@ final class BlockingActorHost implements ActorHost {
     return host.schedule(delayNanos, task);
   }
 
+  /** Returns true if the caller is an actor of this host, and so may call {@link #await}. */
+  boolean mayBlock() {
+    return running != null;
+  }
+
   /**
    * Suspends the calling actor until the future completes or its monotonic clock reaches the
    * deadline.

@@ -109,11 +109,17 @@ final class NodeBackendComponents {
     if (node.isUp()) { // The process is switching its backend.
       world.after(0, connector::connect);
     }
+    PerNodeSettings.Application application =
+        cluster
+            .settings()
+            .decorate(
+                node,
+                new PerNodeSettings.Application(process.machine(), process.host(), applyOptions));
     return new Replica.Components(
         new Seat(
             cluster.group(), id, initial.voters(), node.location().address(), own.child("core")),
         backend,
-        process.machine(),
+        application.machine(),
         new ReplicaStorage(
             new SimLogStore(
                 disk,
@@ -126,14 +132,14 @@ final class NodeBackendComponents {
             disk.results()),
         ownTransport,
         node.clock(),
-        process.host(),
+        application.host(),
         cluster.settings().limitsOf(id, cluster.options().limits(), next.backend().needs()),
         cluster.options().sessionLimits(),
         process.metrics(),
         observer,
         newEffectHost(crashSwitch),
         null,
-        applyOptions.withEvents(cluster.settings().eventRetention()),
+        application.options().withEvents(cluster.settings().eventRetention()),
         cluster.settings().leaderPreferenceOf(id),
         cluster.settings().snapshotIntervalFactorMax(),
         cluster.settings().featureLevelMaxOf(id),

@@ -12,13 +12,19 @@ import java.io.InputStream;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A state machine wrapper that notifies a listener before each command and query.
- *
- * @param onCommand receives the index of the command
- */
-record ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery)
-    implements StateMachineWrapper {
+/** A state machine wrapper that notifies a listener before each command and query. */
+class ObservedStateMachine implements StateMachineWrapper {
+  private final StateMachine machine;
+  private final LongConsumer onCommand;
+  private final Runnable onQuery;
+
+  /** Creates a wrapper whose {@code onCommand} receives the index of each command. */
+  ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery) {
+    this.machine = machine;
+    this.onCommand = onCommand;
+    this.onQuery = onQuery;
+  }
+
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
     onCommand.accept(context.index());

@@ -3,8 +3,11 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.events.EventRetentionConfig;
+import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * same settings.
  */
 public final class PerNodeSettings {
+  /** A replica's state machine, and what runs it. */
+  record Application(StateMachine machine, ActorHost host, ApplyOptions options) {}
+
   private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
   private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
   private EventRetentionConfig eventRetention = EventRetentionConfig.DEFAULT;
@@ -34,6 +40,7 @@ public final class PerNodeSettings {
   private BiPredicate<NodeId, String> toleratedHalts = (node, reason) -> false;
   private BiFunction<SimNode, ReplicaObserver, ReplicaObserver> decorator =
       (node, observer) -> observer;
+  private BiFunction<SimNode, Application, Application> applications = (node, plain) -> plain;
 
   PerNodeSettings() {}
 
@@ -103,9 +110,9 @@ public final class PerNodeSettings {
     return leaderPreferences.getOrDefault(node, commonPreference);
   }
 
-  /** Sets which replicas may halt, and for which reasons. */
+  /** Adds replicas that may halt, and the reasons for which they may. */
   public void tolerateHalts(BiPredicate<NodeId, String> tolerated) {
-    toleratedHalts = tolerated;
+    toleratedHalts = toleratedHalts.or(tolerated);
   }
 
   boolean toleratesHalt(NodeId node, String reason) {
@@ -119,6 +126,15 @@ public final class PerNodeSettings {
 
   ReplicaObserver decorate(SimNode node, ReplicaObserver observer) {
     return decorator.apply(node, observer);
+  }
+
+  /** Sets a function that wraps the application whenever a backend starts. */
+  void decorateApplications(BiFunction<SimNode, Application, Application> function) {
+    applications = function;
+  }
+
+  Application decorate(SimNode node, Application plain) {
+    return applications.apply(node, plain);
   }
 
   void useShippedSettings() {

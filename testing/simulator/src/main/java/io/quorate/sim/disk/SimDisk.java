@@ -93,6 +93,8 @@ public final class SimDisk {
   private boolean outOfDescriptors;
   private boolean full;
   private boolean snapshotsFail;
+  private boolean snapshotWritesFail;
+  private long snapshotsAdded;
   private long reserveBytes;
   private long stalledUntilNanos;
   private long writes;
@@ -328,6 +330,20 @@ public final class SimDisk {
   /** Makes snapshot writes fail until the disk is healed. Log writes are not affected. */
   public void failSnapshots() {
     snapshotsFail = true;
+  }
+
+  /** Sets whether the writes of a snapshot that has already begun fail. */
+  public void setSnapshotWritesFail(boolean fail) {
+    snapshotWritesFail = fail;
+  }
+
+  boolean snapshotWritesFail() {
+    return snapshotWritesFail;
+  }
+
+  /** Returns how many snapshots were ever saved or received. */
+  public long snapshotsAdded() {
+    return snapshotsAdded;
   }
 
   boolean snapshotsFail() {
@@ -764,6 +780,7 @@ public final class SimDisk {
   }
 
   void addSnapshot(StoredSnapshot snapshot) {
+    snapshotsAdded++;
     snapshots.removeIf(stored -> stored.ref.id().equals(snapshot.ref.id()));
     snapshots.add(snapshot);
     snapshots.sort(

@@ -47,7 +47,16 @@ public final class SimSnapshotStore implements SnapshotStore {
     if (disk.isFull() || disk.snapshotsFail()) {
       throw new NoSpace("simulated: no space left on device");
     }
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            if (disk.snapshotWritesFail()) {
+              throw new NoSpace("simulated: no space left on device");
+            }
+            super.write(bytes, offset, length);
+          }
+        };
     try {
       content.writeTo(out);
     } catch (IOException e) {
