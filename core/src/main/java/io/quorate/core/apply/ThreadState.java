@@ -2,6 +2,7 @@
 
 package io.quorate.core.apply;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ public final class ThreadState {
   public void restore() {
     setInterrupted(interrupted);
     Thread thread = Thread.currentThread();
-    if (thread.getContextClassLoader() != loader) {
+    if (!Objects.equals(thread.getContextClassLoader(), loader)) {
       thread.setContextClassLoader(loader);
     }
   }

@@ -18,6 +18,7 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.CorruptSnapshot;
+import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -313,7 +314,9 @@ class RestoreTest {
     assertThat(takeSnapshot(applier).bytes).isEqualTo(snapshot.bytes);
     byte[] late = snapshot.bytes.clone();
     late[late.length - 30] ^= 1;
-    assertThatThrownBy(() -> applier.restore(snapshot.ref, new ByteArrayInputStream(late)))
+    long stateBytes = SnapshotInput.measureState(() -> new ByteArrayInputStream(snapshot.bytes));
+    SnapshotInput damaged = new SnapshotInput(new ByteArrayInputStream(late), stateBytes);
+    assertThatThrownBy(() -> applier.restore(snapshot.ref, damaged))
         .isInstanceOf(IOException.class);
     assertThatThrownBy(applier::capture).isInstanceOf(InvariantViolation.class);
     applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));

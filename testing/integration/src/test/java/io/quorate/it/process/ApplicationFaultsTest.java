@@ -95,6 +95,7 @@ final class ApplicationFaultsTest {
   @CsvSource({
     "name,            Exception, START_FAILS",
     "version,         Exception, START_FAILS",
+    "validatesConcurrently, Exception, START_FAILS",
     "restore,         Exception, START_FAILS",
     "restore,         Error,     START_FAILS",
     "upgrade,         Exception, HALTS",
@@ -184,13 +185,47 @@ final class ApplicationFaultsTest {
   }
 
   @Test
+  void hungQuerySuspendsTheReplicaOnceACommandWaits() {
+    QuorateNode node = group.set("state-machine.apply-timeout", "1s").start("n1");
+    Await.value(node.log().submit(ONE, Await.TIMEOUT));
+    inject("query", released::join);
+    var query = node.log().read(ONE, ReadConsistency.LINEARIZABLE, Await.TIMEOUT);
+    Await.until("the query runs", () -> called.contains("query"));
+    var command = node.log().submit(ONE, Await.TIMEOUT);
+
+    Await.untilAsserted(() -> assertThat(node.status().health()).startsWith("suspended: a query"));
+    released.complete(true);
+
+    Await.value(CompletableFuture.allOf(query, command));
+  }
+
+  @Test
+  void haltListenersThatThrowOrHangDelayNoOther() {
+    inject(
+        "upgrade",
+        () -> {
+          throw new IllegalStateException("injected");
+        });
+    QuorateNode node = group.start("n1");
+    CompletableFuture<String> reason = new CompletableFuture<>();
+
+    node.onHalt(unused -> released.join());
+    node.onHalt(unused -> {
+      throw new StackOverflowError("injected");
+    });
+    node.onHalt(reason::complete);
+
+    assertThat(Await.value(reason)).contains("Fix upgrade()");
+  }
+
+  @Test
   void threadStateReachesNoOtherCall() {
     ClassLoader foreign = new ClassLoader() {};
     List<String> affected = new CopyOnWriteArrayList<>();
     fault =
         method -> {
           // These return constants, or run within another call.
-          if (!Set.of("name", "version", "snapshotVersion", "decode", "encode").contains(method)) {
+          if (!method.matches("name|version|snapshotVersion|validatesConcurrently|decode|encode")) {
             Thread thread = Thread.currentThread();
             if (thread.isInterrupted() || foreign.equals(thread.getContextClassLoader())) {
               affected.add(method);
@@ -346,6 +381,12 @@ final class ApplicationFaultsTest {
     public int snapshotVersion() {
       call("snapshotVersion");
       return 1;
+    }
+
+    @Override
+    public boolean validatesConcurrently() {
+      call("validatesConcurrently");
+      return false;
     }
 
     @Override

@@ -167,7 +167,9 @@ final class ReplayTest {
   void restoresAndUpgradesABackup() throws IOException {
     class LossyRestore extends RegisterV1 {
       @Override
-      public void restore(InputStream in, int version) {}
+      public void restore(InputStream in, int version) throws IOException {
+        in.skipNBytes(Long.BYTES);
+      }
     }
     class FailingUpgrade extends RegisterV2 {
       @Override

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
@@ -495,6 +496,11 @@ public final class SimNode implements SimActorHost.HostMachine {
   public void onFailure(String actor, Throwable failure) {
     if (failure instanceof StorageFault) {
       world.coverage().hit("node.halted by storage");
+      return;
+    }
+    // A backend switch restores a snapshot in its own actor.
+    if (failure instanceof FatalApplyException
+        && process.mayHalt(String.valueOf(failure.getMessage()))) {
       return;
     }
     world.fail(failure, actor + " failed: " + ExceptionFormatter.describe(failure));
