@@ -2,11 +2,11 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.core.apply.FatalApplyException;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;

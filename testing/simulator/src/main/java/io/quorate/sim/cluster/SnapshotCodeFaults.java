@@ -56,7 +56,7 @@ public final class SnapshotCodeFaults implements AutoCloseable {
     // The reason must refer to the page about state machines, because the disk is not at fault.
     cluster
         .settings()
-        .tolerateHalts((node, reason) -> reason.matches(".*bytes unread.*your-state-machine.md"));
+        .tolerateHalts((node, reason) -> reason.matches(".*bytes unread.*your-state-machine.md.*"));
   }
 
   /** Injects no further faults. */
