@@ -272,11 +272,11 @@ final class ArchitectureRules {
   }
 
   private boolean isReplicated(JavaClass type) {
-    if (type.getName().equals(root + ".core.apply.RocksDigestSelector")) {
-      return false; // Its thread-local only passes an argument through the application's code.
-    }
-    if (type.getName().equals(root + ".core.apply.ThreadState")) {
-      return false; // It only undoes what the application's code did to the thread.
+    // These use the thread only for the duration of one call of the application's code: to pass an
+    // argument through that code, or to undo what it did to the thread.
+    if (Set.of("RocksDigestSelector", "StateTransaction", "ThreadState").stream()
+        .anyMatch(each -> type.getName().equals(root + ".core.apply." + each))) {
+      return false;
     }
     String name = type.getPackageName();
     if (isPure(type)
