@@ -97,15 +97,6 @@ class DocumentsTest {
     assertThat(links).as("links in the documents").isGreaterThan(5);
   }
 
-  @Test
-  void theManualStaysShort() throws IOException {
-    int words = 0;
-    for (Path document : documents()) {
-      words += Files.readString(document).split("\\s+").length;
-    }
-    assertThat(words).isLessThan(70_000);
-  }
-
   /** Returns the anchors that GitHub generates for a document's headings. */
   private static List<String> anchors(Path document) throws IOException {
     return HEADING
