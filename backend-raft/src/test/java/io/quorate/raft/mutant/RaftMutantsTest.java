@@ -85,7 +85,7 @@ final class RaftMutantsTest implements MutantSuite {
             RuntimeMutants.jumpWithinEpoch(),
             RaftScenariosTest.class,
             "timeCatchesUpOnceAMajorityAgrees",
-            "did not succeed"),
+            "only in a new epoch"),
         // A leader ignores a corrupt entry that it has already applied, even though its followers
         // still need the entry.
         story(

@@ -132,10 +132,14 @@ public interface WrongClockContract {
     s.puts(1, 1, 0);
     assertThat(s.cluster().oracle().lastTimeNanos()).isLessThan(simulatedNanos(s));
     assertThat(details(s.leader()).get("clocks")).startsWith("disagree");
+    long laggingEpoch = s.cluster().oracle().leaders().lastKey();
 
     s.restart(s.node(3));
     s.run(Duration.ofSeconds(15));
-    assertTime(s, WEEK); // The session of this client has survived the jump.
+    assertTime(s, WEEK);
+    assertThat(s.cluster().oracle().leaders().lastKey())
+        .as("the time jumps only in a new epoch")
+        .isGreaterThan(laggingEpoch);
     s.check();
   }
 
