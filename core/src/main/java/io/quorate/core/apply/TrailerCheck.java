@@ -2,8 +2,10 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.core.log.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,6 +23,14 @@ final class TrailerCheck extends OutputStream {
   /** The JDK's decompressing and buffering streams read multiples of this size. */
   private static final int BUFFER_BYTES = 512;
 
+  // A ZIP file ends with a record that has the size of its directory. It is little-endian.
+  private static final int ZIP_END_BYTES = 22;
+  private static final int ZIP_END_SIGNATURE = 0x06054b50;
+  private static final int ZIP_DIRECTORY_SIZE_AT = 12;
+
+  /** The size of the checksum and the lengths that follow each file in a ZIP stream. */
+  private static final int ZIP_DESCRIPTOR_BYTES = 16;
+
   private final StateInputStream original;
   private final byte[] unread;
 
@@ -35,7 +45,7 @@ final class TrailerCheck extends OutputStream {
   TrailerCheck(StateInputStream original) throws IOException {
     this.original = original;
     this.unread = original.readRest();
-    this.tail = new byte[unread.length];
+    this.tail = new byte[Math.max(unread.length, ZIP_END_BYTES)];
   }
 
   @Override
@@ -59,16 +69,31 @@ final class TrailerCheck extends OutputStream {
    */
   boolean isTrailer(boolean sameFormat) {
     boolean shrank = sameFormat && written < original.position() + unread.length;
-    return (!shrank && endsWithUnreadBytes()) || isEndOfReorderedCompression();
+    return (!shrank && Arrays.equals(lastBytes(unread.length), unread))
+        || isEndOfReorderedCompression()
+        || isZipDirectory();
   }
 
-  private boolean endsWithUnreadBytes() {
-    for (int i = 0; i < unread.length; i++) {
-      if (tail[(int) ((written + i) % tail.length)] != unread[i]) {
-        return false;
-      }
+  /** Returns the end of the output, or nothing if the output is shorter. */
+  private byte[] lastBytes(int count) {
+    byte[] last = new byte[written < count ? 0 : count];
+    for (int i = 0; i < last.length; i++) {
+      last[i] = tail[(int) ((written - count + i) % tail.length)];
     }
-    return written >= unread.length;
+    return last;
+  }
+
+  /**
+   * A {@code ZipInputStream} stops before the directory. That holds the time of writing, so only
+   * its size can be compared.
+   */
+  private boolean isZipDirectory() {
+    byte[] end = lastBytes(ZIP_END_BYTES);
+    int framing = COMPRESSED_BYTES_MAX + ZIP_DESCRIPTOR_BYTES + ZIP_END_BYTES;
+    return end.length > 0
+        && Bytes.getInt(end, 0) == ZIP_END_SIGNATURE
+        && unread.length - framing <= Bytes.getInt(end, ZIP_DIRECTORY_SIZE_AT)
+        && original.position() > 0;
   }
 
   /**

@@ -52,6 +52,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that every correct way to write and read a snapshot works, and that mistakes fail. */
 class SnapshotCallsTest {
+  private static final int ZIP_ENTRIES = 3;
+  private static final AtomicInteger ZIPS_WRITTEN = new AtomicInteger();
+
   private interface Writer {
     void write(List<Long> state, OutputStream out) throws IOException;
   }
@@ -113,6 +116,27 @@ class SnapshotCallsTest {
   private static void readAvailable(List<Long> state, InputStream in) throws IOException {
     while (in.available() > 0) {
       read(state, in, 1);
+    }
+  }
+
+  /** Writes empty files, and the state in the last one. The time differs in each snapshot. */
+  private static void writeZip(List<Long> state, OutputStream out) throws IOException {
+    long time = 1_700_000_000_000L + 2000L * ZIPS_WRITTEN.incrementAndGet();
+    try (var zip = new ZipOutputStream(out)) {
+      for (int i = 1; i <= ZIP_ENTRIES; i++) {
+        var entry = new ZipEntry("file" + i);
+        entry.setTime(time);
+        zip.putNextEntry(entry);
+        writeCounted(i == ZIP_ENTRIES ? state : List.of(), zip);
+      }
+    }
+  }
+
+  private static void readZip(List<Long> state, InputStream in, int entries) throws IOException {
+    var zip = new ZipInputStream(in);
+    for (int i = 0; i < entries; i++) {
+      assertThat(zip.getNextEntry()).isNotNull();
+      readCounted(state, zip);
     }
   }
 
@@ -178,6 +202,13 @@ class SnapshotCallsTest {
               }
             }),
         code(
+            "zip directory with other times and another order",
+            (state, out) -> {
+              Collections.shuffle(state, new Random(state.size()));
+              writeZip(state, out);
+            },
+            (state, in) -> readZip(state, in, ZIP_ENTRIES)),
+        code(
             "object stream with a final reset",
             (state, out) -> {
               try (var objects = new ObjectOutputStream(out)) {
@@ -220,6 +251,10 @@ class SnapshotCallsTest {
             "drops the last item",
             SnapshotCallsTest::writeCounted,
             (state, in) -> read(state, in, new DataInputStream(in).readInt() - 1)),
+        code(
+            "drops the last file of a zip",
+            SnapshotCallsTest::writeZip,
+            (state, in) -> readZip(state, in, ZIP_ENTRIES - 1)),
         code(
             "drops one of many equal items",
             (state, out) -> writeAll(Collections.nCopies(state.size(), 7L), out),
