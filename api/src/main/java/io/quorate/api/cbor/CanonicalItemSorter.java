@@ -2,33 +2,40 @@
 
 package io.quorate.api.cbor;
 
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.SortedMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Sorts set elements or map entries by their encoding, so that the output is deterministic. */
+/**
+ * Sorts set elements or map entries by their encoding, so that the output is deterministic. In a
+ * snapshot, a linked set or map keeps its order, so that a restored replica iterates like the rest.
+ */
 final class CanonicalItemSorter {
   private final CborWriter out;
-  private final SortedMap<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
-  private final boolean requiresOrder;
+  private final Map<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
+
+  /** The keys and values in iteration order, or null if that order is not kept. */
+  private final @Nullable List<byte[]> linked;
 
   /** Creates a sorter for the items of a set or map. */
   CanonicalItemSorter(CborWriter out, Object collection) {
     this.out = out;
-    this.requiresOrder = out.requiresOrder && ElementOrder.isLinked(collection);
+    this.linked = out.keepsOrder && ElementOrder.isLinked(collection) ? new ArrayList<>() : null;
   }
 
   void add(Consumer<CborWriter> key, Consumer<CborWriter> value) {
     byte[] encodedKey = encoded(key);
-    if (sorted.put(encodedKey, encoded(value)) != null) {
+    byte[] encodedValue = encoded(value);
+    if (sorted.put(encodedKey, encodedValue) != null) {
       throw new IllegalArgumentException("two set elements or map keys have the same encoding");
     }
-    if (requiresOrder && !Arrays.equals(sorted.lastKey(), encodedKey)) {
-      throw new IllegalArgumentException(
-          "a linked map or set would lose its order in the snapshot. Declare the component as"
-              + " SequencedMap or SequencedSet, or pass a sorted copy if the order does not"
-              + " matter");
+    if (linked != null) {
+      linked.add(encodedKey);
+      linked.add(encodedValue);
     }
   }
 
@@ -43,6 +50,10 @@ final class CanonicalItemSorter {
   }
 
   void write() {
+    if (linked != null) {
+      linked.forEach(out::raw);
+      return;
+    }
     sorted.forEach((key, value) -> {
       out.raw(key);
       out.raw(value);

@@ -41,7 +41,7 @@ public class CborMapper<T> {
     LayoutObserver observer = hasComponents ? LayoutObserver.current() : null;
     if (observer != null) {
       observer.onEncode(layout);
-      out.requiresOrder = observer.requiresOrder();
+      out.keepsOrder = observer.writesSnapshot();
     }
     format.writeOrNull(out, value);
     return out.toByteArray();
@@ -68,6 +68,7 @@ public class CborMapper<T> {
     LayoutObserver observer = hasComponents ? LayoutObserver.current() : null;
     if (observer != null) {
       observer.onDecode(layout);
+      in.keepsOrder = observer.restoresSnapshot();
     }
     @Nullable Object value;
     try {

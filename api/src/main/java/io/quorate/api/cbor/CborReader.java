@@ -42,6 +42,9 @@ final class CborReader {
   private int depth;
   private @Nullable List<Object> messages;
 
+  /** See {@link LayoutObserver#restoresSnapshot}. */
+  boolean keepsOrder;
+
   /** The additional information (low five bits) of the current item's first byte. */
   private int info;
 

@@ -34,14 +34,14 @@ final class CborWriter {
   private int length;
   private int depth;
 
-  /** See {@link LayoutObserver#requiresOrder}. */
-  boolean requiresOrder;
+  /** See {@link LayoutObserver#writesSnapshot}. */
+  boolean keepsOrder;
 
   /** Returns a writer for a nested item that is later copied into this writer. */
   CborWriter nestedWriter() {
     CborWriter part = new CborWriter();
     part.depth = depth;
-    part.requiresOrder = requiresOrder;
+    part.keepsOrder = keepsOrder;
     part.enter();
     return part;
   }

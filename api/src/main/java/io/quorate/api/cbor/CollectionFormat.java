@@ -4,6 +4,8 @@ package io.quorate.api.cbor;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,9 @@ final class CollectionFormat<C extends Collection<@Nullable Object>> extends Cbo
       }
     }
     in.leave();
+    if (in.keepsOrder && order == ElementOrder.NONE && collection instanceof SequencedSet<?> set) {
+      return Collections.unmodifiableSequencedSet(set);
+    }
     return finisher.apply(collection);
   }
 

@@ -17,8 +17,15 @@ public abstract class LayoutObserver {
   /** Called before a record or a sealed interface is decoded. */
   protected abstract void onDecode(Layout layout);
 
-  /** Returns true if encoding must fail for a linked map or set whose order would be lost. */
-  protected boolean requiresOrder() {
+  /** Returns true if linked maps and sets are encoded in their own order instead of sorted. */
+  protected boolean writesSnapshot() {
+    return false;
+  }
+
+  /**
+   * Returns true if decoded maps and sets count as linked, so the next snapshot keeps the order.
+   */
+  protected boolean restoresSnapshot() {
     return false;
   }
 

@@ -4,6 +4,7 @@ package io.quorate.api.cbor;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,12 @@ final class MapFormat extends CborFormat {
       map.put(eachKey, value.readOrNull(in));
     }
     in.leave();
-    return order == ElementOrder.NONE ? Collections.unmodifiableMap(map) : map;
+    if (order != ElementOrder.NONE) {
+      return map;
+    }
+    return in.keepsOrder && map instanceof SequencedMap<?, ?> linked
+        ? Collections.unmodifiableSequencedMap(linked)
+        : Collections.unmodifiableMap(map);
   }
 
   @Override

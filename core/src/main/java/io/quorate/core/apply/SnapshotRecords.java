@@ -50,8 +50,13 @@ final class SnapshotRecords extends LayoutObserver {
   }
 
   @Override
-  protected boolean requiresOrder() {
+  protected boolean writesSnapshot() {
     return writing;
+  }
+
+  @Override
+  protected boolean restoresSnapshot() {
+    return !writing;
   }
 
   /**

@@ -24,11 +24,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -50,10 +46,6 @@ class MachineGuardTest {
   }
 
   record Renamed(String receiver, long amount) {}
-
-  record Unordered(Map<String, Long> balances) {}
-
-  record Ordered(SequencedMap<String, Long> balances) {}
 
   private final TestLog log = new TestLog();
 
@@ -305,33 +297,5 @@ class MachineGuardTest {
     migrated.apply(activated, null);
     next.onApply = () -> Codec.of(Pay.class).decode(next.state);
     Snapshot.of(migrated).restore(next).apply(command(), null);
-  }
-
-  @Test
-  void snapshotFailsInsteadOfLosingTheOrderOfALinkedMap() throws IOException {
-    var balances = new LinkedHashMap<String, Long>();
-    balances.put("ben", 1L);
-    balances.put("ann", 2L);
-    var machine = new Machine<>(String.class);
-    machine.onApply =
-        () -> machine.state = Codec.of(Unordered.class).encode(new Unordered(balances));
-    Applier applier = applier(machine);
-    applier.apply(command(), null);
-    assertThat(Codec.of(Unordered.class).decode(machine.state).balances().keySet())
-        .as("commands encode as they always did")
-        .containsExactly("ann", "ben");
-
-    machine.writer = () -> Codec.of(Unordered.class).encode(new Unordered(balances));
-    assertThatThrownBy(() -> Snapshot.of(applier))
-        .isInstanceOf(SnapshotFailedException.class)
-        .hasMessageContaining("Unordered.balances")
-        .hasMessageContaining("SequencedMap");
-
-    machine.writer = () -> Codec.of(Unordered.class).encode(new Unordered(new TreeMap<>(balances)));
-    Snapshot.of(applier);
-    machine.writer = () -> Codec.of(Ordered.class).encode(new Ordered(balances));
-    Snapshot.of(applier).restore(machine);
-    assertThat(Codec.of(Ordered.class).decode(machine.state).balances().keySet())
-        .containsExactly("ben", "ann");
   }
 }
