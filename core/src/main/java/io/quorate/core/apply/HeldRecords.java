@@ -88,7 +88,7 @@ final class HeldRecords extends LayoutObserver {
     if (isChecked(layout, inQuery ? readable : recorded)) {
       return;
     }
-    refuseIf(SnapshotRecords.conflict(layoutsOf(list()), layout));
+    refuseIf(SnapshotRecords.conflict(storedFor(layout, list()), layout));
     if (inQuery) {
       readable.put(layout.type(), layout);
     } else {
@@ -121,8 +121,17 @@ final class HeldRecords extends LayoutObserver {
     return List.copyOf(byType.values());
   }
 
-  static List<Layout> layoutsOf(List<Held> held) {
-    return held.stream().map(Held::layout).toList();
+  /**
+   * Returns the layouts whose bytes a reader may get: that of its own class, or of one that has
+   * moved. A class that still exists has not moved, and only shares the reader's simple name.
+   */
+  List<Layout> storedFor(Layout reader, List<Held> held) {
+    return held.stream()
+        .map(Held::layout)
+        .filter(stored -> stored.simpleName().equals(reader.simpleName()))
+        .filter(
+            stored -> stored.type().equals(reader.type()) || !RecordClasses.exists(machine, stored))
+        .toList();
   }
 
   void restore(List<Held> held) {

@@ -69,19 +69,23 @@ public final class MachineGuard {
   void restore(MachineSection section, SnapshotRecords read) throws SnapshotMismatchException {
     refuseIf(section.logged() == null ? null : own.mismatchWith(section.logged()));
     for (Layout reader : read.layouts()) {
-      refuseIf(SnapshotRecords.conflict(storedFor(reader, section), reader));
+      refuseIf(SnapshotRecords.conflict(storedFor(reader, section, read), reader));
     }
     refuseIf(RecordClasses.conflict(machine, section.held()));
     setLogged(section.logged());
     held.restore(section.held());
   }
 
-  /** A state that holds encoded records copies them into its snapshot without a codec. */
-  private static List<Layout> storedFor(Layout reader, MachineSection section) {
-    boolean written =
+  /** Returns the layouts whose bytes a reader may have got from a snapshot. */
+  private List<Layout> storedFor(Layout reader, MachineSection section, SnapshotRecords read) {
+    // A record that its own class has read only shares the reader's simple name.
+    List<Layout> written =
         section.written().stream()
-            .anyMatch(layout -> layout.simpleName().equals(reader.simpleName()));
-    return written ? section.written() : HeldRecords.layoutsOf(section.held());
+            .filter(stored -> stored.simpleName().equals(reader.simpleName()))
+            .filter(stored -> stored.type().equals(reader.type()) || !read.hasClassOf(stored))
+            .toList();
+    // A state that holds encoded records copies them into its snapshot without a codec.
+    return written.isEmpty() ? held.storedFor(reader, section.held()) : written;
   }
 
   private static void refuseIf(@Nullable String mismatch) throws SnapshotMismatchException {

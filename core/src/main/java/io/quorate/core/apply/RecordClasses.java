@@ -47,6 +47,16 @@ final class RecordClasses {
     return null;
   }
 
+  /** Returns true if the code still has the class that a stored layout describes. */
+  static boolean exists(StateMachine machine, Layout stored) {
+    try {
+      Class.forName(stored.type(), false, unwrap(machine).getClass().getClassLoader());
+      return true;
+    } catch (ClassNotFoundException | LinkageError e) {
+      return false;
+    }
+  }
+
   /** Returns false if a higher snapshot version is only the default that follows the version. */
   private static boolean mayMigrate(Class<?> machine) {
     try {

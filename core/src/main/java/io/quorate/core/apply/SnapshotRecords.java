@@ -29,6 +29,10 @@ final class SnapshotRecords extends LayoutObserver {
     return layouts;
   }
 
+  boolean hasClassOf(Layout other) {
+    return layouts.stream().anyMatch(layout -> layout.type().equals(other.type()));
+  }
+
   @Override
   protected void onEncode(Layout layout) {
     if (writing) {

@@ -235,11 +235,12 @@ class MachineGuardTest {
 
   /** Returns a state with bytes that an earlier build of the class {@link Pay} has encoded. */
   private Applier holdingAnEarlierPay(Machine<String> machine) {
-    List<Layout.Node> nodes =
-        new ArrayList<>(CborMapper.layoutOf(Codec.of(Inserted.Pay.class)).nodes());
-    nodes.set(
-        0,
-        new Layout.Node(nodes.getFirst().kind(), Pay.class.getName(), nodes.getFirst().members()));
+    return holding(machine, Inserted.Pay.class, Pay.class.getName());
+  }
+
+  private Applier holding(Machine<String> machine, Class<?> components, String className) {
+    List<Layout.Node> nodes = new ArrayList<>(CborMapper.layoutOf(Codec.of(components)).nodes());
+    nodes.set(0, new Layout.Node(nodes.getFirst().kind(), className, nodes.getFirst().members()));
     Applier applier = applier(machine);
     applier.guard().held.restore(List.of(new HeldRecords.Held(1, 1, new Layout(nodes))));
     return applier;
@@ -248,8 +249,8 @@ class MachineGuardTest {
   @Test
   void heldRecordSurvivesSnapshotsAndHaltsACommandThatWouldMisreadIt() throws IOException {
     var machine = new Machine<>(String.class);
-    machine.onApply = () -> machine.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
-    Applier applier = applier(machine);
+    machine.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Applier applier = holding(machine, Pay.class, "moved.Pay");
     applier.apply(command(), null);
     var next = new Machine<>(String.class);
     Snapshot snapshot = Snapshot.of(Snapshot.of(applier).restore(next));
@@ -265,6 +266,17 @@ class MachineGuardTest {
     next.onApply = () -> Codec.of(Appended.Pay.class).decode(next.state);
     snapshot.restore(next).apply(entry, replies);
     assertThat(replies.lines).hasSize(1);
+  }
+
+  @Test
+  void commandRecordsTheLayoutsThatItEncodes() {
+    var machine = new Machine<>(String.class);
+    machine.onApply = () -> machine.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+    Applier applier = applier(machine);
+    applier.apply(command(), null);
+
+    assertThat(applier.guard().held.list())
+        .containsExactly(new HeldRecords.Held(1, 1, CborMapper.layoutOf(Codec.of(Pay.class))));
   }
 
   @Test
@@ -297,5 +309,29 @@ class MachineGuardTest {
     migrated.apply(activated, null);
     next.onApply = () -> Codec.of(Pay.class).decode(next.state);
     Snapshot.of(migrated).restore(next).apply(command(), null);
+  }
+
+  @Test
+  void unrelatedRecordsMayShareASimpleName() throws IOException {
+    byte[] stored = Codec.of(Removed.Pay.class).encode(new Removed.Pay(5));
+    var machine = new Machine<>(String.class);
+    machine.onApply =
+        () -> {
+          machine.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+          Codec.of(Removed.Pay.class).decode(stored);
+        };
+    machine.writer = () -> Codec.of(Pay.class).encode(new Pay("ann", 200));
+    machine.reader =
+        bytes -> {
+          Codec.of(Pay.class).decode(bytes);
+          Codec.of(Removed.Pay.class).decode(stored);
+        };
+    Applier applier = applier(machine);
+    Snapshot.of(applier).restore(machine);
+
+    var replies = new RecordingReplyHandler();
+    applier.apply(command(), replies);
+    assertThat(replies.lines).hasSize(1);
+    assertThat(Snapshot.of(applier).restore(machine).appliedSlot()).isEqualTo(1);
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.browser.shims;
 
+import io.quorate.api.cbor.Layout;
 import io.quorate.api.cbor.Layouts;
 import io.quorate.api.statemachine.StateMachine;
 import java.util.List;
@@ -14,6 +15,11 @@ public final class RecordClasses {
   /** Returns no layouts, because the lab's state machines are untyped. */
   public static Layouts layoutsOf(StateMachine machine) {
     return Layouts.NONE;
+  }
+
+  /** Always returns true, because the code cannot change while the page runs. */
+  public static boolean exists(StateMachine machine, Layout stored) {
+    return true;
   }
 
   /** Always returns null, because the code cannot change while the page runs. */
