@@ -309,7 +309,7 @@ final class CommandExecutor {
     long session = sessions.open(request, index, epoch, timeNanos);
     if (sessions.version() > versionBefore) {
       context.reset(index, epoch, timeNanos, sessions.version());
-      LayoutObserver outer = guard.held.enterCommand(sessions.version());
+      LayoutObserver outer = guard.held.enterUpgrade(sessions.version());
       try {
         invoker.upgrade(versionBefore, context);
       } finally {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the records that commands encode or decode. Their bytes may outlive the command in a
  * {@code RocksState}, a timer or an effect, which a snapshot copies without a codec. A layout may
- * change incompatibly only when a later version writes it under a new snapshot version. Confined to
- * the thread of its {@link Applier}.
+ * change incompatibly only when a later version writes it in {@code upgrade}, or under a new
+ * snapshot version. Confined to the thread of its {@link Applier}.
  */
 final class HeldRecords extends LayoutObserver {
   /** A layout, with the active version and the snapshot version when it was last used. */
@@ -31,6 +31,7 @@ final class HeldRecords extends LayoutObserver {
 
   private int version;
   private boolean inQuery;
+  private boolean inUpgrade;
   private @Nullable String conflict;
 
   /**
@@ -43,15 +44,24 @@ final class HeldRecords extends LayoutObserver {
     this.logged = logged;
   }
 
-  /** Observes a command or an upgrade. Returns the argument for {@link #exitCommand}. */
+  /** Observes a command. Returns the argument for {@link #exitCommand}. */
   @Nullable LayoutObserver enterCommand(int activeVersion) {
-    if (activeVersion != version) {
+    // An upgrade may have raised the snapshot version after it used a record.
+    if (activeVersion != version || inUpgrade) {
       version = activeVersion;
       recorded.clear();
     }
     inQuery = false;
+    inUpgrade = false;
     conflict = null;
     return enter();
+  }
+
+  /** Like {@link #enterCommand}, for the migration to a new version. */
+  @Nullable LayoutObserver enterUpgrade(int newVersion) {
+    LayoutObserver previous = enterCommand(newVersion);
+    inUpgrade = true;
+    return previous;
   }
 
   /**
@@ -76,11 +86,14 @@ final class HeldRecords extends LayoutObserver {
       return;
     }
     Held old = byType.get(layout.type());
-    if (old != null
-        && (old.version >= version || old.snapshotVersion == machine.snapshotVersion())) {
+    if (old != null && !isMigrating(old)) {
       refuseIf(SnapshotRecords.conflict(List.of(old.layout), layout));
     }
     remember(layout);
+  }
+
+  private boolean isMigrating(Held old) {
+    return old.version < version && (inUpgrade || old.snapshotVersion != machine.snapshotVersion());
   }
 
   @Override

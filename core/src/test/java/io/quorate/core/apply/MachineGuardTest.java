@@ -312,6 +312,27 @@ class MachineGuardTest {
   }
 
   @Test
+  void upgradeMayMigrateBeforeItRaisesTheSnapshotVersion() throws IOException {
+    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+    Machine<String> next =
+        new Machine<>(String.class) {
+          @Override
+          public void upgrade(int fromVersion, ApplyContext context) {
+            state = Codec.of(Pay.class).encode(new Pay("ann", 200));
+            snapshotVersion = context.version();
+          }
+        };
+    next.version = 2;
+    next.onApply = () -> Codec.of(Pay.class).decode(next.state);
+    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(2));
+    Applier applier = snapshot.restore(next);
+    applier.apply(command(), null);
+
+    assertThat(applier.guard().held.list())
+        .containsExactly(new HeldRecords.Held(2, 2, CborMapper.layoutOf(Codec.of(Pay.class))));
+  }
+
+  @Test
   void unrelatedRecordsMayShareASimpleName() throws IOException {
     byte[] stored = Codec.of(Removed.Pay.class).encode(new Removed.Pay(5));
     var machine = new Machine<>(String.class);
