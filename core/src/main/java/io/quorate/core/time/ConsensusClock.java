@@ -108,7 +108,9 @@ public final class ConsensusClock {
   public synchronized Now beginTurn(Now reading, long minNanos, RoleChange role) {
     long nowNanos = reading.monotonicNanos();
     long timeNanos = advance(reading, minNanos);
-    if (nowNanos >= nextVoteNanos || role.role() == Role.CANDIDATE) {
+    // An unconfirmed time must not outlast the store's first response, which can create the group.
+    boolean unconfirmed = takeoverOffset.isPresent() && role.epoch() != ledEpoch;
+    if (nowNanos >= nextVoteNanos || unconfirmed || role.role() == Role.CANDIDATE) {
       nextVoteNanos = nowNanos + VOTE_INTERVAL_NANOS;
       vote(ownVote(reading, timeNanos), timeNanos, role.leader(), nowNanos);
     }

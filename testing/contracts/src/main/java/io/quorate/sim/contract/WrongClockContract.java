@@ -109,6 +109,24 @@ public interface WrongClockContract {
   }
 
   @Test
+  default void aNewGroupIgnoresAClockThatIsAheadOnTheFirstReplicaToStart() {
+    for (int wrong = 1; wrong <= 3; wrong++) {
+      Scenario s = Scenario.of(withDefaults()).startCold();
+      SimNode first = s.node(wrong);
+      first.clock().step(TWO_DAYS.toNanos());
+      for (SimNode other : s.cluster().nodes()) {
+        if (other != first) {
+          s.cutOneWay(first, other);
+          s.cutOneWay(other, first);
+        }
+      }
+      s.run(Duration.ofSeconds(3));
+      s.heal();
+      assertTime(s, Duration.ZERO);
+    }
+  }
+
+  @Test
   default void timeCatchesUpAfterAWeekOfDowntime() {
     for (int nodes = 1; nodes <= 3; nodes++) {
       Scenario s = Scenario.of(withDefaults()).nodes(nodes).start();
