@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class S3RemoteLogManager implements RemoteLogManager {
   private static final int RETIRE_ATTEMPTS_MAX = 8;
+  private static final Pattern LOG_ID = Pattern.compile("[0-9a-f-]{36}");
 
   /** Provides the object store. */
   @FunctionalInterface
@@ -303,15 +305,23 @@ public final class S3RemoteLogManager implements RemoteLogManager {
         return;
       }
       for (String backup : backups.list().keySet()) {
-        byte[] manifest = backup.equals(id.toString()) ? null : backups.manifest(backup);
-        if (manifest == null
-            || (group.isKnown()
-                && group.equals(
-                    BackupManifest.decode(backups.describe(backup), manifest).groupId()))) {
+        if (backup.equals(id.toString()) || isOfEarlierLog(backups, backup, group)) {
           backups.delete(backup);
         }
       }
     }
+  }
+
+  private boolean isOfEarlierLog(BackupStore backups, String backup, GroupIdentity group)
+      throws IOException {
+    // An operator chose any other name, and the live log's backup may still be being written.
+    if (!LOG_ID.matcher(backup).matches() || backup.equals(String.valueOf(id()))) {
+      return false;
+    }
+    byte[] manifest = backups.manifest(backup);
+    return manifest == null
+        || (group.isKnown()
+            && group.equals(BackupManifest.decode(backups.describe(backup), manifest).groupId()));
   }
 
   /** Returns the result of {@link RetiredLogCleaner#run}. */

@@ -14,7 +14,9 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.backup.BackupManifest;
+import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.backup.S3BackupStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.storage.S3ObjectStoreFactory;
@@ -41,38 +43,11 @@ final class RemoteLogOverHttpTest {
       RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
       log.checkVacant();
       GroupIdentity group = GroupIdentity.of(42);
-      byte[] manifest =
-          new BackupManifest(
-                  "test",
-                  GROUP,
-                  "raft",
-                  Instant.EPOCH,
-                  1,
-                  1,
-                  9,
-                  0,
-                  "kv",
-                  1,
-                  STATE.length,
-                  new byte[32],
-                  group)
-              .encode();
+      byte[] manifest = manifestOf(group);
 
       for (long epoch = 100; epoch <= 300; epoch += 200) {
         UUID id = new UUID(0, epoch);
-        var snapshot =
-            new SnapshotRef(
-                "s",
-                epoch,
-                epoch - 1,
-                ChainHash.ROOT,
-                9,
-                0,
-                new byte[5000],
-                STATE.length,
-                Checksums.sha256().digest(STATE));
-
-        log.create(id, epoch, List.of(NodeId.of("a")), snapshot, out -> out.write(STATE));
+        create(log, id, epoch);
         assertThat(log.id()).isEqualTo(id);
         assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
 
@@ -100,5 +75,63 @@ final class RemoteLogOverHttpTest {
                 keys.slot(300, 301));
       }
     }
+  }
+
+  @Test
+  @Tag("full")
+  void destroyKeepsTheUploadOfALaterGroupAndTheBackupsOfAnOperator() throws IOException {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
+      var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
+      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
+      RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
+      GroupIdentity group = GroupIdentity.of(42);
+      UUID old = new UUID(0, 100);
+      UUID later = new UUID(0, 300);
+      create(log, old, 100);
+      log.destroy(old, group);
+      create(log, later, 300);
+
+      String prefix = new ObjectKeys("p", GROUP).backups();
+      ObjectStore store = AwsObjectStore.open(location.access());
+      try (var backups = new S3BackupStore(store, "backups", prefix)) {
+        try (BackupStore.Draft nightly = backups.create("nightly", manifestOf(group))) {
+          nightly.content().write(STATE);
+          nightly.publish();
+        }
+        for (UUID id : List.of(new UUID(0, 50), later)) {
+          BlockingObjectStoreClient.forBackups(store)
+              .put(prefix + "/" + id + "/" + id + "-000000", STATE);
+        }
+
+        log.destroy(old, group); // As for a member that was down the first time.
+        assertThat(backups.list()).containsOnlyKeys("nightly", later.toString());
+      }
+    }
+  }
+
+  private static void create(RemoteLogManager log, UUID id, long epoch) throws IOException {
+    byte[] sha256 = Checksums.sha256().digest(STATE);
+    var snapshot =
+        new SnapshotRef(
+            "s", epoch, epoch - 1, ChainHash.ROOT, 9, 0, new byte[5000], STATE.length, sha256);
+    log.create(id, epoch, List.of(NodeId.of("a")), snapshot, out -> out.write(STATE));
+  }
+
+  private static byte[] manifestOf(GroupIdentity group) {
+    return new BackupManifest(
+            "test",
+            GROUP,
+            "raft",
+            Instant.EPOCH,
+            1,
+            1,
+            9,
+            0,
+            "kv",
+            1,
+            STATE.length,
+            new byte[32],
+            group)
+        .encode();
   }
 }
