@@ -97,7 +97,8 @@ public final class ObjectKeys {
   public String reuseInstructions() {
     return "To create or restore a group here, stop all replicas of the old group and delete all"
         + " objects under "
-        + prefix;
+        + prefix
+        + ", except for those in backup/";
   }
 
   /** Returns the key prefix of all registrations. */

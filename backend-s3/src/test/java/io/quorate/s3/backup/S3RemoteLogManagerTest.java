@@ -368,7 +368,8 @@ public final class S3RemoteLogManagerTest {
     assertThat(inspect().facts()).contains(Map.entry("successor", "raft"));
     assertThatThrownBy(() -> BucketInspector.readLog(bucket.open(), "p", GROUP, entry -> {}))
         .hasMessageContaining("switched to the raft backend");
-    assertThat(restorer.existingGroupError()).endsWith("delete all objects under " + KEYS.prefix());
+    assertThat(restorer.existingGroupError())
+        .endsWith("delete all objects under " + KEYS.prefix() + ", except for those in backup/");
 
     objects.deleteAll(objects.list(KEYS.prefix()).stream().map(ObjectResult.Item::key).toList());
     restorer.createGroup(NODE, new GroupSeed(SNAPSHOT, 7, out -> out.write(STATE)), PART_BYTES);
