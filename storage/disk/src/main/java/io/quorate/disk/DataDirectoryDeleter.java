@@ -102,7 +102,8 @@ public final class DataDirectoryDeleter {
   private static void deleteUnlessLinked(Path path, List<String> kept) throws IOException {
     int keptBefore = kept.size();
     if (Files.isSymbolicLink(path)) {
-      if (Files.isDirectory(path) ? !contents(path).isEmpty() : Files.exists(path)) {
+      // A target that cannot be reached may hold data too, so toRealPath reports the error.
+      if (Files.isDirectory(path) ? !contents(path).isEmpty() : !Files.notExists(path)) {
         kept.add(path.toRealPath() + " (linked from " + path + ")");
       }
     } else if (Files.isDirectory(path)) {

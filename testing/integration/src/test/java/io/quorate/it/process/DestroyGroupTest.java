@@ -220,6 +220,11 @@ final class DestroyGroupTest {
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.err()).contains("kept " + otherDisk.toRealPath());
     Files.move(otherDisk, directory.resolve("trash"));
+
+    // A loop cannot be read, like a directory without permission, but also stops root.
+    Files.createSymbolicLink(otherDisk, otherDisk);
+    assertThatThrownBy(() -> destroy("n3")).hasMessageContaining("failed to delete it");
+    Files.delete(otherDisk);
     assertThat(destroy("n3")).doesNotContainKey(NodeId.of("n3"));
     assertThat(group.data("n3").toFile().list()).containsExactly("destroyed");
   }
