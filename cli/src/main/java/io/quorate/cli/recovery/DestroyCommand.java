@@ -95,8 +95,8 @@ public final class DestroyCommand extends Subcommand {
       out.println("group " + group + " is destroyed");
     }
     out.println(
-        "backups, old object versions and the state machine's own files, if any, are yours to"
-            + " delete");
+        "yours to delete, if any: backups, old object versions, the state machine's own files, and"
+            + " the data directories of former members, such as S3 replicas that were stopped");
     return 0;
   }
 }
