@@ -10,15 +10,15 @@ public interface SnapshotSource extends AutoCloseable {
 
   /**
    * Writes the captured state, and flushes any buffer of its own. Called at most once, usually on a
-   * different thread from {@code apply}. If a write fails, so does the snapshot, even if this method
-   * hides the exception.
+   * different thread from {@code apply}. If a write fails, so does the snapshot, even if this
+   * method hides the exception.
    */
   void writeTo(OutputStream out) throws IOException;
 
   /**
-   * Writes bytes that are the same exactly if two captured states are equal. When the results of
-   * replicas differ, they compare these bytes, and keep serving if they match. This method is
-   * called instead of {@link #writeTo}, possibly while other views are open.
+   * Writes bytes that are the same exactly if two captured states are equal. When the results or
+   * snapshots of replicas differ, they compare these bytes, and keep serving if they match. This
+   * method is called instead of {@link #writeTo}, possibly while other views are open.
    *
    * <p>The default writes the snapshot. Override it if equal states can have different snapshots,
    * for example because of hash order, or to write an incrementally maintained hash of a large

@@ -137,8 +137,8 @@ public interface StateMachine {
    * Captures the current state for a snapshot. No commands are applied during this call, so return
    * an immutable view quickly and serialize it in {@link SnapshotSource#writeTo}.
    *
-   * <p>If the results of replicas differ, this method is also called to compare their states,
-   * possibly while earlier views are still open.
+   * <p>This method is also called to compare the states of replicas, possibly while earlier views
+   * are still open.
    *
    * <p>If either method throws, the snapshot is abandoned. The replica reports this in its health
    * status, keeps running and retries later.
