@@ -68,6 +68,13 @@ public record ConnectionFailureReason(Kind kind, String text) {
             Kind.TLS, "cannot connect to " + endpoint + ": " + diagnosis);
       }
     }
+    if (tls != null && !tls.hasCertificate() && details.contains("certificate_required")) {
+      return new ConnectionFailureReason(
+          Kind.TLS,
+          endpoint
+              + " requires a client certificate. Set quorate.tls.certificate and quorate.tls.key."
+              + " To use a token instead, set 'grpc.client-certificates = false' on the replicas");
+    }
     if (hasCause(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {
       return new ConnectionFailureReason(
           Kind.TLS,
@@ -100,8 +107,14 @@ public record ConnectionFailureReason(Kind kind, String text) {
               + reason(status)
               + "). Check the host and port, and that both sides run the same release");
     }
+    // A TLS server closes a plaintext connection without a reason, but so does one that is
+    // stopping.
+    String hint =
+        tls == null && (details.contains("network closed") || details.contains("connection reset"))
+            ? ". If that replica uses TLS, configure quorate.tls here too"
+            : "";
     return new ConnectionFailureReason(
-        Kind.UNREACHABLE, "no connection to " + endpoint + ": " + reason(status));
+        Kind.UNREACHABLE, "no connection to " + endpoint + ": " + reason(status) + hint);
   }
 
   private static String reason(Status status) {

@@ -491,7 +491,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       }
       if (problem != null) {
         handshake.completeExceptionally(new ConnectionFailedException(problem));
-        rejectAll(problem.text(), RefusalCode.NOT_READY);
+        rejectAll(problem.text() + ". The connection ended", RefusalCode.NOT_READY);
       } else {
         rejectAll(
             "the connection to " + endpoint + " was lost (" + RefusalCodec.describe(status) + ")",
