@@ -289,7 +289,7 @@ final class ConfigReader {
           found
               ? "is missing or empty. List at least one replica with its host:port."
                   + " Alternatively, pass '--join HOST:PORT' to 'quorate serve', or"
-                  + " '--connect HOST:PORT' to other commands"
+                  + " '--connect HOST:PORT' instead of --config to other commands"
               : "is missing or empty. List every replica with its host:port");
     }
     texts.forEach((name, address) -> {

@@ -54,7 +54,7 @@ public final class LocksCommands extends CommandGroup {
               .println(
                   "The group was recovered, and grants no lock for about "
                       + FormatUtils.formatDuration(pause)
-                      + ". To shorten this, run 'quorate locks resume'.");
+                      + ". To shorten this, run 'quorate locks resume --longest-lease DURATION'.");
         }
         return 0;
       }

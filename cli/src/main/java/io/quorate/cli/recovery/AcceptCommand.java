@@ -41,8 +41,8 @@ public final class AcceptCommand extends Subcommand {
       names = "--machine-name",
       paramLabel = "<name>",
       description =
-          "Only correct the name of the state machine, if a stopped replica has recorded a wrong"
-              + " one, has no snapshot, and its log names no other.")
+          "Correct the state machine's name that a stopped replica has recorded, instead of"
+              + " accepting results. Refused if it has a snapshot, or its log has another name.")
   private @Nullable String machineName;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
