@@ -127,6 +127,21 @@ public interface SnapshotComparisonContract {
   }
 
   @Test
+  default void aFollowerKeepsApplyingIfTheLeaderFailsDuringAComparison() {
+    var group = new SumStateMachineFixture(backend());
+    SimNode odd = diverge(group, group.follower(0));
+    SimNode leader = group.leader();
+    group.run(Duration.ofSeconds(2));
+    group.nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
+    group.runUntil("the comparison starts", () -> machineOf(leader).captures() == 2);
+    group.stop(leader);
+
+    group.add(1);
+    group.awaitSum(odd, 9);
+    assertThat(group.read()).isEqualTo(9);
+  }
+
+  @Test
   default void anotherVersionOfTheStateMachineIsNotCompared() {
     var group = new SumStateMachineFixture(backend());
     group.allowDifferentSnapshots();
