@@ -234,8 +234,11 @@ final class DeterminismAuditTest {
     Outbox outbox = new Outbox();
     EventRingBuffer events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
     StateMachine audit = DeterminismAudit.of(SideEffectMachine::new);
-    assertThat(audit.apply(new byte[1], context(1, outbox, events))).isEqualTo(Machine.bytes(0));
-    assertThat(audit.apply(new byte[1], context(2, outbox, events))).isEqualTo(Machine.bytes(1));
+    for (int i = 0; i < 2; i++) {
+      DefaultApplyContext context = context(i + 1, outbox, events);
+      assertThat(audit.apply(new byte[1], context)).isEqualTo(Machine.bytes(i));
+      context.commit();
+    }
     assertThat(outbox.effects().waiting()).isEqualTo(2);
     assertThat(events.readFrom(new Origin(1, 0))).hasSize(2);
   }

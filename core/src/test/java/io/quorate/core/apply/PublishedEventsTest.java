@@ -61,8 +61,15 @@ class PublishedEventsTest {
     assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
   }
 
-  @Test // If a command throws, its events are kept, just like its state changes.
-  void eventsSurviveCommandFailure() {
+  @Test
+  void eventsOfAFailedCommandAreDiscarded() {
+    apply("fail publish a", "publish b");
+    assertThat(events(applier, 1)).containsExactly("2.0 b");
+  }
+
+  @Test
+  void aFailedCommandOfAnEarlierReleaseKeepsItsEvents() {
+    log.released = true;
     apply("fail publish a", "publish b");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "2.0 b");
   }

@@ -41,9 +41,11 @@ class EntryTest {
     slab.append(CommandKind.SESSION, 7, 3, 2, payload, 0, payload.length);
     slab.append(CommandKind.PLAIN, 0, 0, 0, payload, 0, 0);
     byte[] frame = slab.frame();
-    // Clear the "validated" flag of each command, because the first release did not set it.
-    frame[Entry.HEADER_BYTES + 1] = 0;
-    frame[Entry.HEADER_BYTES + Slab.RECORD_HEADER_BYTES + payload.length + 1] = 0;
+    // Clear the flags "validated" and "atomic", because the first release did not set them.
+    for (int record : new int[] {0, Slab.RECORD_HEADER_BYTES + payload.length}) {
+      frame[Entry.HEADER_BYTES + record + 1] = 0;
+      frame[Entry.HEADER_BYTES + record + 3] = 0;
+    }
     return Entry.seal(frame, EntryKind.COMMANDS, 12, 5, 100, slab.count(), TIME, parent());
   }
 
