@@ -71,4 +71,10 @@ final class PaxosRandomizedTest implements QuorumSwarmContract, FlexibleQuorumCo
   void membershipChangeToleratesVoterWithStaleDisk() {
     RegressionSeedRunner.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));
   }
+
+  /** Regression test: each announcement of a snapshot caused a handshake, and that another one. */
+  @Test
+  void handshakesAndAnnouncementsDoNotFormALoop() {
+    RegressionSeedRunner.assertPasses(SWARM.seed(2042));
+  }
 }

@@ -27,6 +27,9 @@ public final class SnapshotComparator {
    */
   private static final long INTERVAL_NANOS = 600_000_000_000L;
 
+  /** Limits the announcements on new connections, because a message can cause another handshake. */
+  private static final long ANNOUNCE_EVERY_NANOS = 1_000_000_000;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   private final NodeId self;
@@ -34,6 +37,7 @@ public final class SnapshotComparator {
   private final BiConsumer<NodeId, VerificationMessage> send;
   private final StateComparator states;
   private final TreeSet<NodeId> connected = new TreeSet<>();
+  private final TreeSet<NodeId> uninformed = new TreeSet<>();
   private final TreeMap<NodeId, NewestSnapshot> reported = new TreeMap<>();
   private @Nullable NewestSnapshot own;
   private @Nullable NodeId leader;
@@ -47,6 +51,7 @@ public final class SnapshotComparator {
 
   private long uncheckedSinceNanos = NEVER;
   private long notBeforeNanos = Long.MIN_VALUE;
+  private long announceNanos = Long.MIN_VALUE;
   private boolean comparing;
 
   /**
@@ -82,12 +87,13 @@ public final class SnapshotComparator {
       startOver();
     }
     if (own != null) {
-      send.accept(peer, own);
+      uninformed.add(peer);
     }
   }
 
   public void onDisconnected(NodeId peer) {
     connected.remove(peer);
+    uninformed.remove(peer);
     reported.remove(peer);
   }
 
@@ -106,6 +112,20 @@ public final class SnapshotComparator {
    * @param current the leader that this replica knows, which may be itself
    */
   public long turn(@Nullable NodeId current, long nowNanos) {
+    return Math.min(announce(nowNanos), compare(current, nowNanos));
+  }
+
+  private long announce(long nowNanos) {
+    NewestSnapshot newest = own;
+    if (newest != null && !uninformed.isEmpty() && nowNanos >= announceNanos) {
+      announceNanos = nowNanos + ANNOUNCE_EVERY_NANOS;
+      uninformed.forEach(peer -> send.accept(peer, newest));
+      uninformed.clear();
+    }
+    return uninformed.isEmpty() ? NEVER : announceNanos;
+  }
+
+  private long compare(@Nullable NodeId current, long nowNanos) {
     if (current != null && !current.equals(leader)) {
       leader = current;
       startOver();
