@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.port.SmallFile;
@@ -14,6 +15,8 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.settings.ConfigSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +62,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
                   + result.remaining
                   + ". Fix the cause, and run the command again");
         }
-        return result;
+        return result.withLocalDirectories(config, plugins);
       }
       GroupDestruction result = sender.destroy(GroupHistory.UNKNOWN);
       LogState log = location == null ? null : location.state();
@@ -78,8 +81,35 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
       switches.requireOwn(seals);
       switches.destroyTargets(seals, GroupIdentity.UNKNOWN);
       location.destroy(log.id(), GroupIdentity.UNKNOWN);
-      return result;
+      return result.withLocalDirectories(config, plugins);
     }
+  }
+
+  /**
+   * Adds the replicas that still have files in the configured directory. The group does not know an
+   * S3 replica that was stopped, but that replica has kept its snapshots.
+   */
+  private GroupDestruction withLocalDirectories(QuorateConfig config, ReplicaPlugins plugins)
+      throws IOException {
+    Path parent = config.dataDirectory().toAbsolutePath().getParent();
+    if (parent == null || !Files.isDirectory(parent)) {
+      return this;
+    }
+    SortedMap<NodeId, String> all = new TreeMap<>(remaining);
+    try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, Files::isDirectory)) {
+      for (Path directory : directories) {
+        try {
+          if (plugins.storage().storedBackend(directory) != null) {
+            NodeId node = NodeId.of(String.valueOf(directory.getFileName()));
+            all.putIfAbsent(node, "they are in " + directory);
+          }
+        } catch (StorageFault | IllegalArgumentException e) {
+          throw new IOException(
+              directory + " may still have the group's files. Check it, and delete it yourself", e);
+        }
+      }
+    }
+    return new GroupDestruction(destroyed, all);
   }
 
   /** Contacts the replicas that have registered in the store, and returns their group ids. */

@@ -191,6 +191,22 @@ final class DestroyGroupTest {
   }
 
   @Test
+  void stoppedS3ReplicasOnThisMachineAreNamed() throws IOException {
+    create("s3", "");
+    group.names().forEach(name -> host(name).stop(GROUP));
+    List<String> command = destroyWithoutMembers(directory.resolve("bucket"));
+
+    CliResult result = CliResult.run(command.toArray(String[]::new));
+
+    assertThat(result.code()).isEqualTo(1);
+    for (String name : group.names()) {
+      assertThat(result.err()).contains(name + " may still have the group's files");
+      destroy(name);
+    }
+    assertNoSecret();
+  }
+
+  @Test
   void copyOfABucketDoesNotDestroyItsOriginal() throws IOException {
     create("s3", "");
     Path copy = directory.resolve("copy");
