@@ -46,6 +46,7 @@ class WitnessCoverageTest {
           "RetryLaterException",
           "QueryContext",
           "Codecs",
+          "StateMachineLayouts",
           "StateMachineNames",
           "RocksEngine");
 
@@ -98,6 +99,8 @@ class WitnessCoverageTest {
 
     List<String> supported =
         classesOf("io.quorate.api.cbor")
+            // It describes the types that the other classes support, and encodes nothing.
+            .filter(type -> !type.getSimpleName().equals("LayoutFactory"))
             .flatMap(type -> type.getReferencedClassObjects().stream())
             .map(literal -> literal.getValue().getName())
             .filter(name -> name.startsWith("java.") && !name.startsWith("java.lang."))
