@@ -62,9 +62,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>21</maven.compiler.release>
-    <!-- The JDK that compiles and tests; Maven itself may run on 17. -->
-    <toolchain.jdk.range>[21,)</toolchain.jdk.range>
+    <maven.compiler.release>25</maven.compiler.release>
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <!-- Whether to skip the tar archive of the command-line distribution. -->
     <archive.skip>false</archive.skip>
@@ -74,50 +72,52 @@
     <build.dir>${project.basedir}/target</build.dir>
 
     <!-- Library versions -->
+    <!-- Version 1.54.4 needs an Agrona that is not available. -->
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.4.1</agrona.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- Some later versions lack a required artifact on Maven Central. -->
-    <awssdk.version>2.56.0</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <bolt.version>1.6.12</bolt.version>
     <chartjs.version>4.5.1</chartjs.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-math.version>3.6.1</commons-math.version>
-    <config.version>1.4.9</config.version>
-    <!-- 2.51 and 2.52 need org.safere:safere, which Maven Central does not have. -->
-    <errorprone.version>2.50.0</errorprone.version>
-    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
+    <config.version>1.4.10</config.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <guice.version>7.0.0</guice.version>
-    <h2.version>2.5.252</h2.version>
+    <h2.version>2.6.260</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <!-- Jackson 3 decodes the samples' stored commands by other rules, and YCSB's HTrace needs 2. -->
+    <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jctools.version>4.0.7</jctools.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jraft.version>1.4.1</jraft.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <!-- Version 3 needs Jackson 3. -->
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.1.141.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.69.0</opentelemetry.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <!-- The AWS SDK is built for Netty 4.1. -->
+    <netty.version>4.1.142.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <!-- Version 3.3.1 lacks ratis-metrics-default. -->
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <teavm.version>0.15.0</teavm.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <teavm.version>0.16.0</teavm.version>
     <ycsb.version>0.17.0</ycsb.version>
 
     <!-- The oldest supported runtimes. The code generators use these versions, because generated
@@ -138,8 +138,8 @@
     <quorate.test.log>OFF</quorate.test.log>
     <!-- Some modules test with another locale, to detect locale-dependent code. -->
     <test.language>-Duser.language=en</test.language>
-    <!-- IgnoreUnrecognizedVMOptions covers the flags that need Linux or a JDK newer than 21. Without
-         C2, the default code cache is only 48 MB, and each mutant loads all classes again. -->
+    <!-- IgnoreUnrecognizedVMOptions covers the flags that need Linux. Without C2, the default code
+         cache is only 48 MB, and each mutant loads all classes again. -->
     <test.jvm.args>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -Xshare:auto -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${test.jit.level} -Xmx${test.heap} ${test.language}</test.jvm.args>
 
     <!-- Disabled lints. All other warnings are errors.
@@ -443,7 +443,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone-annotations.version}</version>
+        <version>${errorprone.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -538,18 +538,13 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
 
         <plugin>
@@ -558,6 +553,7 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <annotationProcessorPaths>
@@ -611,7 +607,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <groups>${test.groups}</groups>
@@ -645,8 +641,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- The last major version that supports Maven 3.8; version 4 requires 3.9. -->
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
             <protoc>${protobuf.minimum.version}</protoc>
           </configuration>
@@ -655,26 +650,6 @@
     </pluginManagement>
 
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <configuration>
-          <version>${toolchain.jdk.range}</version>
-          <!-- Use a toolchain even for the JDK that runs Maven. Otherwise, if JAVA_HOME is not
-               set, each compilation warns that it had to search for javac. -->
-          <useJdk>Never</useJdk>
-          <comparator>current,lts,env,version,vendor</comparator>
-        </configuration>
-        <executions>
-          <execution>
-            <id>jdk</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -688,8 +663,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                  <message>Quorate needs JDK ${maven.compiler.release} or newer. Install one, and set JAVA_HOME.</message>
+                </requireJavaVersion>
                 <dependencyConvergence/>
                 <requireUpperBoundDeps/>
                 <banDuplicatePomDependencyVersions/>
@@ -702,7 +681,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -717,12 +696,11 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Run by build/format, for all modules at once. It is not part of the build, because the
-           formatter needs JDK 21 and Maven may run on 17. -->
+      <!-- Run by build/format, for all modules at once. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <inherited>false</inherited>
         <configuration>
           <java>
@@ -771,7 +749,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>

@@ -32,6 +32,19 @@ install() {
   exit 2
 }
 
+# Debian's Maven is too old for the build, but it can download a newer one.
+install_maven() {
+  local version=3.10.3 tools="${XDG_CACHE_HOME:-$HOME/.cache}/quorate-ci"
+  command -v mvn >/dev/null || install maven
+  [[ $(mvn -B --version) =~ Maven\ 3\.[0-9]\. ]] || return 0
+  if ! [ -x "$tools/apache-maven-$version/bin/mvn" ]; then
+    mkdir -p "$tools"
+    (cd "$tools" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:unpack \
+      -Dartifact="org.apache.maven:apache-maven:$version:tar.gz:bin" -DoutputDirectory=.)
+  fi
+  export PATH="$tools/apache-maven-$version/bin:$PATH"
+}
+
 step_times=()
 current_step=
 
@@ -60,7 +73,8 @@ begin() {
   started=$(mktemp)
   trap print_times EXIT
   step "install tools"
-  find_jdk || install temurin-25-jdk openjdk-25-jdk-headless temurin-21-jdk openjdk-21-jdk-headless
-  command -v mvn >/dev/null || install maven
+  find_jdk || { install temurin-25-jdk openjdk-25-jdk-headless && find_jdk; }
+  export JAVA_HOME=$jdk
+  install_maven
   command -v openssl >/dev/null || install openssl
 }

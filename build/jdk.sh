@@ -4,7 +4,7 @@
 # JAVA_HOME, the PATH and the standard directories, and sets jdk (the directory) and jdk_version.
 # If "packed" is set, nothing needs to be built and a JRE is enough. Requires bash 3.2 or newer.
 
-oldest_jdk=21
+oldest_jdk=25
 
 # Sets jdk_version to the feature version of the JDK in directory $1, or to 0. No JVM is started.
 read_version() {

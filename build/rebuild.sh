@@ -97,7 +97,7 @@ build() {
     exit 2
   fi
   if ! command -v mvn >/dev/null; then
-    report "building needs Maven 3.8.6 or newer: install it (Debian: apt install maven, macOS: brew install maven)"
+    report "building needs Maven 3.10 or newer. Install it from maven.apache.org, and put mvn on the PATH"
     exit 2
   fi
   acquire_lock

@@ -21,7 +21,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        java: [21, 25]
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     steps:
       - uses: actions/checkout@v4
@@ -30,7 +29,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       # .ci/soak installs packages only as root.
       - run: sudo apt-get update && sudo apt-get install -y etcd-server python3-grpcio python3-grpc-tools
@@ -38,11 +37,11 @@ jobs:
         env:
           # The runner's Chromium cannot start a sandbox, but its Chrome can
           # (github.com/actions/runner-images/issues/12096).
-          MAVEN_ARGS: -Dchromium=google-chrome -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
+          MAVEN_ARGS: -Dchromium=google-chrome
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.java }}-${{ matrix.part }}
+          name: reports-${{ matrix.part }}
           path: |
             **/surefire-reports
             target/speed

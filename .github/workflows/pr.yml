@@ -12,10 +12,6 @@ jobs:
   verify:
     runs-on: ubuntu-latest
     timeout-minutes: 40
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [21, 25]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -23,14 +19,11 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
-      # The runner has several JDKs, so select one explicitly.
       - run: .ci/run
-        env:
-          MAVEN_ARGS: -Dtoolchain.jdk.range=[${{ matrix.java }},${{ matrix.java }}.999]
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.java }}
+          name: reports
           path: "**/target/surefire-reports"

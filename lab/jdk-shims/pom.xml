@@ -17,8 +17,6 @@
 
   <properties>
     <module.name>io.quorate.browser.shims</module.name>
-    <!-- Two of these classes are TeaVM plugins, which run in Maven's own JVM. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- The shims keep the class names and identity comparisons of the classes they replace. -->
     <errorprone.off.module>-Xep:ReferenceEquality:OFF -Xep:JdkObsolete:OFF -Xep:JavaDurationGetSecondsToToSeconds:OFF</errorprone.off.module>
     <heads>${project.build.directory}/generated-sources/heads</heads>
@@ -83,7 +81,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>${project.basedir}/src/build/ProtoGenerator.java</argument>
@@ -108,7 +106,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <classpathScope>test</classpathScope>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
@@ -124,7 +122,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>heads</id>

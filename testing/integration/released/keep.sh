@@ -59,7 +59,7 @@ languages() {
 
 # Compiles the programs of a directory against the release.
 compile() {
-  "${bin}javac" -proc:none --release 21 -cp "$jars/*" -d "$work/classes" "$here/$1"/*.java
+  "${bin}javac" -proc:none --release 25 -cp "$jars/*" -d "$work/classes" "$here/$1"/*.java
 }
 
 # `run DIRECTORY CLASS ARGUMENT...` runs a compiled program.

@@ -106,7 +106,7 @@ final class LauncherTest {
   @ValueSource(
       strings = {"core/src/main/A.java", "storage/disk/src/main/A.java", "lab/page/pom.xml"})
   void buildsAgainAfterAChange(String changed) throws Exception {
-    environment.put("JAVA_HOME", createFakeJdk("jdk 21", "21.0.4").toString());
+    environment.put("JAVA_HOME", createFakeJdk("jdk 25", "25.0.3").toString());
     environment.remove("QUORATE_BUILD");
     Path built = tempDir.resolve("built");
     writeExecutable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
@@ -171,7 +171,7 @@ final class LauncherTest {
 
   @Test
   void lockKeepsTheEnvironmentForItsCommand() throws IOException {
-    Path jdk = createFakeJdk("jdk 21", "21.0.4");
+    Path jdk = createFakeJdk("jdk 25", "25.0.3");
     writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nenv; printf '%s\\n' \"$@\"\n");
     environment.putAll(
         Map.of("JAVA_HOME", jdk.toString(), "root", "/a $(b)", "flags", "-v", "LC_ALL", "C"));
@@ -187,17 +187,17 @@ final class LauncherTest {
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
         .containsExactly(
-            "quorate: no JDK 21 or newer found. Install one, such as Temurin 25, and set"
+            "quorate: no JDK 25 or newer found. Install one, such as Temurin, and set"
                 + " JAVA_HOME");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"17.0.9", "1.8.0_402", "20.0.2", "nonsense"})
+  @ValueSource(strings = {"17.0.9", "1.8.0_402", "24.0.2", "nonsense"})
   void skipsOutdatedJavaHome(String version) throws IOException {
     environment.put("JAVA_HOME", createFakeJdk("old", version).toString());
-    createFakeJdk("home/.jdks/a", "21.0.2");
-    createFakeJdk("home/.jdks/b", "25-ea");
-    createFakeJdk("home/.jdks/c", "22.0.1");
+    createFakeJdk("home/.jdks/a", "25.0.2");
+    createFakeJdk("home/.jdks/b", "27-ea");
+    createFakeJdk("home/.jdks/c", "26.0.1");
 
     assertThat(quorate("status").out()).first().isEqualTo("home/.jdks/b");
   }
@@ -205,10 +205,10 @@ final class LauncherTest {
   @Test
   void prefersJavaHomeThenPath() throws IOException {
     createFakeJdk("home/.jdks/a", "26");
-    addToPath(createFakeJdk("path", "21"));
+    addToPath(createFakeJdk("path", "25"));
 
     assertThat(quorate().out()).first().isEqualTo("path");
-    environment.put("JAVA_HOME", createFakeJdk("java home", "23").toString());
+    environment.put("JAVA_HOME", createFakeJdk("java home", "25").toString());
     assertThat(quorate().out()).first().isEqualTo("java home");
     // A JRE is skipped, because it cannot compile the sources.
     Files.delete(tempDir.resolve("java home/bin/javac"));
@@ -230,7 +230,7 @@ final class LauncherTest {
   })
   void selectsAnInstalledLocale(String installed, String variables, String selected)
       throws IOException {
-    Path jdk = createFakeJdk("path", "21");
+    Path jdk = createFakeJdk("path", "25");
     writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
     addToPath(jdk);
     // The fake must not run in bash, which would warn about the made-up locales.

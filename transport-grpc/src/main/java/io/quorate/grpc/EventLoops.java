@@ -233,17 +233,7 @@ public final class EventLoops {
 
   /** Returns true if native libraries can be loaded without a JVM warning. */
   private static boolean canLoadNativeWithoutWarning() {
-    if (Runtime.version().feature() < 24) {
-      return true;
-    }
-    try {
-      // Use reflection: the method was added in Java 22, and this code targets Java 21.
-      Object enabled =
-          Module.class.getMethod("isNativeAccessEnabled").invoke(Epoll.class.getModule());
-      return Boolean.TRUE.equals(enabled);
-    } catch (ReflectiveOperationException e) {
-      return false;
-    }
+    return Epoll.class.getModule().isNativeAccessEnabled();
   }
 
   /**

@@ -229,9 +229,7 @@ final class BenchmarkSelection {
     flags.add(TempDirectories.forkOption());
     // Libraries use native code and Unsafe; without these flags each fork would warn about it.
     flags.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24 && !commandLine.getJvm().hasValue()) {
-      flags.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    flags.add("--sun-misc-unsafe-memory-access=allow");
     return flags;
   }
 }

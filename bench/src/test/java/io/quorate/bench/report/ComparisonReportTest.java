@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
@@ -86,9 +86,9 @@ final class ComparisonReportTest {
 
   @Test
   void jsonMatchesSchema() throws IOException {
-    JsonSchema schema;
+    Schema schema;
     try (InputStream in = ResultsJson.class.getResourceAsStream("results.schema.json")) {
-      schema = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(in);
+      schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12).getSchema(in);
     }
     for (ComparisonReport report :
         List.of(

@@ -42,9 +42,7 @@ public final class Child {
     // Keep the JVM small and quick to start, because several share this machine.
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.add("-Dquorate.log=INFO");
     command.addAll(properties);
     command.add(Child.class.getName());

@@ -41,7 +41,7 @@ final class InMemoryCompiler {
             compiler.getStandardFileManager(problems, null, StandardCharsets.UTF_8);
         Outputs outputs = new Outputs(files)) {
       List<String> options =
-          List.of("--release", "21", "-proc:none", "-classpath", MutantLoader.classPath());
+          List.of("--release", "25", "-proc:none", "-classpath", MutantLoader.classPath());
       if (!compiler.getTask(null, outputs, problems, options, null, units).call()) {
         throw new AssertionError(
             "mutant \"" + title + "\" does not compile: " + problems.getDiagnostics());

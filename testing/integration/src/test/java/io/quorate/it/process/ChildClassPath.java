@@ -30,10 +30,9 @@ public final class ChildClassPath {
    * archive are disabled, because it writes them to standard error before {@code main} runs.
    */
   public static List<String> options() {
-    String quiet = Runtime.version().feature() >= 25 ? "cds*=off,aot*=off" : "cds*=off";
     return ARCHIVE == null
         ? List.of()
-        : List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:" + quiet + ":stderr");
+        : List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds*=off,aot*=off:stderr");
   }
 
   /**

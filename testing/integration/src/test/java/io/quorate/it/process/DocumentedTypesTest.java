@@ -85,7 +85,7 @@ class DocumentedTypesTest {
         .filter(jar -> !new File(jar).getName().startsWith("quorate-"))
         .forEach(path::add);
 
-    List<String> arguments = new ArrayList<>(List.of("-proc:none", "--release", "21"));
+    List<String> arguments = new ArrayList<>(List.of("-proc:none", "--release", "25"));
     arguments.addAll(
         List.of("-d", compiled.toString(), "-cp", String.join(File.pathSeparator, path)));
     for (String module : UNPACKED_MODULES) {

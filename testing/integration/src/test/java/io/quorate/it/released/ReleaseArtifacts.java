@@ -60,7 +60,7 @@ public final class ReleaseArtifacts {
   /** Compiles the programs in {@code program} or {@code witness} against the current code. */
   public static void compile(String programs, Path classes) throws IOException {
     List<String> arguments =
-        new ArrayList<>(List.of("-proc:none", "--release", "21", "-d", classes.toString()));
+        new ArrayList<>(List.of("-proc:none", "--release", "25", "-d", classes.toString()));
     try (Stream<Path> files = Files.list(ROOT.resolve(programs))) {
       files.map(Path::toString).forEach(arguments::add);
     }

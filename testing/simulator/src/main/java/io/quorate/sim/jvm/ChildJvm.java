@@ -24,9 +24,7 @@ public final class ChildJvm {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Suppress the warnings about native code and Unsafe, which gRPC and RocksDB use.
     command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(flags);
     command.add(main);
     command.addAll(arguments);
