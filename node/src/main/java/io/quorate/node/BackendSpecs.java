@@ -180,7 +180,7 @@ final class BackendSpecs {
 
   private static String agreement(BackendSpec spec) {
     ConfigDocument document = new ConfigDocument(toConfig(spec));
-    Module unused = read(document);
+    var _ = read(document);
     return document.agreement();
   }
 

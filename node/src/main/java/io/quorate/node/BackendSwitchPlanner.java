@@ -183,7 +183,7 @@ final class BackendSwitchPlanner {
    */
   void validateIfQuick() throws BackendSwitchException, InterruptedException {
     if (!options.target().name().equals(S3)) {
-      LogSeal unused = validate();
+      var _ = validate();
     }
   }
 
@@ -343,7 +343,7 @@ final class BackendSwitchPlanner {
   }
 
   private void addProblem(NodeId node, String problem) {
-    problems.computeIfAbsent(problem, unused -> new ArrayList<>()).add(node.value());
+    problems.computeIfAbsent(problem, _ -> new ArrayList<>()).add(node.value());
   }
 
   private BackendSwitchException failure() {

@@ -112,7 +112,7 @@ final class BackupSnapshotRequester {
     long deadline = System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos();
     while (true) {
       try {
-        Void unused = Waits.on(client.takeSnapshot(node), SNAPSHOT_TIMEOUT);
+        var _ = Waits.on(client.takeSnapshot(node), SNAPSHOT_TIMEOUT);
         return LentSnapshot.newest(
             node.value(), client.gateway(node), new SecureRandom().nextLong());
       } catch (ExecutionException e) {
@@ -136,7 +136,7 @@ final class BackupSnapshotRequester {
     byte[] question = new EffectPage.Query(new Origin(Long.MAX_VALUE, 0), true).encode();
     while (true) {
       try {
-        byte[] unused =
+        var _ =
             Waits.on(
                 new AdminRequestSender(client.gateway(node))
                     .query(Gateway.Subject.EFFECTS, question),

@@ -200,7 +200,7 @@ public final class Backups {
             manifest.encode(),
             out -> {
               try (InputStream in = snapshots.open(snapshot)) {
-                long unused =
+                var _ =
                     new CheckedContent(
                             "the snapshot",
                             in,
@@ -251,7 +251,7 @@ public final class Backups {
         new CheckedContent(
             "the snapshot", snapshot, manifest.sizeBytes(), manifest.sha256(), progress);
     try (BackupStore.Draft draft = store.create(name, manifest.encode())) {
-      long unused = content.transferTo(draft.content());
+      var _ = content.transferTo(draft.content());
       draft.publish();
     }
   }

@@ -65,7 +65,7 @@ public final class ConfigBuilder {
    */
   public ConfigBuilder set(String key, Object value) {
     try {
-      List<String> unused = ConfigUtil.splitPath(key);
+      var _ = ConfigUtil.splitPath(key);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
           "\"" + key + "\" is not a valid key. Use a dotted path such as 'raft.pre-vote'", e);
@@ -96,7 +96,7 @@ public final class ConfigBuilder {
       }
       String list = element.group(1);
       int index = Integer.parseInt(element.group(element.group(2) == null ? 3 : 2));
-      if (lists.computeIfAbsent(list, unused -> new TreeMap<>()).put(index, value) != null
+      if (lists.computeIfAbsent(list, _ -> new TreeMap<>()).put(index, value) != null
           || flat.containsKey(list)) {
         throw setTwice(list);
       }

@@ -457,7 +457,7 @@ final class ConfigReader {
       return null;
     }
     if (!client && !to.contains("://")) {
-      Path unused = section.newFolder("to", to);
+      var _ = section.newFolder("to", to);
     }
     try {
       return new BackupSchedule(

@@ -9,7 +9,6 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.RemoteLogManager.LogState;
-import io.quorate.core.port.SmallFile;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.settings.ConfigSource;
@@ -194,7 +193,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     if (local.isDone()) {
       return new GroupDestruction(List.of(), new TreeMap<>());
     }
-    SmallFile unused = local.eraser().tombstoneFile();
+    var _ = local.eraser().tombstoneFile();
     try (var sender =
         new DestroyRequestSender(
             config.groupConfig(), local.eraser().plugins().network(), config.node())) {

@@ -62,7 +62,7 @@ final class GroupInitializer {
     if (file == null) {
       throw new StartException("this storage engine does not support creating a group explicitly");
     }
-    var unused = files.log().recover(null, 1); // Creates the empty log.
+    var _ = files.log().recover(null, 1); // Creates the empty log.
     Membership.initialize(file, members);
   }
 }

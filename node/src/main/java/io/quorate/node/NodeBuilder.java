@@ -60,7 +60,7 @@ public final class NodeBuilder {
    */
   private static void requireCodec(Supplier<Codec<?>> codec) {
     try {
-      Codec<?> unused = codec.get();
+      var _ = codec.get();
     } catch (IllegalArgumentException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -82,7 +82,7 @@ public final class NodeBuilder {
    * @throws IllegalArgumentException if the type is invalid or already has a handler
    */
   public NodeBuilder effects(String type, EffectHandler handler, EffectOptions options) {
-    Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
+    var _ = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
     Registration registered =
         new Registration(
             Objects.requireNonNull(handler, "handler"),

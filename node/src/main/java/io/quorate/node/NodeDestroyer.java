@@ -5,7 +5,6 @@ package io.quorate.node;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ReplyUtils;
@@ -36,12 +35,12 @@ final class NodeDestroyer {
 
   /** Runs a listener after a remote caller has destroyed the replica. */
   void onDestroyed(Runnable listener) {
-    var unused = released.thenRun(listener);
+    var _ = released.thenRun(listener);
   }
 
   /** Handles {@link Gateway.Subject#DESTROY} on a network thread. */
   void handle(GroupIdentity own, byte[] request, Gateway.ReplySink sink, long tag) {
-    SmallFile unused = eraser.tombstoneFile();
+    var _ = eraser.tombstoneFile();
     if (request.length == 0) {
       ReplyUtils.done(sink, tag, 0, 0, new byte[0]);
       return;

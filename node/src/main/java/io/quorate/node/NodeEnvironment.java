@@ -265,7 +265,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   public boolean usesObjectStore(BackendSpec spec) {
     if (!selections.containsKey(spec)) {
       // Report a backend that is not installed as a startup error.
-      QuorateConfig unused = DataDirectoryBackendInfo.overlay(config, spec);
+      var _ = DataDirectoryBackendInfo.overlay(config, spec);
     }
     return select(spec).usesObjectStore();
   }

@@ -103,7 +103,7 @@ final class PeerProbe implements StartupProbe {
         replica ->
             replica
                 .introduction(PROBE_TIMEOUT.toNanos())
-                .thenCompose(unused -> new AdminRequestSender(replica.gateway()).members()));
+                .thenCompose(_ -> new AdminRequestSender(replica.gateway()).members()));
   }
 
   @Override

@@ -381,7 +381,7 @@ public final class QuorateClient implements AutoCloseable {
         new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     RemoteReplica replica = remote(node);
     CompletableFuture<ReplicaReport> first = replica.report(timeout.toNanos());
-    CompletableFuture<ReplicaReport> unused =
+    var _ =
         first
             .handle((report, failure) -> failure == null && report.node().equals(node))
             .thenCompose(found ->

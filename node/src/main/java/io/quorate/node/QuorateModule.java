@@ -308,7 +308,7 @@ public final class QuorateModule implements Module {
 
     private Builder addEffect(
         String type, InjectableComponent<EffectHandler> handler, EffectOptions options) {
-      Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
+      var _ = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
       Objects.requireNonNull(options, "options");
       if (!effectTypes.add(type)) {
         throw new IllegalArgumentException(

@@ -487,7 +487,7 @@ public final class QuorateNode implements AutoCloseable {
    */
   public void onHalt(Consumer<String> listener) {
     Objects.requireNonNull(listener, "listener");
-    var unused =
+    var _ =
         halted
             .thenAcceptAsync(listener, CallbackExecutor.INSTANCE)
             .exceptionally(failure -> {

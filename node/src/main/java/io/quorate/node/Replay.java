@@ -192,7 +192,7 @@ public final class Replay {
       snapshot = new SnapshotInput(in).header().draft("backup");
     }
     return replay(
-        new StoredState(group, List.of(snapshot), unused -> backups.open(source), null, null),
+        new StoredState(group, List.of(snapshot), _ -> backups.open(source), null, null),
         machine,
         LogSeal.generationOf(LogSeal.of(snapshot)),
         null,

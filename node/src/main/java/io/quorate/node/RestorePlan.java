@@ -133,7 +133,7 @@ public final class RestorePlan {
             localMembers,
             remoteMembers,
             group);
-    List<Path> unused = plan.checkDestination();
+    var _ = plan.checkDestination();
     plan.requireGroupStopped();
     return plan;
   }
@@ -381,7 +381,7 @@ public final class RestorePlan {
       state =
           out -> {
             try (InputStream in = files.snapshots().open(saved)) {
-              long unused = in.transferTo(out);
+              var _ = in.transferTo(out);
             }
           };
     }

@@ -96,7 +96,7 @@ public record ResultAcceptance(boolean running, long index) {
     if (DataDirectoryBackendInfo.readRecord(plugins.storage(), config.dataDirectory()) != null) {
       return null; // A switch leaves a snapshot, which has the name.
     }
-    List<String> unusedDamage =
+    var _ =
         QuorateStorage.sharedLog(config)
             .map(bucket -> bucket.read(config.group(), reader))
             .orElseGet(() -> plugins.storage().readLog(config.dataDirectory(), reader));

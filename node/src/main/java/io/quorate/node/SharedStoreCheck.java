@@ -44,7 +44,7 @@ final class SharedStoreCheck {
       }
     }
     if (writer != null) {
-      Response unused = sender.send(writer, new Marker(target, id, Marker.Action.DELETE));
+      var _ = sender.send(writer, new Marker(target, id, Marker.Action.DELETE));
     }
     return problems;
   }

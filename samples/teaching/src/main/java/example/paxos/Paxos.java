@@ -108,7 +108,7 @@ final class Paxos implements Protocol {
       case Promise reply -> onPromise(from, reply);
       case Accept request -> onAccept(from, request);
       case Accepted reply -> onAccepted(from, reply);
-      case Nack unused -> {}
+      case Nack _ -> {}
     }
   }
 

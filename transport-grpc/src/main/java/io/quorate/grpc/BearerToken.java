@@ -43,7 +43,7 @@ public record BearerToken(Path file, boolean plainText) {
    * @throws IllegalArgumentException if it is invalid; the message names the setting and the file
    */
   public void verify() {
-    String unused = read();
+    var _ = read();
   }
 
   /**

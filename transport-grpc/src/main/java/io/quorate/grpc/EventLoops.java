@@ -160,7 +160,7 @@ public final class EventLoops {
   /** Runs a short task on the caller's event loop after a delay. */
   public void scheduleHere(Runnable task, long delayNanos) {
     if (!group.isShuttingDown()) {
-      var unused = currentOrAll().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+      var _ = currentOrAll().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -191,7 +191,7 @@ public final class EventLoops {
   public void awaitClosedSockets(long timeoutMillis) {
     for (EventExecutor loop : group) {
       if (!loop.inEventLoop() && !loop.isShuttingDown()) {
-        boolean unused =
+        var _ =
             loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly(timeoutMillis);
       }
     }
@@ -241,7 +241,7 @@ public final class EventLoops {
    * JVM otherwise waits 300 ms for threads that are blocked in native code.
    */
   public void shutDown() {
-    boolean unused =
+    var _ =
         group
             .shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)
             .awaitUninterruptibly(100, TimeUnit.MILLISECONDS);

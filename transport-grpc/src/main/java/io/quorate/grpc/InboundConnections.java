@@ -171,7 +171,7 @@ public final class InboundConnections extends ServerTransportFilter {
       open.put(addresses, connection);
       port.fireChannelRead(channel); // Assigns the event loop, without which it cannot be closed.
       onRegistered(connection);
-      var unused = channel.closeFuture().addListener(closed -> onClosed(addresses, connection));
+      var _ = channel.closeFuture().addListener(closed -> onClosed(addresses, connection));
       if (port.channel().config().isAutoRead()) {
         enforceLimit(port);
       }
@@ -182,7 +182,7 @@ public final class InboundConnections extends ServerTransportFilter {
       // Netty would report this through java.util.logging, which may need to open a file.
       warn("cannot accept a connection: " + failure.getMessage());
       port.channel().config().setAutoRead(false);
-      var unused =
+      var _ =
           port.executor()
               .schedule(() -> enforceLimit(port), ACCEPT_RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -194,7 +194,7 @@ public final class InboundConnections extends ServerTransportFilter {
         return;
       }
       measuredNanos = System.nanoTime();
-      var unused =
+      var _ =
           CompletableFuture.runAsync(
                   () -> limit = ConnectionBudget.measure(open.size()), WORKER.get())
               .whenCompleteAsync((measured, failure) -> evict(port), port.executor());
@@ -206,7 +206,7 @@ public final class InboundConnections extends ServerTransportFilter {
       Connection oldest = nextToEvict();
       port.channel().config().setAutoRead(oldest == null);
       if (oldest != null) {
-        var unused =
+        var _ =
             oldest
                 .channel
                 .eventLoop()
@@ -219,6 +219,6 @@ public final class InboundConnections extends ServerTransportFilter {
   /** Bypasses the handlers for HTTP/2 and TLS, which would wait for the other side. */
   private static void abort(Channel channel) {
     ChannelHandlerContext first = channel.pipeline().firstContext();
-    var unused = first == null ? channel.close() : first.close();
+    var _ = first == null ? channel.close() : first.close();
   }
 }

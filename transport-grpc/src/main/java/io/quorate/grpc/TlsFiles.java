@@ -41,7 +41,7 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    *     file
    */
   public void verify() {
-    TlsIdentity unused = TlsIdentity.of(this);
+    var _ = TlsIdentity.of(this);
   }
 
   /**

@@ -81,7 +81,7 @@ final class TlsIdentity {
     Thread reader = ThreadPools.factory("quorate-tls-files").newThread(this::reload);
     reader.start();
     try {
-      boolean unused = reader.join(RELOAD_TIMEOUT);
+      var _ = reader.join(RELOAD_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -183,7 +183,7 @@ final class ChannelPoolTest {
     Await.until("the process is down", late::isDownForAll);
 
     var problem = new AtomicReference<>("");
-    var unused = late.retry(() -> keepDialing(late, problem), 0, true);
+    var _ = late.retry(() -> keepDialing(late, problem), 0, true);
 
     Await.until("the reason is current", () -> problem.get().contains("no server is listening"));
   }
@@ -194,7 +194,7 @@ final class ChannelPoolTest {
         Lease::release,
         reason -> {
           problem.set(reason.text());
-          var unused = member.retry(() -> keepDialing(member, problem), 0, true);
+          var _ = member.retry(() -> keepDialing(member, problem), 0, true);
         });
   }
 

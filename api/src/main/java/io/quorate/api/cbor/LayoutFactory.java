@@ -52,7 +52,7 @@ public final class LayoutFactory {
   }
 
   private Layout build(ResolvedType type) {
-    int unused = add(boxed(type));
+    var _ = add(boxed(type));
     return new Layout(List.copyOf(nodes));
   }
 

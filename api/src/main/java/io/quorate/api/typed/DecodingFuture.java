@@ -27,7 +27,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
 
   static <S, T> CompletableFuture<T> of(CompletableFuture<S> source, Function<S, T> decode) {
     DecodingFuture<S, T> decoded = new DecodingFuture<>(source);
-    CompletableFuture<S> unused =
+    var _ =
         source.whenComplete((value, failure) -> {
           if (failure != null) {
             decoded.completeExceptionally(failure);
@@ -40,7 +40,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
           }
         });
     // Cancel the source if the returned future is cancelled or times out.
-    CompletableFuture<T> unusedToo = decoded.whenComplete((value, failure) -> source.cancel(false));
+    var _ = decoded.whenComplete((value, failure) -> source.cancel(false));
     return decoded;
   }
 
@@ -48,7 +48,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
   public T join() {
     if (!isDone()) {
       try {
-        S unused = source.join();
+        var _ = source.join();
       } catch (CompletionException | CancellationException e) {
         // Ignored, because super.join() below throws the same exception.
       }
@@ -60,7 +60,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
   public T get() throws InterruptedException, ExecutionException {
     if (!isDone()) {
       try {
-        S unused = source.get();
+        var _ = source.get();
       } catch (ExecutionException | CancellationException e) {
         // Ignored, because super.get() below throws the same exception.
       }
@@ -74,7 +74,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
     long end = System.nanoTime() + unit.toNanos(timeout);
     if (!isDone()) {
       try {
-        S unused = source.get(timeout, unit);
+        var _ = source.get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
         // Ignored, because super.get() below throws the same exception.
       }

@@ -136,8 +136,8 @@ public final class RaftCodec implements MessageCodec {
       case VoteReply reply ->
           head.setVoteReply(
               VoteReplyHead.newBuilder().setGranted(reply.granted()).setNonce(reply.nonce()));
-      case StaleTerm ignored -> head.setStaleTerm(StaleTermHead.getDefaultInstance());
-      case TimeoutNow ignored -> head.setTimeoutNow(TimeoutNowHead.getDefaultInstance());
+      case StaleTerm _ -> head.setStaleTerm(StaleTermHead.getDefaultInstance());
+      case TimeoutNow _ -> head.setTimeoutNow(TimeoutNowHead.getDefaultInstance());
       case RepairQuery query ->
           head.setRepairQuery(RepairQueryHead.newBuilder().setNonce(query.nonce()));
       case RepairGoal goal ->

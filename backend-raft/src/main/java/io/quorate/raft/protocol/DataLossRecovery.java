@@ -126,7 +126,7 @@ final class DataLossRecovery {
   /** Returns the voters that have not yet replied to the current round of term queries. */
   private List<NodeId> pendingPeers() {
     if (log.dataLossState() != Memory.PROMISES_LOST) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<NodeId> pendingPeers = new ArrayList<>(log.configurations().current().voters());
     pendingPeers.remove(state.self());

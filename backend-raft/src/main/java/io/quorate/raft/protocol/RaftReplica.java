@@ -327,19 +327,19 @@ public final class RaftReplica implements ReplicaCore {
       case PreVoteReply reply ->
           throw new AssertionError(
               message.name() + " should not have been rejected for a stale term");
-      case VoteReply ignored -> {}
-      case AppendOk ignored -> {}
-      case AppendReject ignored -> {}
-      case StaleTerm ignored -> {}
-      case SnapshotAck ignored -> {}
-      case TimeoutNow ignored -> {}
-      case ReadIndex ignored -> {}
-      case ReadIndexReply ignored -> {}
-      case RepairQuery ignored -> {}
-      case RepairGoal ignored -> {}
+      case VoteReply _ -> {}
+      case AppendOk _ -> {}
+      case AppendReject _ -> {}
+      case StaleTerm _ -> {}
+      case SnapshotAck _ -> {}
+      case TimeoutNow _ -> {}
+      case ReadIndex _ -> {}
+      case ReadIndexReply _ -> {}
+      case RepairQuery _ -> {}
+      case RepairGoal _ -> {}
       case FetchEntries request -> out.send(new Outgoing(from, new StaleTerm(log.term())));
-      case FetchReply ignored -> {}
-      case SnapshotWanted ignored -> {}
+      case FetchReply _ -> {}
+      case SnapshotWanted _ -> {}
       case TermQuery request ->
           throw new AssertionError(
               message.name() + " should have been handled before the term check");

@@ -85,8 +85,8 @@ public final class AwsObjectStore implements ObjectStore {
     try {
       CompletableFuture<ObjectResult> attempt = attempt(request, deadline);
       // Release the connection once the caller has stopped waiting.
-      var unusedCancellation = response.thenRun(() -> attempt.cancel(true));
-      var unusedCompletion =
+      var _ = response.thenRun(() -> attempt.cancel(true));
+      var _ =
           attempt.whenComplete((result, failure) ->
               response.complete(failure == null ? result : errorMapper.map(request, failure)));
     } catch (Throwable e) {
@@ -194,7 +194,7 @@ public final class AwsObjectStore implements ObjectStore {
   private static CompletableFuture<ObjectResult> withCancellation(
       CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
     CompletableFuture<ObjectResult> linked = new CompletableFuture<>();
-    var unusedCompletion =
+    var _ =
         result.whenComplete((value, failure) -> {
           if (failure == null) {
             linked.complete(value);
@@ -202,7 +202,7 @@ public final class AwsObjectStore implements ObjectStore {
             linked.completeExceptionally(failure);
           }
         });
-    var unusedCancellation =
+    var _ =
         linked.whenComplete((value, failure) -> {
           if (linked.isCancelled()) {
             sent.cancel(true);

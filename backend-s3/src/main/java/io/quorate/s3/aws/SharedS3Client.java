@@ -67,7 +67,7 @@ final class SharedS3Client {
     try {
       client = buildClient(bucketConfig, eventLoopGroup, clock);
     } catch (RuntimeException e) {
-      var unused = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
       throw e;
     }
   }
@@ -88,7 +88,7 @@ final class SharedS3Client {
   void release() {
     if (open.compute(bucketConfig, (key, known) -> --users == 0 ? null : known) == null) {
       client.close();
-      var unused = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = eventLoopGroup.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 

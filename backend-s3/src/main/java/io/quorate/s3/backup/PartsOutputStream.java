@@ -3,7 +3,6 @@
 package io.quorate.s3.backup;
 
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -83,7 +82,7 @@ final class PartsOutputStream extends OutputStream {
   /** Waits until at most {@code left} uploads are in flight. */
   private void awaitInFlightAtMost(int limit) throws IOException {
     while (inFlight.size() > limit) {
-      ObjectResult unused = blockingStore.awaitResult(inFlight.element());
+      var _ = blockingStore.awaitResult(inFlight.element());
       // Remove the upload from the queue only after it has finished, so that awaitUploads() still
       // waits for it if this thread is interrupted.
       inFlight.remove();

@@ -147,7 +147,7 @@ final class RetiredLogCleaner {
     Map<String, SortedSet<String>> directories = new TreeMap<>();
     for (ObjectResult.Item item : blockingStore.list(keys.snapshots())) {
       String directory = item.key().substring(0, item.key().lastIndexOf('/') + 1);
-      directories.computeIfAbsent(directory, unused -> new TreeSet<>()).add(item.key());
+      directories.computeIfAbsent(directory, _ -> new TreeSet<>()).add(item.key());
     }
     List<String> kept = new ArrayList<>();
     for (var snapshot : directories.entrySet()) {

@@ -267,7 +267,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void retire(UUID id, String successor, GroupIdentity group) throws IOException {
-    List<String> unused = retireAndClean(id, successor, group);
+    var _ = retireAndClean(id, successor, group);
   }
 
   @Override

@@ -71,7 +71,7 @@ public final class S3Codec implements MessageCodec {
               HandOverHead.newBuilder()
                   .setEnd(handOver.end())
                   .setSuccessor(handOver.successor().value()));
-      case Ping ignored -> head.setPing(PingHead.getDefaultInstance());
+      case Ping _ -> head.setPing(PingHead.getDefaultInstance());
       case Pong pong ->
           head.setPong(
               PongHead.newBuilder()

@@ -212,7 +212,7 @@ public final class ObjectFileStorage {
         names.add(String.valueOf(child.getFileName()));
       }
     } catch (NoSuchFileException e) {
-      return List.of();
+      return new ArrayList<>();
     }
     names.sort(null);
     return names;

@@ -75,7 +75,7 @@ final class SnapshotVerifier {
             key, root.group(), location, SnapshotPartsInputStream.readRequired(reader, key));
     try (var parts =
         new SnapshotPartsInputStream(reader, keys, root.group(), manifest, location.nonce())) {
-      long unused = parts.transferTo(OutputStream.nullOutputStream());
+      var _ = parts.transferTo(OutputStream.nullOutputStream());
     }
   }
 }

@@ -57,7 +57,7 @@ final class ProbeMarker {
   }
 
   void delete() {
-    var unused = send(new ObjectRequest.Delete(key));
+    var _ = send(new ObjectRequest.Delete(key));
   }
 
   private boolean exists(String object) {

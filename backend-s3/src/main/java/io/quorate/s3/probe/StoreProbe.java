@@ -107,7 +107,7 @@ public final class StoreProbe {
       client.sendWithRetries(new ObjectRequest.Get(client.key("absent"), null));
       client.sendOnce(new ObjectRequest.Put(client.key("present"), new byte[1]));
     } catch (InconclusiveException e) {
-      return List.of();
+      return new ArrayList<>();
     }
     ExecutorService threads = ThreadPools.cached("s3-check");
     List<CompletableFuture<Optional<CheckResult>>> results = new ArrayList<>();

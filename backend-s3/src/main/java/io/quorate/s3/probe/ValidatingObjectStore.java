@@ -184,7 +184,7 @@ public final class ValidatingObjectStore implements ObjectStore {
 
   private void probeInBackground() {
     try {
-      var unused = probe();
+      var _ = probe();
     } finally {
       probing.set(false);
     }

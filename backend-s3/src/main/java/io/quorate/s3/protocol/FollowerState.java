@@ -441,8 +441,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
         }
       }
       case S3Message.ReadIndexReply reply -> reads.onReply(from, reply, now, out);
-      case S3Message.PushCredit ignored -> ignore(from, message, out);
-      case S3Message.ReadIndex ignored -> ignore(from, message, out);
+      case S3Message.PushCredit _ -> ignore(from, message, out);
+      case S3Message.ReadIndex _ -> ignore(from, message, out);
     }
   }
 

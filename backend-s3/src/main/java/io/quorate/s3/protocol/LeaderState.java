@@ -269,11 +269,11 @@ final class LeaderState implements AppendPipeline.Listener {
           pusher.sendHeartbeat(from, out);
         }
       }
-      case S3Message.Push ignored -> ignore(from, message, out);
-      case S3Message.Heartbeat ignored -> ignore(from, message, out);
-      case S3Message.ReadIndexReply ignored -> ignore(from, message, out);
-      case S3Message.HandOver ignored -> ignore(from, message, out);
-      case S3Message.Pong ignored -> ignore(from, message, out);
+      case S3Message.Push _ -> ignore(from, message, out);
+      case S3Message.Heartbeat _ -> ignore(from, message, out);
+      case S3Message.ReadIndexReply _ -> ignore(from, message, out);
+      case S3Message.HandOver _ -> ignore(from, message, out);
+      case S3Message.Pong _ -> ignore(from, message, out);
     }
   }
 

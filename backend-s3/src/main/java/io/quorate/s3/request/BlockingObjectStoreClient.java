@@ -181,7 +181,7 @@ public final class BlockingObjectStoreClient {
   private PendingRequest awaitAny(Collection<PendingRequest> inFlight) throws IOException {
     var first = new CompletableFuture<PendingRequest>();
     for (PendingRequest pending : inFlight) {
-      var unused = pending.response.thenRun(() -> first.complete(pending));
+      var _ = pending.response.thenRun(() -> first.complete(pending));
     }
     return await(first);
   }

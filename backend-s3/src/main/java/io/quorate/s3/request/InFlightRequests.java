@@ -49,7 +49,7 @@ public final class InFlightRequests {
     CompletableFuture<ObjectResult> response = new CompletableFuture<>();
     long id = lastId.incrementAndGet();
     inFlight.put(id, response);
-    var unused =
+    var _ =
         response.thenAccept(result -> {
           inFlight.remove(id);
           try {
@@ -81,7 +81,7 @@ public final class InFlightRequests {
         };
     var timeout =
         timer.schedule(check, deadline.remainingNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
-    var unused = response.thenRun(() -> timeout.cancel(false));
+    var _ = response.thenRun(() -> timeout.cancel(false));
   }
 
   /** Returns the request counts in the format of {@link ObjectStore#counters()}. */

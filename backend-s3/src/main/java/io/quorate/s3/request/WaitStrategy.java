@@ -27,7 +27,7 @@ public interface WaitStrategy {
 
         @Override
         public void join(CompletableFuture<?> future) {
-          Object unused = future.join();
+          var _ = future.join();
         }
 
         @Override

@@ -47,7 +47,7 @@ public final class BackupCleanupTest {
 
   @AfterEach
   void clearInterrupt() {
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 
   private static void writeBackup(BackupStore to, String name) throws IOException {

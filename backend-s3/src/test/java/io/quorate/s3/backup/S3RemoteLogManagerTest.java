@@ -252,7 +252,7 @@ public final class S3RemoteLogManagerTest {
   void toleratesRetriesOfRequestsThatSucceeded() throws IOException {
     RemoteLogManager retrying =
         intercepted(request -> {
-          ObjectResult unused = execute(request);
+          var _ = execute(request);
           return execute(request);
         });
 

@@ -288,7 +288,7 @@ public final class StoreProbeTest {
             store.submit(request, timeoutNanos, listener);
             return;
           }
-          var unused = allHaveWritten.thenRun(() -> store.submit(request, timeoutNanos, listener));
+          var _ = allHaveWritten.thenRun(() -> store.submit(request, timeoutNanos, listener));
           writers.add(Thread.currentThread());
           if (writers.size() == StoreRequirement.values().length) {
             allHaveWritten.complete(true);
@@ -315,7 +315,7 @@ public final class StoreProbeTest {
             store.submit(request, timeoutNanos, listener);
             return;
           }
-          var unused = racing.thenRun(() -> store.submit(request, timeoutNanos, listener));
+          var _ = racing.thenRun(() -> store.submit(request, timeoutNanos, listener));
           if (request instanceof ObjectRequest.Delete) {
             readBack.complete(true);
           }

@@ -84,7 +84,7 @@ public final class VsrBackend implements Backend {
   @Override
   public Alone alone(NodeId self, DurableState durable, long epoch) throws CannotRecover {
     try {
-      Quorums unused = quorums(1);
+      var _ = quorums(1);
     } catch (IllegalArgumentException e) {
       throw new CannotRecover(String.valueOf(e.getMessage()));
     }

@@ -56,7 +56,7 @@ public final class VsrScenariosTest implements QuorumContract {
     var timing = new VsrConfig.Timing(Duration.ofSeconds(2), Duration.ofMillis(50), SOON);
     Scenario s =
         Scenario.of(VsrWorlds.with(VsrConfig.defaults().with(timing))).nodes(1).startCold();
-    var unused = new SimMachines(List.of(s.cluster()));
+    var _ = new SimMachines(List.of(s.cluster()));
     s.puts(1, 1, 0);
     SimNode only = s.leader();
     // One of these crashes interrupts the view change that follows a restart.

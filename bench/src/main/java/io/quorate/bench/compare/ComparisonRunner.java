@@ -113,7 +113,7 @@ public final class ComparisonRunner {
     Map<String, List<String>> cohorts = new LinkedHashMap<>();
     for (String name : options.backends()) {
       boolean alone = scheduled || ContenderRegistry.systemOf(name).equals("s3");
-      cohorts.computeIfAbsent(alone ? name : "", unused -> new ArrayList<>()).add(name);
+      cohorts.computeIfAbsent(alone ? name : "", _ -> new ArrayList<>()).add(name);
     }
     return List.copyOf(cohorts.values());
   }

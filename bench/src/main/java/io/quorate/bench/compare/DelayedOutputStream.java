@@ -46,7 +46,7 @@ final class DelayedOutputStream extends OutputStream {
     }
     window.acquireUninterruptibly(Math.min(length, WINDOW_BYTES));
     byte[] chunk = Arrays.copyOfRange(bytes, offset, offset + length);
-    var unused = timer.schedule(() -> deliver(chunk), delayNanos, TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(() -> deliver(chunk), delayNanos, TimeUnit.NANOSECONDS);
   }
 
   private void deliver(byte[] chunk) {
@@ -63,7 +63,7 @@ final class DelayedOutputStream extends OutputStream {
   @Override
   public void close() throws IOException {
     if (!timer.isShutdown()) {
-      var unused = timer.schedule(() -> {}, delayNanos, TimeUnit.NANOSECONDS);
+      var _ = timer.schedule(() -> {}, delayNanos, TimeUnit.NANOSECONDS);
       timer.close();
     }
     destination.close();

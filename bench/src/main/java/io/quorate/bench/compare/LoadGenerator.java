@@ -308,7 +308,7 @@ final class LoadGenerator {
       }
       // The task need not be cancelled, because it checks whether the load has stopped when it
       // runs.
-      var unused = calls.schedule(() -> onCallDue(due), wait, TimeUnit.NANOSECONDS);
+      var _ = calls.schedule(() -> onCallDue(due), wait, TimeUnit.NANOSECONDS);
     }
 
     private void onCallDue(long due) {
@@ -363,7 +363,7 @@ final class LoadGenerator {
         BiConsumer<byte[], @Nullable Throwable> next =
             (result, failure) -> onComplete(due, result, failure);
         // A complete response runs its callback on this stack, and a series of them overflows it.
-        var unused =
+        var _ =
             response.isDone()
                 ? response.whenCompleteAsync(next, Thread::startVirtualThread)
                 : response.whenComplete(next);

@@ -55,7 +55,7 @@ final class OpenLoop {
     long number = total.sent.incrementAndGet();
     int client = (int) (number % options.clients());
     byte[] command = driver.command(client, (int) (number % options.keys()), number);
-    var unused =
+    var _ =
         target
             .write(client, command)
             .whenComplete((result, failure) -> {

@@ -4,7 +4,6 @@ package io.quorate.bench.compare;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -138,7 +137,7 @@ public record ParameterSweep(String option, List<Point> points) {
 
   private static String validateDuration(String value) {
     try {
-      Duration unused = ConfigFactory.parseString("time = " + value).getDuration("time");
+      var _ = ConfigFactory.parseString("time = " + value).getDuration("time");
       return value;
     } catch (ConfigException e) {
       throw new IllegalArgumentException(

@@ -146,7 +146,7 @@ final class ProcessReplica extends ChildProcessReplica {
   void awaitStart() {
     for (int waited = 0; waited < TIMEOUT_SECONDS; waited += STATUS_SECONDS_MAX) {
       try {
-        String unused = request(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
+        var _ = request(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
         return;
       } catch (CompletionException e) {
         check();
@@ -193,7 +193,7 @@ final class ProcessReplica extends ChildProcessReplica {
     }
     String lines;
     try {
-      boolean unused = reader.join(Duration.ofSeconds(STATUS_SECONDS_MAX));
+      var _ = reader.join(Duration.ofSeconds(STATUS_SECONDS_MAX));
       List<String> all = Files.readAllLines(log);
       lines = String.join("\n", all.subList(Math.max(0, all.size() - LAST_LINES), all.size()));
     } catch (IOException e) {
@@ -219,13 +219,13 @@ final class ProcessReplica extends ChildProcessReplica {
   @Override
   public void stallDisk() {
     stalled = true;
-    var unused = request(ReplicaMain.STALL_DISK, TIMEOUT_SECONDS);
+    var _ = request(ReplicaMain.STALL_DISK, TIMEOUT_SECONDS);
   }
 
   @Override
   public void resumeDisk() {
     if (stalled) {
-      var unused = request(ReplicaMain.RESUME_DISK, TIMEOUT_SECONDS);
+      var _ = request(ReplicaMain.RESUME_DISK, TIMEOUT_SECONDS);
       stalled = false;
     }
   }
@@ -241,6 +241,6 @@ final class ProcessReplica extends ChildProcessReplica {
   }
 
   void setWaiting(boolean waiting) {
-    var unused = request(waiting ? ReplicaMain.WAIT : ReplicaMain.PROCEED, TIMEOUT_SECONDS);
+    var _ = request(waiting ? ReplicaMain.WAIT : ReplicaMain.PROCEED, TIMEOUT_SECONDS);
   }
 }

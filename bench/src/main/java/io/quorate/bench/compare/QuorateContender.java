@@ -73,7 +73,7 @@ final class QuorateContender implements Contender {
             options.mode(),
             options.settings(),
             options.customMachine());
-    QuorateConfig unused = config(setup, 1, ports);
+    var _ = config(setup, 1, ports);
   }
 
   @Override

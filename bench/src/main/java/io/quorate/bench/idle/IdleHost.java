@@ -51,14 +51,14 @@ public final class IdleHost {
 
   /** Takes the node's name and the settings of all groups, as {@code KEY=VALUE}. */
   public static void main(String[] arguments) {
-    var unused =
+    var _ =
         ProcessHandle.current()
             .parent()
             .orElseThrow()
             .onExit()
             .thenRun(() -> Runtime.getRuntime().halt(1));
     IdleHost idle = new IdleHost();
-    var unusedProgress =
+    var _ =
         ThreadPools.timer("progress")
             .scheduleWithFixedDelay(idle::logProgress, 10, 10, TimeUnit.SECONDS);
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -159,7 +159,7 @@ final class BenchmarkSelection {
   /** Returns the JMH options of the warm-up runs, whose results are discarded. */
   List<Options> warmUpRuns() {
     if (!runsSharedSuiteInThisJvm() || commandLine.getWarmupIterations().orElse(1) == 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Options> runs = new ArrayList<>();
     for (String variant : variants()) {

@@ -107,7 +107,7 @@ public final class Benchmarks {
     try {
       JmhOutputMonitor warmUp = monitor(selection, log, "Warm-up");
       for (Options options : selection.warmUpRuns()) {
-        Collection<RunResult> unused = execute(options, warmUp);
+        var _ = execute(options, warmUp);
       }
       JmhOutputMonitor monitor = monitor(selection, log, "Result");
       Collection<RunResult> results = executeRounds(selection.rounds(), monitor);

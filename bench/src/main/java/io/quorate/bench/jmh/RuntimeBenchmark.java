@@ -2,12 +2,10 @@
 
 package io.quorate.bench.jmh;
 
-import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.core.client.ClientOptions;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -149,7 +147,7 @@ public class RuntimeBenchmark {
     if (failed != null) {
       throw new IllegalStateException("a benchmark command failed", failed);
     }
-    CompletableFuture<Receipt> unused =
+    var _ =
         Objects.requireNonNull(session)
             .submit(command)
             .whenComplete((receipt, problem) -> onComplete(problem));

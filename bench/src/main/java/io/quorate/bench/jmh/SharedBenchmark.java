@@ -91,7 +91,7 @@ public class SharedBenchmark {
     }
 
     private void submit(SharedBenchmark benchmark) {
-      CompletableFuture<Receipt> unused =
+      var _ =
           benchmark
               .write()
               .whenComplete((receipt, problem) -> {

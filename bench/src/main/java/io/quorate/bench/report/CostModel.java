@@ -220,7 +220,7 @@ record CostModel(
     HostingPrices hosting = prices.hosting();
     if (hosting == null) {
       sentences.add("The price file has no \"hosting\" object, so only requests are priced.");
-      return sentences;
+      return List.copyOf(sentences);
     }
     sentences.add(
         ("Estimates assume 730 hours per month. Each replica has its own machine: %s,"
@@ -256,7 +256,7 @@ record CostModel(
               + S3Config.Timing.defaults().rootPollInterval().toSeconds()
               + " s.");
     }
-    return sentences;
+    return List.copyOf(sentences);
   }
 
   private static String formatNumber(double value) {

@@ -20,7 +20,7 @@ final class RecommendationGenerator {
     List<ResultRow> rows =
         results.rowsAt(point).stream().filter(row -> row.history().passed()).toList();
     if (rows.size() < 2) {
-      return List.of();
+      return new ArrayList<>();
     }
     String at = results.atPoint(point);
     List<String> sentences = new ArrayList<>();
@@ -66,7 +66,7 @@ final class RecommendationGenerator {
       if (ranking.rows().size() > 1) {
         List<String> winners =
             ResultRow.names(rows.stream().filter(ranking.winners()::contains).toList());
-        goalsByWinners.computeIfAbsent(winners, unused -> new ArrayList<>()).add(goal.getKey());
+        goalsByWinners.computeIfAbsent(winners, _ -> new ArrayList<>()).add(goal.getKey());
       }
     }
     goalsByWinners.forEach((winners, goals) ->

@@ -55,8 +55,7 @@ public record YcsbRunner(int records, int operations, int threads, Path director
         String name = backend + "-" + workload.name().toLowerCase(Locale.ROOT);
         progress.accept(backend + ", workload " + workload.label());
         if (loaded.add(workload.table())) {
-          YcsbResult unused =
-              execute(arguments("-load", config, workload), name + "-load", records);
+          var _ = execute(arguments("-load", config, workload), name + "-load", records);
         }
         results.put(workload, execute(arguments("-t", config, workload), name, operations));
       }

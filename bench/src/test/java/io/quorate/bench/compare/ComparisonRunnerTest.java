@@ -99,7 +99,7 @@ final class ComparisonRunnerTest {
         new ComparisonRunner(
                 options,
                 new SilentProgress(),
-                (name, unused) -> {
+                (name, _) -> {
                   started.add(name);
                   return new FakeGroup(InjectedBug.NONE);
                 })
@@ -137,7 +137,7 @@ final class ComparisonRunnerTest {
         new ComparisonRunner(
                 options,
                 progress,
-                (name, unused) -> {
+                (name, _) -> {
                   groups.values().removeIf(group -> group.thread.isShutdown());
                   return groups.computeIfAbsent(name, key -> new FakeGroup(InjectedBug.NONE));
                 })
@@ -161,7 +161,7 @@ final class ComparisonRunnerTest {
             .options();
 
     List<RunResult> results =
-        new ComparisonRunner(options, new SilentProgress(), (name, unused) -> group).run();
+        new ComparisonRunner(options, new SilentProgress(), (name, _) -> group).run();
 
     assertThat(results).singleElement().matches(result -> result.verdict().passed());
   }
@@ -197,7 +197,7 @@ final class ComparisonRunnerTest {
 
     assertThat(
             new ComparisonRunner(
-                    options, new SilentProgress(), (name, unused) -> new FakeGroup(bugs.next()))
+                    options, new SilentProgress(), (name, _) -> new FakeGroup(bugs.next()))
                 .run())
         .extracting(result -> result.verdict().passed())
         .containsExactly(false, true);
@@ -317,8 +317,7 @@ final class ComparisonRunnerTest {
           }
         };
 
-    new ComparisonRunner(OPTIONS, progress, (name, unused) -> new FakeGroup(InjectedBug.NONE))
-        .run();
+    new ComparisonRunner(OPTIONS, progress, (name, _) -> new FakeGroup(InjectedBug.NONE)).run();
 
     assertThat(progress.faulty).isTrue();
     assertThat(duringMeasurement).startsWith(parallelism);

@@ -89,10 +89,10 @@ final class RunHistoryValidatorTest {
     numbers[0]++; // This command is sent but never applied.
     calls(1).begin(1, false, ++nanos);
     calls(1).fail(++nanos, false);
-    long unused = apply(1, 1, ++numbers[1]);
+    var _ = apply(1, 1, ++numbers[1]);
     write(0, 1);
     calls(0).begin(2, false, ++nanos); // This write gets no response, but is applied.
-    unused = apply(0, 2, ++numbers[0]);
+    var _ = apply(0, 2, ++numbers[0]);
     calls(1).begin(2, false, ++nanos); // This write gets no response and is not applied.
 
     assertThat(validate().problems()).isEmpty();
@@ -124,7 +124,7 @@ final class RunHistoryValidatorTest {
   @Test
   void detectsDuplicateWrite() {
     write(0, 1);
-    long unused = apply(0, 1, numbers[0]);
+    var _ = apply(0, 1, numbers[0]);
 
     assertThat(validate().duplicates()).isEqualTo(1);
     assertThat(validate().lost()).as("a duplicate does not count as a lost write").isZero();
@@ -133,7 +133,7 @@ final class RunHistoryValidatorTest {
 
   @Test
   void duplicateDoesNotHideLostWrite() {
-    long unused = apply(0, 1, numbers[0]);
+    var _ = apply(0, 1, numbers[0]);
     calls(0).begin(1, false, ++nanos);
     calls(0).end(++nanos, value(1) + 1);
 
@@ -146,7 +146,7 @@ final class RunHistoryValidatorTest {
   void detectsRejectedWriteThatWasApplied() {
     calls(0).begin(1, false, ++nanos);
     calls(0).fail(++nanos, true);
-    long unused = apply(0, 1, ++numbers[0]);
+    var _ = apply(0, 1, ++numbers[0]);
 
     assertThat(validate().problems()).anyMatch(problem -> problem.contains("client 0"));
     assertThat(validate().passed()).isFalse();

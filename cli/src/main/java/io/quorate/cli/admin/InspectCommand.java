@@ -94,7 +94,7 @@ final class InspectCommand extends Subcommand {
       throw CommandException.usageError("--json cannot be combined with --commands");
     }
     Consumer<LoggedCommand> listing =
-        new LoggedCommandPrinter(out).andThen(unused -> stopIfOutputLost());
+        new LoggedCommandPrinter(out).andThen(_ -> stopIfOutputLost());
     OfflineCommandReader.Summary log =
         directory != null
             ? OfflineCommandReader.inDirectory(directory, range.from(), range.to(), listing)

@@ -21,7 +21,6 @@ import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvCommand.EndLoad;
 import io.quorate.samples.kv.KvCommand.LoadLine;
 import io.quorate.samples.kv.KvResult.Item;
-import io.quorate.samples.kv.KvResult.Loaded;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,7 +32,6 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -289,7 +287,7 @@ final class LoadCommand extends Subcommand {
   }
 
   private static void sendOne(KvClient store, LoadLine line, LoadProgress progress) {
-    CompletableFuture<Loaded> unused =
+    var _ =
         store
             .loadLine(line)
             .whenComplete((loaded, failure) -> {

@@ -67,7 +67,7 @@ final class GroupFiles {
     List<String> problems = new ArrayList<>();
     for (Path file : new TreeSet<>(list())) {
       try {
-        QuorateConfig unused = read(file);
+        var _ = read(file);
         return file;
       } catch (ConfigurationException e) {
         if (problems.isEmpty()) {

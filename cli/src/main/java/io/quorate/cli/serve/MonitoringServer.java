@@ -71,7 +71,7 @@ final class MonitoringServer implements AutoCloseable {
    * @param stopping returns true once the replica is shutting down
    */
   void attach(QuorateNode node, BooleanSupplier stopping) {
-    var unused = addMetrics(node);
+    var _ = addMetrics(node);
     addProcessMetrics();
     monitored = new MonitoredNode(node, stopping);
   }

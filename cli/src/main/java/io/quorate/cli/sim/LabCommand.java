@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -122,7 +121,7 @@ public final class LabCommand extends Subcommand {
       opener = List.of("rundll32", "url.dll,FileProtocolHandler", address);
     }
     try {
-      @Nullable Process unused =
+      var _ =
           new ProcessBuilder(opener)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -43,7 +43,7 @@ final class MutantClassLoader extends ClassLoader {
       out.flush();
       return 0;
     }
-    Rule unused = ArgumentUtils.parse("--without: ", () -> Rule.named(rule));
+    var _ = ArgumentUtils.parse("--without: ", () -> Rule.named(rule));
     CommandLine root = command.root().commandLine();
     return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
   }

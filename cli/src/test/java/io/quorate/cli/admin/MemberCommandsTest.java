@@ -203,7 +203,7 @@ class MemberCommandsTest {
     try (LocalCluster group = new LocalCluster(tempDir, "raft", 1, () -> machine).startAll();
         QuorateClient client = group.connect()) {
       try {
-        var unused = client.log().submitIdempotent(new byte[1]);
+        var _ = client.log().submitIdempotent(new byte[1]);
         Await.value(blocked);
         Endpoint address = Endpoint.parse(FreePorts.address());
         Await.value(client.admin().addLearner(NodeId.of("n1"), NodeId.of("n2"), address));

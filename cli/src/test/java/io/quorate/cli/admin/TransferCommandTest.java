@@ -20,7 +20,7 @@ final class TransferCommandTest {
     try (LocalCluster group = new LocalCluster(tempDir, "raft", 2, KvStateMachine::new)) {
       group.start("n1");
       // A cold first request could time out, and the command gives up if no replica responds.
-      CommandResult unused = CommandResult.on(group, "status");
+      var _ = CommandResult.on(group, "status");
       var transfer = new FutureTask<>(() -> CommandResult.on(group, "admin", "transfer"));
       Thread command = Thread.ofPlatform().daemon().start(transfer);
       Await.until(

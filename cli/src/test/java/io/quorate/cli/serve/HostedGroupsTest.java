@@ -242,7 +242,7 @@ final class HostedGroupsTest {
       Files.move(directory.resolve("bucket"), directory.resolve("lost"));
       Files.createDirectory(directory.resolve("bucket"));
       Await.untilAsserted(() -> {
-        var unused = CommandResult.of("kv", "get", "k", "--timeout=1s", "--config", beta);
+        var _ = CommandResult.of("kv", "get", "k", "--timeout=1s", "--config", beta);
         assertThat(serve.err()).contains("beta.conf: halted");
       });
       assertThat(status().out()).containsSubsequence("beta/n1", "halted", "alpha");

@@ -40,7 +40,7 @@ final class NodeShutdownTest {
     }
 
     Counter takingSeconds(int seconds) {
-      var unused =
+      var _ =
           writing.thenCompose(
               started -> mayFinish.completeOnTimeout(true, seconds, TimeUnit.SECONDS));
       return this;
@@ -89,7 +89,7 @@ final class NodeShutdownTest {
     try (var cluster = new LocalCluster(directory, "raft", 1)) {
       QuorateNode node = cluster.start("n1", slow);
       assertThat(submit(node)).containsExactly(1, 7);
-      var unused = node.takeSnapshot();
+      var _ = node.takeSnapshot();
       assertThat(Await.value(slow.writing)).isTrue();
       assertThat(submit(node)).containsExactly(2, 7);
       cluster.stop("n1");
@@ -108,7 +108,7 @@ final class NodeShutdownTest {
           .set("state-machine.shutdown-hash-timeout", "1s");
       QuorateNode node = cluster.start("n1", hung);
       assertThat(submit(node)).containsExactly(1, 7);
-      var unused = node.takeSnapshot();
+      var _ = node.takeSnapshot();
       assertThat(Await.value(hung.writing)).isTrue();
 
       cluster.stop("n1");

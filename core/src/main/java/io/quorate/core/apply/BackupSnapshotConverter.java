@@ -69,7 +69,7 @@ public final class BackupSnapshotConverter {
       throws IOException {
     try (InputStream in = from.openSection(section);
         OutputStream out = to.openSection(section)) {
-      long unused = in.transferTo(out);
+      var _ = in.transferTo(out);
     }
   }
 }

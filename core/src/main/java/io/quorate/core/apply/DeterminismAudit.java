@@ -127,7 +127,7 @@ public final class DeterminismAudit implements StateMachineWrapper {
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
-    byte[] unused =
+    var _ =
         audit(
             (machine, replayed) -> {
               machine.upgrade(fromVersion, replayed);

@@ -68,7 +68,7 @@ final class SessionSectionCodec {
    */
   static void copyForRestore(InputStream in, OutputStream out, long lastIndex) throws IOException {
     byte[] table = SnapshotLoader.readRecord(in);
-    SessionTable unused = SessionTable.ofHeader(table);
+    var _ = SessionTable.ofHeader(table);
     CapturedSnapshot.writeRecord(
         out, withEventFormat(table, includesEvents(table) ? WITH_GAPS : OMITTED));
     for (int left = SessionTable.countOf(table); left > 0; left--) {

@@ -269,7 +269,7 @@ final class StateMachineInvoker {
 
   private void requireDecodable(LoggedCommand command) {
     try {
-      int unused = machine.requiredVersion(command.payload().clone());
+      var _ = machine.requiredVersion(command.payload().clone());
     } catch (UnknownFieldException e) {
       // Earlier releases logged and applied such commands, so this one fails as it did then.
     } catch (Exception | Error e) {

@@ -214,7 +214,7 @@ final class CallScheduler {
     }
     // Expire calls outside the lock, because their callbacks may run on this thread.
     for (RetryingCall<?> call : late) {
-      boolean unused = call.expire(nowNanos);
+      var _ = call.expire(nowNanos);
     }
     return next;
   }

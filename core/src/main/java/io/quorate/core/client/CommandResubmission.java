@@ -10,7 +10,6 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.OpenSessionCommand;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -45,7 +44,7 @@ final class CommandResubmission implements RetryingCall.Request {
     long until = clock.monotonicNanos() + calls.timeoutNanos();
     // Look up the session by repeating its open request, which contains a unique nonce. The session
     // id alone is not enough: in a recreated group, it could belong to another client.
-    CompletableFuture<OpenSessionCommand.OpenResult> unused =
+    var _ =
         calls
             .call(
                 RetryingCall.Request.of(
@@ -78,7 +77,7 @@ final class CommandResubmission implements RetryingCall.Request {
     if (future.hasOutcome()) {
       return; // The caller has cancelled the call.
     }
-    CompletableFuture<Receipt> unused =
+    var _ =
         calls
             .call(
                 this,

@@ -161,8 +161,7 @@ final class EventWatch implements Watch {
           if (now >= deadline) {
             return null;
           }
-          boolean unused =
-              wakeups.tryAcquire(Math.min(again, deadline) - now, TimeUnit.NANOSECONDS);
+          var _ = wakeups.tryAcquire(Math.min(again, deadline) - now, TimeUnit.NANOSECONDS);
         }
       }
     } finally {
@@ -397,7 +396,7 @@ final class EventWatch implements Watch {
 
   /** Ends the watch if it is still open, and wakes the consumer. */
   void terminate(ConsensusException reason) {
-    boolean unused = terminalError.compareAndSet(null, reason);
+    var _ = terminalError.compareAndSet(null, reason);
     wakeups.release();
   }
 

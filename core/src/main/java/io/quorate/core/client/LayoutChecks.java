@@ -37,7 +37,7 @@ final class LayoutChecks {
 
   /** Returns the same view for equal layouts, so that they are checked only once. */
   synchronized ReplicatedLog view(LogClient client, Layouts layouts) {
-    return views.computeIfAbsent(layouts, unused -> new CheckedLog(client, this, layouts));
+    return views.computeIfAbsent(layouts, _ -> new CheckedLog(client, this, layouts));
   }
 
   /**
@@ -112,9 +112,9 @@ final class LayoutChecks {
     if (from instanceof ResponseFuture<T> response) {
       response.onOutcome(complete); // The caller may be blocking the executor of the callbacks.
     } else {
-      CompletableFuture<T> unused = from.whenComplete(complete);
+      var _ = from.whenComplete(complete);
     }
-    CompletableFuture<T> unused =
+    var _ =
         to.whenComplete((result, failure) -> {
           if (failure != null) {
             from.cancel(false);

@@ -11,7 +11,6 @@ import io.quorate.core.port.Gateway;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +86,7 @@ final class LayoutGate {
       }
     });
     byte[] request = new byte[kind == RetryingCall.Kind.READ ? 1 : 0];
-    CompletableFuture<Layouts> unused =
+    var _ =
         calls.call(
             (gateway, sink, tag) -> gateway.ask(Gateway.Subject.MACHINE, request, sink, tag),
             kind,

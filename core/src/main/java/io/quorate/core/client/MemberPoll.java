@@ -9,6 +9,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,7 +55,7 @@ final class MemberPoll implements Gateway.ReplySink {
     }
     Map<NodeId, String> addresses = new TreeMap<>();
     members.forEach(member -> addresses.put(member.node(), member.address()));
-    return addresses;
+    return Collections.unmodifiableMap(addresses);
   }
 
   @Override

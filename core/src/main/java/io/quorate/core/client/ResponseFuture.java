@@ -100,7 +100,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
    * the callback executor.
    */
   void onOutcome(BiConsumer<? super T, ? super Throwable> listener) {
-    CompletableFuture<T> unused = (outcome == null ? this : outcome).whenComplete(listener);
+    var _ = (outcome == null ? this : outcome).whenComplete(listener);
   }
 
   /** Returns true if the call has an outcome or the caller has abandoned it. */
@@ -143,7 +143,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     WAITING.getAndAdd(this, 1);
     if (!linked) {
       linked = true;
-      CompletableFuture<T> unused = whenComplete((result, failure) -> future.cancel(false));
+      var _ = whenComplete((result, failure) -> future.cancel(false));
     }
     return future;
   }
@@ -161,7 +161,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     CompletableFuture<T> future = outcome;
     if (future != null && !isDone()) {
       try {
-        T unused = beginWait(future).join();
+        var _ = beginWait(future).join();
       } catch (CompletionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {
@@ -176,7 +176,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     CompletableFuture<T> future = outcome;
     if (future != null && !isDone()) {
       try {
-        T unused = beginWait(future).get();
+        var _ = beginWait(future).get();
       } catch (ExecutionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {
@@ -195,7 +195,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     }
     if (!isDone()) {
       try {
-        T unused = beginWait(future).get(timeout, unit);
+        var _ = beginWait(future).get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
         // Ignore the exception here, because the superclass call below throws it again.
       } finally {

@@ -101,12 +101,12 @@ final class SessionFailureHandler {
       }
     }
     if (call == null) {
-      resendAfter(from, unused -> 0);
+      resendAfter(from, _ -> 0);
     } else if (failure == null) {
       failOver(from, refusal, RefusalAction.FAIL_OVER);
     } else {
       // Schedule the resend first, or the caller's next command could be sent twice.
-      resendAfter(from, unused -> 0);
+      resendAfter(from, _ -> 0);
       ClientSession.complete(call, sentTo, null, failure);
     }
   }

@@ -46,7 +46,7 @@ public final class SlowReaderQueue<T> {
 
   /** Queues a request behind the others of its connection. */
   public void add(ReplySink sink, T request) {
-    waiting.computeIfAbsent(sink, unused -> new ArrayDeque<>()).add(request);
+    waiting.computeIfAbsent(sink, _ -> new ArrayDeque<>()).add(request);
   }
 
   /**

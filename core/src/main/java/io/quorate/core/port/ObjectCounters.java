@@ -64,6 +64,6 @@ public final class ObjectCounters {
   }
 
   private void add(String name, long amount) {
-    counts.computeIfAbsent(name, unused -> new LongAdder()).add(amount);
+    counts.computeIfAbsent(name, _ -> new LongAdder()).add(amount);
   }
 }

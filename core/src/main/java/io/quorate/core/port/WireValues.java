@@ -18,7 +18,7 @@ public final class WireValues {
   /** Returns the frames of the entries as attachments, without copying their bytes. */
   public static List<byte[]> frames(List<Entry> entries) {
     if (entries.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<byte[]> frames = new ArrayList<>(entries.size());
     for (Entry entry : entries) {

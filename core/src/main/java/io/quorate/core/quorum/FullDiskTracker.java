@@ -50,7 +50,7 @@ final class FullDiskTracker {
    * report.
    */
   long recordFetch(NodeId member, long nowNanos) {
-    return nowNanos - fetchingSinceNanos.computeIfAbsent(member, unused -> nowNanos);
+    return nowNanos - fetchingSinceNanos.computeIfAbsent(member, _ -> nowNanos);
   }
 
   /**

@@ -84,7 +84,7 @@ public final class LostDiskRecovery {
 
   private boolean canRecover(Backend candidate) {
     try {
-      byte[] unused = candidate.afterLostDisk(configured.size());
+      var _ = candidate.afterLostDisk(configured.size());
       return true;
     } catch (Backend.CannotRecover e) {
       return false;

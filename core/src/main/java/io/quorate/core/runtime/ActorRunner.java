@@ -148,7 +148,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   private boolean invokeActor() {
     // Reset the state before the actor reads its queues, so that later input causes another turn.
-    int unused = state.getAndSet(OWNED);
+    var _ = state.getAndSet(OWNED);
     long startNanos = System.nanoTime();
     actor.gather();
     Now now = clock.now();
@@ -199,7 +199,7 @@ final class ActorRunner implements Runnable, ActorHost.Handle {
 
   @Override
   public void close() {
-    boolean unused = close(Duration.ofNanos(Long.MAX_VALUE));
+    var _ = close(Duration.ofNanos(Long.MAX_VALUE));
   }
 
   @Override

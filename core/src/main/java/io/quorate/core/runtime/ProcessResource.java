@@ -17,7 +17,7 @@ public final class ProcessResource<T> {
 
   /** Defines a resource that needs no closing. */
   public ProcessResource(Supplier<T> factory) {
-    this(factory, unused -> {});
+    this(factory, _ -> {});
   }
 
   /** Defines a resource whose threads exit after {@code closer} was called. */

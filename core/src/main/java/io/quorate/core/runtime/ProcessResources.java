@@ -70,7 +70,7 @@ public final class ProcessResources {
 
   /** Like {@link #call}, without a result. */
   public void run(Runnable task) {
-    boolean unused =
+    var _ =
         call(() -> {
           task.run();
           return true;

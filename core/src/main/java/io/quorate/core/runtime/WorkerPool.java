@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +135,7 @@ public final class WorkerPool implements Executor {
 
   private void scheduleSample() {
     if (!sampling) {
-      Future<?> unused = timer.schedule(sampleNanos, this::sample);
+      var _ = timer.schedule(sampleNanos, this::sample);
       sampling = true;
     }
   }
@@ -179,7 +178,7 @@ public final class WorkerPool implements Executor {
         return false;
       }
       Thread current = Thread.currentThread();
-      boolean unused = Thread.interrupted(); // An interrupt was meant for an earlier task.
+      var _ = Thread.interrupted(); // An interrupt was meant for an earlier task.
       try {
         task.run();
       } catch (Throwable e) {
@@ -216,7 +215,7 @@ public final class WorkerPool implements Executor {
         if (leftNanos <= 0 && tryExit()) {
           return false;
         }
-        boolean unused = Thread.interrupted(); // An interrupted thread cannot park.
+        var _ = Thread.interrupted(); // An interrupted thread cannot park.
         LockSupport.parkNanos(this, leftNanos);
       }
       return true;

@@ -162,7 +162,7 @@ public final class ResultHashHistory {
     long first = Math.max(from, origin);
     long last = Math.min(to, index);
     if (first > last) {
-      return List.of();
+      return new ArrayList<>();
     }
     TreeSet<Long> wanted = new TreeSet<>(pins.keySet());
     if (mark != null) {

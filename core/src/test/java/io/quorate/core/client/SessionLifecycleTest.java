@@ -93,7 +93,7 @@ class SessionLifecycleTest {
     assertThat(leader.takeOne().payload()).isEqualTo("lost");
 
     for (int i = 0; i < 6; i++) {
-      var unused = client.submit(new byte[1], Duration.ofMillis(400));
+      var _ = client.submit(new byte[1], Duration.ofMillis(400));
       host.advance(500);
     }
 
@@ -104,11 +104,11 @@ class SessionLifecycleTest {
   void newRetryTicketsDoNotPostponeAResend() {
     var opened = client.openSession();
     grantSession(7);
-    var unusedLost = opened.join().submit("lost".getBytes(UTF_8));
+    var _ = opened.join().submit("lost".getBytes(UTF_8));
     leader.takeOne();
 
     for (int i = 0; i < 6; i++) {
-      var unused = opened.join().submitRepeatable(new byte[1], ticket -> {});
+      var _ = opened.join().submitRepeatable(new byte[1], ticket -> {});
       host.advance(500);
     }
 

@@ -44,7 +44,7 @@ public final class Candidate implements AutoCloseable {
   void start() {
     client.register(resource);
     try {
-      var unused = request.start(0);
+      var _ = request.start(0);
       request.awaitFirstResponse();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -123,7 +123,7 @@ public final class Candidate implements AutoCloseable {
     if (closed) {
       return false;
     }
-    var unused = request.start(LeaseTiming.renewalNanos(lock.lease()));
+    var _ = request.start(LeaseTiming.renewalNanos(lock.lease()));
     return true;
   }
 

@@ -20,12 +20,12 @@ interface ClientRuntime {
 
   /** Runs a task on the event loop, after those that were passed earlier. */
   default void execute(Runnable task) {
-    var unused = schedule(0, task);
+    var _ = schedule(0, task);
   }
 
   /** Runs a task on the event loop when a call has ended. */
   default void whenDone(CompletableFuture<?> call, Runnable task) {
-    var unused = call.whenComplete((result, failure) -> execute(task));
+    var _ = call.whenComplete((result, failure) -> execute(task));
   }
 
   /** Runs a task that may block on its own thread, and logs its failure. */

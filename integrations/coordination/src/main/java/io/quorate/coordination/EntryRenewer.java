@@ -65,8 +65,7 @@ final class EntryRenewer implements GroupClient.Resource {
   }
 
   void scheduleRenewal() {
-    var unused =
-        client.runtime().schedule(LeaseTiming.renewalNanos(LeaseTiming.DEFAULT), this::renew);
+    var _ = client.runtime().schedule(LeaseTiming.renewalNanos(LeaseTiming.DEFAULT), this::renew);
   }
 
   private synchronized void renew() {

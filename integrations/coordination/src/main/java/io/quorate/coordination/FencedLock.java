@@ -106,7 +106,7 @@ public final class FencedLock {
     }
     LockRequest request = newRequest(waitNanos);
     client.register(request);
-    var unused = request.start(0);
+    var _ = request.start(0);
     if (waitNanos > 0) {
       request.warnIfNested();
     }

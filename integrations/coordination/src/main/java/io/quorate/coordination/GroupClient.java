@@ -166,7 +166,7 @@ final class GroupClient {
   /** Logs on another thread, because a blocked appender must not delay renewals. */
   synchronized void warn(String subject, String problem) {
     String line = printable(subject + ": " + problem);
-    warnings = warnings.thenCompose(unused -> runtime.start("logging", () -> LOG.warn("{}", line)));
+    warnings = warnings.thenCompose(_ -> runtime.start("logging", () -> LOG.warn("{}", line)));
   }
 
   /** Keeps the names that users choose from forging log lines. */

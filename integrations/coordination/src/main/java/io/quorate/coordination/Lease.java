@@ -85,7 +85,7 @@ public final class Lease implements AutoCloseable {
 
   /** Returns a future that completes when the lease has ended and its listeners have returned. */
   CompletableFuture<Void> notified() {
-    return ended.thenCompose(unused -> notified);
+    return ended.thenCompose(_ -> notified);
   }
 
   void awaitEnd() throws InterruptedException {

@@ -31,7 +31,7 @@ final class LocalLocks {
   }
 
   void add(LockRequest request) {
-    requests.computeIfAbsent(request.lock(), unused -> new LinkedHashSet<>()).add(request);
+    requests.computeIfAbsent(request.lock(), _ -> new LinkedHashSet<>()).add(request);
     waiters.add(request);
   }
 
@@ -87,7 +87,7 @@ final class LocalLocks {
     // Every waiter will write, so a watch that keeps being refused must not restart quickly.
     boolean expected = cause instanceof EventsGone || cause instanceof Closed;
     Duration delay = expected ? LeaseTiming.RETRY_DELAY : Duration.ofSeconds(1);
-    var unused =
+    var _ =
         client
             .runtime()
             .schedule(

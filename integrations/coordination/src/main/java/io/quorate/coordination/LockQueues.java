@@ -294,7 +294,7 @@ final class LockQueues {
         timer(id),
         context.time().plusNanos(delayNanos),
         Command.CODEC.encode(new Command.CheckClaim(lock, id)));
-    queues.computeIfAbsent(lock, unused -> new LinkedHashMap<>()).put(id, claim);
+    queues.computeIfAbsent(lock, _ -> new LinkedHashMap<>()).put(id, claim);
   }
 
   private void grant(String lock, ApplyContext context) {

@@ -55,7 +55,7 @@ final class LockRequest implements GroupClient.Resource {
    * Joins the queue after a delay. The future has the lease, or is empty if the wait has passed.
    */
   CompletableFuture<Optional<Lease>> start(long delayNanos) {
-    var unused =
+    var _ =
         runtime.schedule(
             delayNanos,
             () -> {

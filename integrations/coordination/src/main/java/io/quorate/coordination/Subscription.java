@@ -54,7 +54,7 @@ public final class Subscription implements AutoCloseable {
     Result initial = client.read(table, Optional.empty());
     Subscription subscription = new Subscription(client, table, listener);
     client.register(subscription.resource);
-    var unused = client.runtime().start("a watch", () -> subscription.run(initial));
+    var _ = client.runtime().start("a watch", () -> subscription.run(initial));
     return subscription;
   }
 

@@ -62,7 +62,7 @@ final class SystemRuntime implements ClientRuntime {
 
   /** The application may block the log's callback executor, but {@code get} does not need it. */
   private void poll(CompletableFuture<?> call, long delayNanos) {
-    var unused =
+    var _ =
         schedule(
             delayNanos,
             () -> {

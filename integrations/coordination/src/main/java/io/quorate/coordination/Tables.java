@@ -95,7 +95,7 @@ final class Tables {
     Value value = new Value(bytes, context.index());
     context.publish(Change.CODEC.encode(new Change(table, key, Optional.of(value))));
     Row row = new Row(value, timer);
-    Row old = tables.computeIfAbsent(table, unused -> new TreeMap<>()).put(key, row);
+    Row old = tables.computeIfAbsent(table, _ -> new TreeMap<>()).put(key, row);
     expiring += timersOf(row) - timersOf(old);
   }
 

@@ -313,10 +313,9 @@ class CoordinationStateMachineTest {
   private static Command randomCommand(RandomGenerator random) {
     int claim = random.nextInt(30);
     String name = "name" + claim % 2;
-    Optional<Duration> ttl =
-        Optional.of(Duration.ofMillis(200)).filter(unused -> random.nextBoolean());
+    Optional<Duration> ttl = Optional.of(Duration.ofMillis(200)).filter(_ -> random.nextBoolean());
     Supplier<Optional<byte[]>> values =
-        () -> Optional.of(new byte[random.nextInt(2)]).filter(unused -> random.nextBoolean());
+        () -> Optional.of(new byte[random.nextInt(2)]).filter(_ -> random.nextBoolean());
     var put =
         new Command.Put(new Table(Table.Kind.MAP, name), "key" + claim % 3, values.get(), ttl);
     var entry = new OwnedKey(name, put.key(), id(claim));

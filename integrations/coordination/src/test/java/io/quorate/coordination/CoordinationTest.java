@@ -454,7 +454,7 @@ class CoordinationTest {
             "submit",
             call -> {
               var response = new ResponseFuture<Object>(neverRun -> {});
-              var unused = call.thenAccept(response::setResult);
+              var _ = call.thenAccept(response::setResult);
               return response;
             });
     try (Coordination blocked = Coordination.of(log);
@@ -541,7 +541,7 @@ class CoordinationTest {
   }
 
   private static CompletableFuture<?> loseResponse(CompletableFuture<?> call) {
-    return call.thenCompose(unused -> CompletableFuture.failedFuture(new Indeterminate("lost")));
+    return call.thenCompose(_ -> CompletableFuture.failedFuture(new Indeterminate("lost")));
   }
 
   /** Returns an embedded client whose first call of a method is sent, but gets another response. */

@@ -92,7 +92,7 @@ final class LockChecker {
   }
 
   private Era eraOf(long index) {
-    return eras.computeIfAbsent(index / RecoveryStartPosition.PER_SECOND, unused -> new Era());
+    return eras.computeIfAbsent(index / RecoveryStartPosition.PER_SECOND, _ -> new Era());
   }
 
   private static long cursorOf(StateMachine machine) {

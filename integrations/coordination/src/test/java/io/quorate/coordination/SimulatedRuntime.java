@@ -73,7 +73,7 @@ final class SimulatedRuntime implements ClientRuntime {
 
   @Override
   public void whenDone(CompletableFuture<?> call, Runnable task) {
-    var unused =
+    var _ =
         call.whenComplete((response, failure) -> {
           if (response instanceof TypedReceipt<?> receipt
               && ((Result) receipt.result()).number() > 1) {

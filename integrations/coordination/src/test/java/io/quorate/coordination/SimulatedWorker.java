@@ -181,7 +181,7 @@ final class SimulatedWorker {
     }
 
     private void send(Command command) {
-      var unused = client.log().submit(command);
+      var _ = client.log().submit(command);
     }
   }
 }

@@ -110,7 +110,7 @@ final class CommandSpansTest {
   /** Waits until all replicas have applied the given index. */
   private void waitForReplicas(long index) {
     for (QuorateNode node : nodes) {
-      byte[] unused = node.log().read(COMMAND, ReadConsistency.local(index)).join();
+      var _ = node.log().read(COMMAND, ReadConsistency.local(index)).join();
     }
   }
 
@@ -228,7 +228,7 @@ final class CommandSpansTest {
   void replayIsNotTraced() throws Exception {
     ConfigBuilder group = group(1);
     try (QuorateNode before = QuorateNode.start(group.node("n1"), new StrictEchoMachine())) {
-      Receipt unused = before.log().openSession().join().submit(COMMAND).join();
+      var _ = before.log().openSession().join().submit(COMMAND).join();
     }
     QuorateNode node = start(group, "n1", spans);
     Receipt receipt = node.log().openSession().join().submit(COMMAND).join();
@@ -244,7 +244,7 @@ final class CommandSpansTest {
     QuorateNode node = start(group(1), "n1", half);
     Session session = node.log().openSession().join();
     for (int i = 0; i < 200; i++) {
-      Receipt unused = session.submit(COMMAND).join();
+      var _ = session.submit(COMMAND).join();
     }
     Set<String> applied = traces(named("quorate.apply"));
 

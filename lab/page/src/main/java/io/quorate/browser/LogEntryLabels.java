@@ -23,7 +23,7 @@ final class LogEntryLabels {
   private final Map<Position, String> labels = new LinkedHashMap<>();
 
   void add(Entry entry) {
-    labels.computeIfAbsent(new Position(entry.epoch(), entry.slot()), unused -> label(entry));
+    labels.computeIfAbsent(new Position(entry.epoch(), entry.slot()), _ -> label(entry));
   }
 
   /** Returns the labels by epoch and slot, with keys such as {@code 1/4}. */

@@ -245,7 +245,7 @@ public final class ScenarioRecording {
     Map<String, Integer> meanings = new LinkedHashMap<>();
     List<Object> rows = new ArrayList<>();
     for (ExplainedEvent event : events) {
-      int meaning = meanings.computeIfAbsent(event.meaning(), unused -> meanings.size());
+      int meaning = meanings.computeIfAbsent(event.meaning(), _ -> meanings.size());
       rows.add(
           List.of(event.nanos(), event.kind(), event.at(), event.peer(), event.what(), meaning));
     }

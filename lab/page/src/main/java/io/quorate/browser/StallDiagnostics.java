@@ -124,7 +124,7 @@ final class StallDiagnostics {
     }
     String waiting = leader.name() + " " + leader.epoch() + " " + slot;
     long copies = countDurableCopies(leader, slot, replicas);
-    long since = waitingSince.computeIfAbsent(waiting, unused -> player.nowNanos());
+    long since = waitingSince.computeIfAbsent(waiting, _ -> player.nowNanos());
     boolean majority = 2 * copies > replicaCount;
     boolean old = ownTermOnly && majority && epoch < leader.epoch();
     long usualNanos = ENTRY_NANOS + 4 * player.plan().cluster().peerLink().leastNanos();
@@ -168,7 +168,7 @@ final class StallDiagnostics {
       noQuorumSince.remove(name);
       return;
     }
-    long since = noQuorumSince.computeIfAbsent(name, unused -> player.nowNanos());
+    long since = noQuorumSince.computeIfAbsent(name, _ -> player.nowNanos());
     if (player.nowNanos() - since >= GROUP_NANOS && explained.add(name + " alone " + since)) {
       String reach = "reaches " + reached + " of " + replicaCount + ", itself included: ";
       if (replica.isLeader()) {

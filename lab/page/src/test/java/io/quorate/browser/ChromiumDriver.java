@@ -80,7 +80,7 @@ final class ChromiumDriver implements AutoCloseable {
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     for (String line = output.readLine(); line != null; line = output.readLine()) {
       if (line.contains("ws://")) {
-        Thread.ofVirtual().start(() -> output.lines().forEach(ignored -> {}));
+        Thread.ofVirtual().start(() -> output.lines().forEach(_ -> {}));
         return line.substring(line.indexOf("ws://")).trim();
       }
     }

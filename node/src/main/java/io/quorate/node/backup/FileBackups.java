@@ -147,7 +147,7 @@ public final class FileBackups implements BackupStore {
   @Override
   public InputStream content(String name) throws IOException {
     InputStream in = open(name);
-    byte[] unused = readManifest(in);
+    var _ = readManifest(in);
     return in;
   }
 

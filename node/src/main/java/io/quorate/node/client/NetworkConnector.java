@@ -69,7 +69,7 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
     @Override
     public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
       // An exception in the network must fail only this request, not the client's timer task.
-      var unused =
+      var _ =
           CompletableFuture.completedFuture(timeoutNanos)
               .thenCompose(replica::locate)
               .thenApply(RemoteConnection::identityOf)

@@ -149,7 +149,7 @@ final class ReplayedMachine {
         captured.writeTo(out);
         snapshot = captured.draft("replay");
       }
-      consumer.accept(snapshot, unused -> Files.newInputStream(file));
+      consumer.accept(snapshot, _ -> Files.newInputStream(file));
     } catch (SnapshotFailedException e) {
       throw failure("cannot write a snapshot", e);
     } finally {

@@ -61,7 +61,7 @@ final class RepeatedNames {
           }
         } else if (SECTIONS.contains(section)) {
           String value = withoutSuffixes(String.valueOf(entry.getValue().unwrapped()));
-          if (!values.computeIfAbsent(name, unused -> value).equals(value)) {
+          if (!values.computeIfAbsent(name, _ -> value).equals(value)) {
             throw new ConfigurationException(
                 "%s lists %s twice in '%s'. Give each entry its own name"
                     .formatted(source, name, section));

@@ -69,7 +69,7 @@ public final class FakeBackendPlugin implements BackendPlugin {
             section.range("election-timeout", "150 ms .. 300 ms"),
             section.duration("heartbeat-interval", Duration.ofMillis(50)),
             section.clusterWide().flag("pre-vote", true));
-    Duration unused = section.duration("idle-heartbeat-delay", Duration.ZERO);
+    var _ = section.duration("idle-heartbeat-delay", Duration.ZERO);
     return binder -> binder.bind(Backend.class).toInstance(new FakeBackend(settings));
   }
 }

@@ -130,7 +130,7 @@ public final class LockClient implements AutoCloseable {
     @Override
     public void close() {
       renewal.interrupt();
-      long unused = submit(new Command.Release(lock, token));
+      var _ = submit(new Command.Release(lock, token));
     }
   }
 }

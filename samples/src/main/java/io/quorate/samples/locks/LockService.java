@@ -38,7 +38,7 @@ public final class LockService implements StateMachine {
               scheduleExpiry(renew.lock(), holder, renew.millis(), context);
           case Command.Release release when holder == release.token() -> {
             tokens.remove(release.lock());
-            boolean unused = context.cancel(release.lock());
+            var _ = context.cancel(release.lock());
             yield holder;
           }
           default -> 0L;

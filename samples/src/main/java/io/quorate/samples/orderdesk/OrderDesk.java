@@ -59,7 +59,7 @@ public final class OrderDesk implements StateMachine {
   private static Order next(Order order, Command command, ApplyContext context) {
     return switch (command) {
       case Command.Accept accept when order.state() == State.RESERVED -> {
-        boolean unused = context.cancel(order.id());
+        var _ = context.cancel(order.id());
         context.emit(Effect.of(PAYMENTS, order.id(), Json.write(order)));
         yield order.with(State.ACCEPTED);
       }

@@ -91,7 +91,7 @@ public final class OrderDeskRun {
   private Child startProvider() {
     Child provider =
         run.start("provider", PaymentProvider.class, List.of(), "" + port, ledger.toString());
-    String unused = provider.line();
+    var _ = provider.line();
     return provider;
   }
 

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A child JVM that exits when its parent does. The parent reads its standard output. Its standard
@@ -62,7 +61,7 @@ public final class Child {
   /** The child's entry point. Takes the parent's process ID, the main class and its arguments. */
   public static void main(String[] arguments) throws ReflectiveOperationException {
     ProcessHandle parent = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();
-    CompletableFuture<Void> unused = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+    var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
     Class.forName(arguments[1])
         .getMethod("main", String[].class)
         .invoke(null, (Object) Arrays.copyOfRange(arguments, 2, arguments.length));
@@ -113,7 +112,7 @@ public final class Child {
 
   /** Kills the process with SIGKILL and waits for it to exit. */
   public void kill() {
-    Process unused = process.destroyForcibly();
+    var _ = process.destroyForcibly();
     process.onExit().join();
   }
 

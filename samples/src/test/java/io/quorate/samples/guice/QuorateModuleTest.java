@@ -248,7 +248,7 @@ class QuorateModuleTest {
     assertThat(directory).isEmptyDirectory();
     assertNotRunning(log.log());
 
-    try (QuorateNode unused = start(injector)) {
+    try (var _ = start(injector)) {
       log.close();
       assertThat(log.submitIdempotent("now").join().index()).isPositive();
     }
@@ -328,7 +328,7 @@ class QuorateModuleTest {
         };
     Injector injector = Guice.createInjector(Modules.override(production).with(fakes));
 
-    try (QuorateNode unused = start(injector)) {
+    try (var _ = start(injector)) {
       Total time = injector.getInstance(TIME).submitIdempotent("now").join().result();
       assertThat(time.cents()).isBetween(0L, Duration.ofMinutes(1).toNanos());
     }
@@ -395,8 +395,8 @@ class QuorateModuleTest {
             .build();
     Injector remote = Guice.createInjector(STRICT, client, binder -> binder.bind(Checkout.class));
 
-    try (QuorateNode unused = start(Guice.createInjector(APP, replica));
-        QuorateClient unusedClient = remote.getInstance(QuorateClient.class)) {
+    try (var _ = start(Guice.createInjector(APP, replica));
+        var _ = remote.getInstance(QuorateClient.class)) {
       remote.getInstance(ReplicatedLog.class).close();
       assertThat(remote.getInstance(Checkout.class).buy("ann", "pear")).isEqualTo(new Total(120));
     }
@@ -416,8 +416,8 @@ class QuorateModuleTest {
                 .annotatedWith(Eu.class)
                 .build());
 
-    try (QuorateNode unused = start(injector);
-        QuorateClient unusedClient = injector.getInstance(Key.get(QuorateClient.class, Eu.class))) {
+    try (var _ = start(injector);
+        var _ = injector.getInstance(Key.get(QuorateClient.class, Eu.class))) {
       var remote = injector.getInstance(TIME.withAnnotation(Eu.class));
       assertThat(remote.submitIdempotent("now").join().result()).isEqualTo(new Total(-1));
     }
@@ -459,7 +459,7 @@ class QuorateModuleTest {
     }
 
     intercepted.set(0);
-    try (QuorateNode unused = start(injector)) {
+    try (var _ = start(injector)) {
       Total answer = injector.getInstance(TIME).read("index", LINEARIZABLE).join();
       assertThat(answer.cents()).isGreaterThanOrEqualTo(index);
     }

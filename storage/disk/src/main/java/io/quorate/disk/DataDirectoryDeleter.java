@@ -92,7 +92,7 @@ public final class DataDirectoryDeleter {
       throw DataDirectory.toStorageFault(path, "delete it", e);
     }
     // This fails harmlessly for a mount point, and for a directory with other files.
-    boolean unused = !Files.isSymbolicLink(path) && path.toFile().delete();
+    var _ = !Files.isSymbolicLink(path) && path.toFile().delete();
   }
 
   /**
@@ -111,7 +111,7 @@ public final class DataDirectoryDeleter {
         deleteUnlessLinked(child, kept);
       }
       // This fails harmlessly for a mount point.
-      boolean unused = path.toFile().delete();
+      var _ = path.toFile().delete();
       return;
     }
     if (kept.size() == keptBefore) {

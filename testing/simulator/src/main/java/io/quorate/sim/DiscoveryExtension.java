@@ -51,7 +51,7 @@ final class DiscoveryExtension implements SimulationExtension {
             clients.computeIfAbsent(
                 node.id(), id -> SimClients.embedded(cluster, node, ClientOptions.DEFAULT));
         if (stopped && isWaiting(node) && calling.add(node.id())) {
-          node.ask(unused -> call(node.id(), client));
+          node.ask(_ -> call(node.id(), client));
         }
       }
     }
@@ -59,7 +59,7 @@ final class DiscoveryExtension implements SimulationExtension {
 
   /** Opens a session, which needs the leader and works with any state machine. */
   private void call(NodeId node, LogClient client) {
-    var unused =
+    var _ =
         client
             .openSession()
             .whenComplete((session, failure) -> {

@@ -214,19 +214,23 @@ final class RandomSimulationPlanGenerator {
 
   private static List<String> families(StorageModel storageModel) {
     List<String> families = new ArrayList<>(FaultScheduleGenerator.ALL);
-    if (storageModel == StorageModel.STORE) {
-      families.addAll(FaultScheduleGenerator.STORE);
-      families.addAll(FaultScheduleGenerator.CHANGING);
-    } else if (storageModel == StorageModel.REPAIRED) {
-      families.addAll(FaultScheduleGenerator.REPAIRED);
-      families.addAll(FaultScheduleGenerator.CHANGING);
-    } else if (storageModel == StorageModel.SWITCHING) {
-      families.addAll(FaultScheduleGenerator.STORE);
-      families.addAll(FaultScheduleGenerator.REPAIRED);
-      families.addAll(FaultScheduleGenerator.CHANGING);
-      families.addAll(FaultScheduleGenerator.SWITCHING);
-    } else if (storageModel == StorageModel.ALL) {
-      families.add(FaultKind.MOVE.family());
+    switch (storageModel) {
+      case STORE -> {
+        families.addAll(FaultScheduleGenerator.STORE);
+        families.addAll(FaultScheduleGenerator.CHANGING);
+      }
+      case REPAIRED -> {
+        families.addAll(FaultScheduleGenerator.REPAIRED);
+        families.addAll(FaultScheduleGenerator.CHANGING);
+      }
+      case SWITCHING -> {
+        families.addAll(FaultScheduleGenerator.STORE);
+        families.addAll(FaultScheduleGenerator.REPAIRED);
+        families.addAll(FaultScheduleGenerator.CHANGING);
+        families.addAll(FaultScheduleGenerator.SWITCHING);
+      }
+      case ALL -> families.add(FaultKind.MOVE.family());
+      case DISKS -> {}
     }
     families.add(FaultScheduleGenerator.UPGRADE);
     return families;

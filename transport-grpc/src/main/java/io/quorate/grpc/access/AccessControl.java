@@ -86,7 +86,7 @@ public final class AccessControl {
         log.info("reloaded quorate.access; the new rules are in effect");
       }
     } catch (InvalidRulesException e) {
-      boolean unused = replace(lastValid.intersect(e.readable()));
+      var _ = replace(lastValid.intersect(e.readable()));
       warnOnce("applying only what it revokes", e);
     } catch (RuntimeException e) {
       warnOnce("keeping the previous rules", e);

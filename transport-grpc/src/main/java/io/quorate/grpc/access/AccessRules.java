@@ -49,8 +49,7 @@ public record AccessRules(
     commonTokens.entrySet().retainAll(other.tokens.entrySet());
     Map<String, AccessLevel> commonRights = new HashMap<>(other.rights);
     commonRights.putAll(rights);
-    commonRights.replaceAll(
-        (name, unused) -> levelOf(List.of(name)).min(other.levelOf(List.of(name))));
+    commonRights.replaceAll((name, _) -> levelOf(List.of(name)).min(other.levelOf(List.of(name))));
     return new AccessRules(
         commonTokens,
         commonRights,

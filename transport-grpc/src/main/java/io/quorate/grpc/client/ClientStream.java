@@ -160,7 +160,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       sendHello();
     } else {
       // The handshake carries the expected history for calls that were queued before it was known.
-      CompletableFuture<Void> unused = expected.ready().thenRun(this::sendHello);
+      var _ = expected.ready().thenRun(this::sendHello);
     }
   }
 

@@ -157,7 +157,7 @@ public final class GrpcStatusClient {
     ScheduledFuture<?> end =
         loops.schedule(
             () -> future.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
-    CompletableFuture<T> unused = future.whenComplete((value, failure) -> end.cancel(false));
+    var _ = future.whenComplete((value, failure) -> end.cancel(false));
     Channel shared = open != null || gateway == null ? open : gateway.sharedConnection();
     if (shared != null) {
       call(endpoint, shared, () -> {}, timeout, method, request, decode, future);

@@ -86,7 +86,7 @@ final class AccessConfigParser {
     return () -> {
       List<AccessRules> readable = new ArrayList<>(1);
       try {
-        var unused = section.again(now -> readable.add(read(now, certificates))).get();
+        var _ = section.again(now -> readable.add(read(now, certificates))).get();
         return readable.getFirst();
       } catch (ConfigurationException e) {
         throw readable.isEmpty() ? e : new InvalidRulesException(readable.getFirst(), e);

@@ -56,7 +56,7 @@ public final class ChannelPool {
    */
   public synchronized SharedConnector.Member join(
       ConnectionTarget target, Object key, Supplier<Backoff> backoff) {
-    List<Slot> known = slots.computeIfAbsent(target, unused -> new ArrayList<>());
+    List<Slot> known = slots.computeIfAbsent(target, _ -> new ArrayList<>());
     Slot slot =
         known.stream()
             .filter(each -> !each.keys().contains(key))
@@ -74,7 +74,7 @@ public final class ChannelPool {
     slot.keys().remove(key);
     if (slot.keys().isEmpty()) {
       slots.computeIfPresent(
-          target, (unused, known) -> known.remove(slot) && known.isEmpty() ? null : known);
+          target, (_, known) -> known.remove(slot) && known.isEmpty() ? null : known);
     }
   }
 

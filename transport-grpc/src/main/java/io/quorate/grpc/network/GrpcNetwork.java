@@ -79,7 +79,7 @@ public final class GrpcNetwork implements Network {
             ? settings.listen().address()
             : settings.listen().bindAddress(endpoint(advertised));
     if (listen != null) {
-      AccessControl unused = protect(listen);
+      var _ = protect(listen);
     }
   }
 

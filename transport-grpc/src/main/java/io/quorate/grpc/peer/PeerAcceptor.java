@@ -152,7 +152,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         return;
       }
       Executor loop = EventLoops.get().current();
-      var unused =
+      var _ =
           authenticator
               .check(peer, CertificateNames.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
               .thenAcceptAsync(

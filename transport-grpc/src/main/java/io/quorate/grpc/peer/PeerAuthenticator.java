@@ -55,7 +55,7 @@ final class PeerAuthenticator {
         queryMembers(known).stream()
             .map(response -> response.thenAccept(list -> confirm(list, peer, names, result)))
             .toArray(CompletableFuture<?>[]::new);
-    var unused = CompletableFuture.allOf(answers).thenRun(() -> result.complete(problem));
+    var _ = CompletableFuture.allOf(answers).thenRun(() -> result.complete(problem));
     return result;
   }
 

@@ -48,7 +48,7 @@ final class DeferredCall<Q> extends ForwardingServerCallListener<Q> {
           }
         };
     var deferred = new DeferredCall<Q>();
-    var unused =
+    var _ =
         handler
             .thenAcceptAsync(loaded -> deferred.resume(loaded, forwarding, headers), loop)
             .exceptionally(failure -> {

@@ -46,7 +46,7 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
     describe(HostGrpc.getServiceDescriptor());
     // Load more of what the first calls would load on an event loop.
     Reflection.initialize(PlainCall.class, Operations.class, Statuses.class);
-    var unused = SessionToken.nonce(SessionToken.newSecret(), List.of());
+    var _ = SessionToken.nonce(SessionToken.newSecret(), List.of());
   }
 
   private void add(PlainService service, Function<Metadata, PlainGroup> groups) {
@@ -81,7 +81,7 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
   /** Lists a service for reflection, which needs only its name and schema. */
   private void describe(ServiceDescriptor service) {
     if (service.getSchemaDescriptor() instanceof ProtoFileDescriptorSupplier schema) {
-      var unused = schema.getFileDescriptor().toProto().toByteString(); // Loads the schema.
+      var _ = schema.getFileDescriptor().toProto().toByteString(); // Loads the schema.
       var listed = ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(schema);
       services.add(ServerServiceDefinition.builder(listed.build()).build());
     }

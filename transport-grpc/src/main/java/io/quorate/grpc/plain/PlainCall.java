@@ -181,7 +181,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
         schedule(
             TIMEOUT_NANOS,
             () -> close(Status.UNAVAILABLE.withDescription("the state machine does not respond")));
-    var unused = outcome.whenComplete((receipt, failure) -> timeout.cancel(false));
+    var _ = outcome.whenComplete((receipt, failure) -> timeout.cancel(false));
     await(
         outcome,
         then,
@@ -192,8 +192,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
           boolean retry =
               unary ? status.getCode() == Status.Code.UNAVAILABLE : Statuses.isTransient(status);
           if (retry && !retryUntil.isExpired()) {
-            var unusedRetry =
-                schedule(RETRY_DELAY_NANOS, () -> askLocal(request, then, retryUntil));
+            var _ = schedule(RETRY_DELAY_NANOS, () -> askLocal(request, then, retryUntil));
           } else {
             fail(failure);
           }
@@ -210,7 +209,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
       Consumer<Throwable> onFailure) {
     references++;
     // Count a result on the thread that produced it, which may be faster than the event loop.
-    var unused =
+    var _ =
         outcome.whenComplete((receipt, failure) -> {
           if (failure != null) {
             resume(0, () -> onFailure.accept(failure));

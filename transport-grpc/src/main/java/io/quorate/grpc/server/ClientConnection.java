@@ -479,7 +479,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
     memory.onAnswered(tag, watch);
     int clientTag = CallTag.clientTag(tag);
-    RecordSender.OfferResult unused =
+    var _ =
         sender.offer(
             RecordBatch.RecordType.DONE, 0, clientTag, index, epoch, 0, result, 0, result.length);
   }

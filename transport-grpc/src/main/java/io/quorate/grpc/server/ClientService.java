@@ -126,7 +126,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     CallerIdentity caller =
         new CallerIdentity(config.access(), config.group(), this::members, call, headers);
     // The check marks the connection as authorized, which it must be before a large frame arrives.
-    boolean unused = caller.hasAccess(AccessLevel.READ);
+    var _ = caller.hasAccess(AccessLevel.READ);
     ClientConnection connection =
         new ClientConnection(
             config,

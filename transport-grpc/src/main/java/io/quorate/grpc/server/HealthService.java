@@ -59,7 +59,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
       if (proxy == null) {
         respond(reply, false);
       } else {
-        var unused =
+        var _ =
             plain
                 .get()
                 .supports(service, proxy.stateMachine())

@@ -158,7 +158,7 @@ public final class HttpListener implements AutoCloseable {
           .addListener(written -> {
             writing.remove(channel);
             // Closing with unread input would reset the connection, and could discard the response.
-            var unused = channel.isInputShutdown() ? channel.close() : channel.shutdownOutput();
+            var _ = channel.isInputShutdown() ? channel.close() : channel.shutdownOutput();
           });
     }
 

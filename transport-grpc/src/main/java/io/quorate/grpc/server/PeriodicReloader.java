@@ -6,7 +6,6 @@ import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.WorkerPool;
 import io.quorate.grpc.EventLoops;
 import java.time.Duration;
-import java.util.concurrent.ScheduledFuture;
 
 /** Periodically runs a file reload task, off the event loops, until closed. */
 final class PeriodicReloader implements AutoCloseable {
@@ -29,7 +28,7 @@ final class PeriodicReloader implements AutoCloseable {
   }
 
   private void scheduleNext() {
-    ScheduledFuture<?> unused =
+    var _ =
         EventLoops.get().schedule(() -> THREADS.get().execute(this::reload), interval.toNanos());
   }
 

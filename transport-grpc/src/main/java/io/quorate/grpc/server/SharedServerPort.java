@@ -153,7 +153,7 @@ final class SharedServerPort {
     try {
       if (!server.awaitTermination(CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
         server.shutdownNow();
-        boolean unused = server.awaitTermination(CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = server.awaitTermination(CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       server.shutdownNow();

@@ -27,7 +27,7 @@ final class AccessConfigParserTest {
 
   private static List<String> problems(String access) {
     ConfigDocument document = ConfigDocument.parse("quorate {\n" + access + "\n}");
-    GrpcSettings unused = read(document, null);
+    var _ = read(document, null);
     document.refuseUnknownKeys("quorate.access");
     return document.problems();
   }

@@ -21,7 +21,7 @@ final class ListenConfigTest {
 
   private static List<String> problems(String settings) {
     ConfigDocument document = ConfigDocument.parse("quorate {" + settings + "}");
-    GrpcSettings unused = read(document);
+    var _ = read(document);
     return document.problems();
   }
 

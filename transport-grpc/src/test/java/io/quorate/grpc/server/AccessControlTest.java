@@ -119,7 +119,7 @@ final class AccessControlTest {
           public void flush() {}
         });
     gateway.flush();
-    Object unused = Await.value(ended);
+    var _ = Await.value(ended);
     return refused.getNow(null);
   }
 

@@ -142,7 +142,7 @@ final class ClientMemoryTest {
     for (int i = 0; i < 20; i++) {
       slow.submit(0);
     }
-    replica.release(unused -> new byte[LARGE]);
+    replica.release(_ -> new byte[LARGE]);
     assertThat(process.responses().used() + process.results().used()).isLessThan(5 * MIB);
 
     Client other = new Client(group, replica);
@@ -167,7 +167,7 @@ final class ClientMemoryTest {
     while (client.requested.get() > 0 && client.sent < 100) {
       client.submit(0);
     }
-    replica.release(unused -> new byte[LARGE]);
+    replica.release(_ -> new byte[LARGE]);
     assertThat(client.awaitResponses()).containsOnly("done");
     awaitReleased();
   }

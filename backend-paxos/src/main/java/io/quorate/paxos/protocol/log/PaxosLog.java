@@ -231,7 +231,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /** Returns the slots after {@link #acceptedThrough} that were accepted in this ballot. */
   public List<Long> outOfOrderSlots(long ballot) {
     if (outOfOrderEntries.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Long> slots = new ArrayList<>();
     for (OutOfOrderEntry each :

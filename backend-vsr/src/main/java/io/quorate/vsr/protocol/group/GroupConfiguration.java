@@ -193,7 +193,7 @@ public final class GroupConfiguration {
   /** Returns why the quorum settings are invalid for this number of voters, or an empty string. */
   public String quorumError(int voters) {
     try {
-      Quorums unused = quorumsOf.apply(voters);
+      var _ = quorumsOf.apply(voters);
       return "";
     } catch (IllegalArgumentException e) {
       return String.valueOf(e.getMessage());

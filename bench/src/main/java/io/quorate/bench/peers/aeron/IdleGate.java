@@ -49,7 +49,7 @@ final class IdleGate {
         return;
       }
       try {
-        boolean unused = open.await(SLEEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = open.await(SLEEP_MILLIS, TimeUnit.MILLISECONDS);
         reset();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -34,7 +34,7 @@ public final class EtcdContender implements Contender {
 
   @Override
   public void checkInstalled() {
-    String unused = version();
+    var _ = version();
   }
 
   private static String version() {

@@ -128,7 +128,7 @@ final class JraftLoadClient implements LoadClient {
         return;
       }
       leader = other(asked);
-      var unused = retries.schedule(this::ask, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = retries.schedule(this::ask, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -68,7 +68,7 @@ public final class RetryDeduplicator {
 
   /** Checks the waiting retries, and returns the time of the next check. */
   long turn(Now now) {
-    long unused = logNanos(now); // Called only to keep the consensus time estimate up to date.
+    var _ = logNanos(now); // Called only to keep the consensus time estimate up to date.
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }

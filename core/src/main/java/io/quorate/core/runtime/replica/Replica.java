@@ -681,7 +681,7 @@ public final class Replica implements AutoCloseable {
    */
   @Override
   public void close() {
-    Applier unused = stop();
+    var _ = stop();
     components.storage().close();
   }
 
@@ -713,7 +713,7 @@ public final class Replica implements AutoCloseable {
     apply.snapshotWriter.rejectAll();
     if (applyStopped) {
       // The last turn also saves a rescue snapshot that the apply loop had not started yet.
-      long unused = apply.loop.turn(components.clock().now());
+      var _ = apply.loop.turn(components.clock().now());
     }
     io.snapshotServer.rejectAll();
     io.snapshotScrubber.close();

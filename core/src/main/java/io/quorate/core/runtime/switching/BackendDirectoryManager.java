@@ -84,7 +84,7 @@ final class BackendDirectoryManager {
     BackendSpec original = policy.originalBackend(environment.storedBackend(), saved);
     if (!original.equals(initial)) {
       try {
-        RemoteLogManager unused = environment.remoteLog(original);
+        var _ = environment.remoteLog(original);
       } catch (IllegalArgumentException e) {
         throw policy.missingSettings(original, e);
       }

@@ -332,7 +332,7 @@ final class BackendSwitchDriver implements Actor {
         snapshot,
         out -> {
           try (InputStream in = environment.snapshots().open(snapshot)) {
-            long unused = in.transferTo(out);
+            var _ = in.transferTo(out);
           }
         });
     return true;

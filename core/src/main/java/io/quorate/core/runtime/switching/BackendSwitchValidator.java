@@ -13,7 +13,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.RemoteLogManager;
-import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
@@ -153,7 +152,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     try {
       // Creating a core validates the quorum sizes against the number of voters.
       Seat seat = replica.components().seat();
-      ReplicaCore unusedCore =
+      var _ =
           backend.core(
               new Seat(
                   seat.group(),
@@ -162,7 +161,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
                   seat.address(),
                   new SplittableRandom(0)));
       if (!remote) {
-        byte[] unused = backend.afterRestore(LogBase.EMPTY, 1);
+        var _ = backend.afterRestore(LogBase.EMPTY, 1);
       }
     } catch (Backend.CannotRecover | InvariantViolation e) {
       throw new IllegalArgumentException(e.getMessage(), e);
@@ -172,7 +171,7 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
   /** Loads the backend's message classes, which would otherwise delay its first election. */
   private static void loadCodec(Backend backend) {
     try {
-      var unused = backend.codec().decode(new MessageCodec.WireMessage(new byte[0], List.of()));
+      var _ = backend.codec().decode(new MessageCodec.WireMessage(new byte[0], List.of()));
     } catch (MessageCodec.MalformedMessage expected) {
       // An empty message is invalid, but parsing it has loaded the classes.
     }

@@ -106,10 +106,10 @@ final class MissedSwitchPolicy {
         local.predatesSeal() || (local.epoch() > 0 && local.epoch() < seal.epochFloor());
     boolean safe = isEarlier || voteSafe;
     return switch (bucket) {
-      case Bucket.NotRead unused -> Decision.READ_BUCKET;
+      case Bucket.NotRead _ -> Decision.READ_BUCKET;
       // The store may have been shut down or emptied after the switch.
-      case Bucket.Unreadable unused -> safe ? Decision.FOLLOW_PEER : Decision.IGNORE_PEER;
-      case Bucket.Empty unused -> Decision.FOLLOW_PEER;
+      case Bucket.Unreadable _ -> safe ? Decision.FOLLOW_PEER : Decision.IGNORE_PEER;
+      case Bucket.Empty _ -> Decision.FOLLOW_PEER;
       case Bucket.Holds(LogState log) -> {
         if (names(seal, log)) {
           yield Decision.FOLLOW_PEER;

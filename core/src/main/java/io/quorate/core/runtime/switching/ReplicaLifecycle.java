@@ -94,7 +94,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     this.directory = directory;
     this.members = members;
     copies = new CopyGuard(config, policy, environment, directory);
-    var worker = new BackendSwitchWorker(unused -> {});
+    var worker = new BackendSwitchWorker(_ -> {});
     // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
     var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
     driver =
@@ -333,7 +333,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   void connectToPeers() {
     byte[] request = new BackendSwitchRequest.Status().encode();
     for (NodeId peer : environment.peers()) {
-      PendingPeerRequest unused =
+      var _ =
           PendingPeerRequest.send(
               () -> environment.gateway(peer),
               Gateway.Subject.SWITCH,
@@ -500,7 +500,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
       running = replica != null ? replica : stopping;
     }
     for (ActorHost.Handle handle : actors) {
-      boolean unused = handle.close(CLOSE_TIMEOUT);
+      var _ = handle.close(CLOSE_TIMEOUT);
     }
     if (running != null) {
       running.close();

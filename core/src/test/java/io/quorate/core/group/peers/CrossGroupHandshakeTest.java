@@ -70,7 +70,7 @@ final class CrossGroupHandshakeTest {
     @Nullable String handshake(Node other) {
       Handshake ours = replica.handshake(other.self);
       Handshake theirs = other.replica.handshake(self);
-      String unused = other.replica.admit(self, ours, true, true);
+      var _ = other.replica.admit(self, ours, true, true);
       return replica.admit(other.self, theirs, true, true);
     }
 

@@ -52,7 +52,7 @@ class SnapshotWatchdogTest implements ActorHost {
 
   @Test
   void reportsTheAgeUntilTheCallMakesProgress() {
-    Runnable unused = watchdog.begin("writeTo()", false, bytes::get);
+    var _ = watchdog.begin("writeTo()", false, bytes::get);
     passSeconds(4);
     bytes.incrementAndGet();
     passSeconds(13);
@@ -69,7 +69,7 @@ class SnapshotWatchdogTest implements ActorHost {
 
   @Test
   void restoreBlocksCommandsUntilItReturns() {
-    Runnable unused = watchdog.begin("writeTo()", false, () -> 0);
+    var _ = watchdog.begin("writeTo()", false, () -> 0);
     Runnable end = watchdog.begin("restore()", true, bytes::get);
     passSeconds(10);
 

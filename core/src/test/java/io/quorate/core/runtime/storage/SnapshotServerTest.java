@@ -36,7 +36,7 @@ final class SnapshotServerTest {
 
     server.submit(
         new SnapshotDownloadInfo.Query(1, "s", 0, 9), ReplyUtils.onReply(replies::add), 0);
-    boolean unused = server.turn(new Now(0, 0));
+    var _ = server.turn(new Now(0, 0));
 
     assertThat(replies).containsExactly(false);
     assertThat(disk.lacksSnapshot()).isTrue();

@@ -44,7 +44,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
 
   /** Registers a callback for the result or failure. */
   public void onOutcome(BiConsumer<@Nullable T, @Nullable Throwable> listener) {
-    CompletableFuture<T> unused = whenComplete(listener);
+    var _ = whenComplete(listener);
   }
 
   /** Returns true if this future is complete. */

@@ -140,7 +140,7 @@ class JdkShimsTest {
       CompletableFuture<Integer> next = first.thenApply(value -> recordCall(shim, name, value));
       for (int k = 0; k < 3; k++) {
         String below = name + k;
-        CompletableFuture<Void> unused = next.thenAccept(value -> recordCall(shim, below, value));
+        var _ = next.thenAccept(value -> recordCall(shim, below, value));
       }
     }
     first.complete(1);
@@ -154,8 +154,7 @@ class JdkShimsTest {
           root.thenApply(value -> recordCall(jdk, name, value));
       for (int k = 0; k < 3; k++) {
         String below = name + k;
-        java.util.concurrent.CompletableFuture<Void> unused =
-            next.thenAccept(value -> recordCall(jdk, below, value));
+        var _ = next.thenAccept(value -> recordCall(jdk, below, value));
       }
     }
     root.complete(1);

@@ -404,7 +404,7 @@ public final class SegmentFiles implements LogFiles {
     ByteBuffer buffer = takeBuffer(block.groupBytes);
     segment.write(encode(block, group, buffer), position);
     if (buffer.capacity() <= BUFFER_BYTES_KEPT) {
-      boolean unused = BUFFERS.offer(buffer);
+      var _ = BUFFERS.offer(buffer);
     }
     if (options.sync()) {
       segment.force();

@@ -103,7 +103,7 @@ public interface ClockContract {
         Pending write = s.client(3).put(1, 11);
         for (int i = 0; i < 100; i++) {
           // The result is not needed here, because s.check() fails if any read was stale.
-          Pending unused = s.client(2).get(1, ReadConsistency.LEASE);
+          var _ = s.client(2).get(1, ReadConsistency.LEASE);
           s.run(Duration.ofMillis(2));
         }
         s.heal();

@@ -100,8 +100,7 @@ final class DisasterRecoveryClients {
     Writer writer = writers.getFirst();
     for (int i = 0; i < count; i++) {
       String what = "the session " + writer.name + "-" + ++writer.serial;
-      var unused =
-          writer.log.openSession().thenAccept(opened -> checkIndex(opened.id(), what, false));
+      var _ = writer.log.openSession().thenAccept(opened -> checkIndex(opened.id(), what, false));
     }
   }
 
@@ -199,7 +198,7 @@ final class DisasterRecoveryClients {
                   .thenAccept(opened -> onSessionOpened(opened, word, recoveriesBefore))
               : (open == null ? log.submit(command) : open.submit(command))
                   .thenAccept(receipt -> onWriteAcknowledged(receipt, word, recoveriesBefore));
-      var unused =
+      var _ =
           call.whenComplete((result, failure) -> {
             if (managed && failure != null && failure.getCause() instanceof SessionExpired) {
               world.fail("the managed session was not replaced for " + word);

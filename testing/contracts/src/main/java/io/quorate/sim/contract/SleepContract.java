@@ -517,7 +517,7 @@ public interface SleepContract {
     @Test
     default void aReplicaWhoseAdditionWasLostDoesNotKeepTheLeaderAwake() {
       Scenario s = Scenario.of(withDefaultTimeouts()).nodes(1).startCold();
-      var unused = new SimMachines(List.of(s.cluster()));
+      var _ = new SimMachines(List.of(s.cluster()));
       s.puts(1, 3, 0);
       SimNode leader = s.leader();
       s.stallDisk(leader, ofSeconds(1));

@@ -71,7 +71,7 @@ public final class SurvivorChoiceSimulation {
     SimNode deposed = driver.awaitLeader();
     driver.isolateWithClient(deposed);
     for (int i = 0; i < UNCOMMITTED_WRITES; i++) {
-      var unused = write(cutOff);
+      var _ = write(cutOff);
       driver.run(10 * MILLISECOND);
     }
     deposed.crash();

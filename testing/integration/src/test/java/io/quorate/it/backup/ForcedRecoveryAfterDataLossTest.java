@@ -21,7 +21,7 @@ class ForcedRecoveryAfterDataLossTest {
   void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path tempDir)
       throws IOException {
     LocalCluster group = new LocalCluster(tempDir, backend, 3);
-    Path unused = QuorateStorage.recover(group.config("n1"));
+    var _ = QuorateStorage.recover(group.config("n1"));
 
     assertThatThrownBy(() -> LastSurvivor.open(group.config("n1")).close())
         .isInstanceOf(ConfigurationException.class)

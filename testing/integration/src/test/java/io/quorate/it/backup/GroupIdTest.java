@@ -109,7 +109,7 @@ class GroupIdTest {
     LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3);
     LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 3);
     try (QuorateNode n1 = test.start("n1");
-        QuorateNode unused = test.start("n2")) {
+        var _ = test.start("n2")) {
       assertThat(awaitId(n1)).isNotEmpty();
     }
     test.set("members.n2", production.config("n2").members().get(NodeId.of("n2")));
@@ -117,7 +117,7 @@ class GroupIdTest {
     try (QuorateNode n2 = production.start("n2");
         QuorateNode n3 = production.start("n3")) {
       assertThat(awaitId(n2)).isEqualTo(awaitId(n3));
-      try (QuorateNode unused = test.start("n1");
+      try (var _ = test.start("n1");
           QuorateClient client = test.connect()) {
         Supplier<String> health =
             () -> client.report(NodeId.of("n1"), Await.TIMEOUT).join().health();

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.api.Session;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.Backups;
@@ -80,13 +79,13 @@ class ScheduledBackupsTest {
   void backupsOfAnotherGroupWithTheSameNameAreKept() throws IOException {
     Path backups = tempDir.resolve("backups");
     String schedule = "backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups);
-    try (QuorateNode unused =
+    try (var _ =
         wordListCluster(tempDir.resolve("lost"), "raft", 1).configure(schedule).start("n1")) {
       awaitNewer(backups, "");
     }
     String ofLostGroup = newest(backups);
 
-    try (QuorateNode unused =
+    try (var _ =
         wordListCluster(tempDir.resolve("new"), "raft", 1).configure(schedule).start("n1")) {
       awaitNewer(backups, ofLostGroup);
       String first = newest(backups);
@@ -135,7 +134,7 @@ class ScheduledBackupsTest {
 
     try (QuorateNode foreign = other.start("a1")) {
       // Opening a session ensures that the group has an id.
-      Session unused = foreign.log().openSession().join();
+      var _ = foreign.log().openSession().join();
       try (QuorateNode node = group.start("n1")) {
         Await.until(
             () -> detail(node, "last_backup_failed").contains("another group"),

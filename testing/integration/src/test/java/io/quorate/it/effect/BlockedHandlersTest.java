@@ -95,7 +95,7 @@ class BlockedHandlersTest {
    * pins a virtual thread just as a JNI call does.
    */
   private void block(CountDownLatch blocked) {
-    boolean unused =
+    var _ =
         StackWalker.getInstance()
             .walk(frames -> {
               blocked.countDown();

@@ -174,7 +174,7 @@ final class ApplicationFaultsTest {
     QuorateNode node = group.start("n1");
     Await.value(node.log().submit(ONE, Await.TIMEOUT));
     inject(method, released::join);
-    var unused = node.takeSnapshot();
+    var _ = node.takeSnapshot();
     Await.untilAsserted(() ->
         assertThat(node.status().health()).contains("hangs in " + method, "ApplicationFaultsTest"));
 
@@ -209,8 +209,8 @@ final class ApplicationFaultsTest {
     QuorateNode node = group.start("n1");
     CompletableFuture<String> reason = new CompletableFuture<>();
 
-    node.onHalt(unused -> released.join());
-    node.onHalt(unused -> {
+    node.onHalt(_ -> released.join());
+    node.onHalt(_ -> {
       throw new StackOverflowError("injected");
     });
     node.onHalt(reason::complete);
@@ -294,7 +294,7 @@ final class ApplicationFaultsTest {
       }
       // A callback of a completed future would run on this thread.
       Thread caller = Thread.currentThread();
-      var unused =
+      var _ =
           node.log()
               .submit(ONE, Await.TIMEOUT)
               .thenRun(() -> {

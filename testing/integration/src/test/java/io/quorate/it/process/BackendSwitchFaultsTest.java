@@ -96,7 +96,7 @@ class BackendSwitchFaultsTest {
     startGroup("s3", 2);
     cluster.kill("n2");
     switchTo(bucket("other"));
-    Path unused = breakBucket();
+    var _ = breakBucket();
 
     cluster.start("n2");
 
@@ -109,7 +109,7 @@ class BackendSwitchFaultsTest {
     cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("raft"));
     cluster.kill("n2");
-    Path unused = breakBucket();
+    var _ = breakBucket();
 
     cluster.start("n3");
 
@@ -218,7 +218,7 @@ class BackendSwitchFaultsTest {
           () -> {
             PausableCounter.mark(pause);
             long before = cluster.node("n1").status().appliedSlot();
-            var unused = session.submit(new byte[1]);
+            var _ = session.submit(new byte[1]);
             awaitCommit(before + 1);
             lastSlot.complete(before + 1);
           };
@@ -275,7 +275,7 @@ class BackendSwitchFaultsTest {
     startGroup("paxos", 3);
     sealWithoutSnapshots(BackendSwitchOptions.to("raft"));
     cluster.wipe("n3");
-    Path unused = QuorateStorage.recover(cluster.config("n3"));
+    var _ = QuorateStorage.recover(cluster.config("n3"));
 
     List.of("n3", "n2", "n1").forEach(cluster::start);
 
@@ -302,7 +302,7 @@ class BackendSwitchFaultsTest {
     cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("vsr"));
     switchTo(BackendSwitchOptions.to("raft"));
-    Path unused = breakBucket();
+    var _ = breakBucket();
     Path file = cluster.configure("backend = raft").configFile();
     List<String> withS3 = Files.readAllLines(file);
     List<String> withoutS3 = withS3.stream().filter(line -> !line.startsWith("s3.")).toList();
@@ -394,7 +394,7 @@ class BackendSwitchFaultsTest {
     Await.untilAsserted(
         () -> assertThat(cluster.node("n2").status().health()).contains("empty or outdated"));
     cluster.wipe("n2");
-    Path unused = QuorateStorage.recover(cluster.config("n2"));
+    var _ = QuorateStorage.recover(cluster.config("n2"));
     cluster.start("n2");
     incrementOnAll();
   }
@@ -452,7 +452,7 @@ class BackendSwitchFaultsTest {
   void removedReplicaThatIsRecoveringDoesNotFollowToABucket() {
     startGroup("raft", 3);
     cluster.wipe("n3");
-    Path unused = QuorateStorage.recover(cluster.config("n3"));
+    var _ = QuorateStorage.recover(cluster.config("n3"));
     changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
     cluster.start("n3");
     try (QuorateNode removed = cluster.detach("n3")) {
@@ -474,7 +474,7 @@ class BackendSwitchFaultsTest {
     awaitProtocol("n3", backend);
     incrementOnAll();
     cluster.wipe("n3");
-    Path unused = QuorateStorage.recover(cluster.config("n3"));
+    var _ = QuorateStorage.recover(cluster.config("n3"));
     cluster.kill("n1");
     List.of("n1", "n2", "n3").forEach(cluster::start);
     assertRecovering(backend, "n2", "n3");
@@ -587,7 +587,7 @@ class BackendSwitchFaultsTest {
       Await.untilAsserted(() -> {
         for (NodeId node : cluster.config("n1").members().keySet()) {
           // Only the leader accepts the request.
-          var unused = Await.value(client.changeMembers(node, request).handle((view, e) -> true));
+          var _ = Await.value(client.changeMembers(node, request).handle((view, e) -> true));
         }
         for (String name : List.of("n1", "n2")) {
           var members = Await.value(client.group(NodeId.of(name))).configuration();

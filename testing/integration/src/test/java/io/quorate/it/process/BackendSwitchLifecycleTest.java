@@ -63,7 +63,7 @@ class BackendSwitchLifecycleTest {
           }
         };
     QuorateNode late = QuorateNode.start(cluster.config("n3"), machine);
-    var unused = late.log().read(new byte[0], ReadConsistency.local(0));
+    var _ = late.log().read(new byte[0], ReadConsistency.local(0));
     Await.value(entered);
     cluster.start("n1");
     cluster.start("n2");
@@ -91,7 +91,7 @@ class BackendSwitchLifecycleTest {
     cluster.killAll();
     for (String name : List.of("n2", "n3")) {
       cluster.wipe(name);
-      Path unused = QuorateStorage.recover(cluster.config(name));
+      var _ = QuorateStorage.recover(cluster.config(name));
     }
     cluster.startAll();
     cluster.awaitBackend("s3");

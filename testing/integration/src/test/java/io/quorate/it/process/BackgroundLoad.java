@@ -51,7 +51,7 @@ final class BackgroundLoad {
       inFlight.arriveAndDeregister();
       return;
     }
-    CompletableFuture<?> unused =
+    var _ =
         sender
             .send(store, sent.incrementAndGet())
             .whenComplete((result, failure) -> {

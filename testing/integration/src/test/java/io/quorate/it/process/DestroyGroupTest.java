@@ -380,7 +380,7 @@ final class DestroyGroupTest {
   }
 
   private QuorateHost host(String name) {
-    return hosts.computeIfAbsent(name, unused -> new QuorateHost());
+    return hosts.computeIfAbsent(name, _ -> new QuorateHost());
   }
 
   private Map<NodeId, String> destroy(String name) {

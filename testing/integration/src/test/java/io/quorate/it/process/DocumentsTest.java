@@ -62,7 +62,7 @@ class DocumentsTest {
   private static Optional<String> findParseError(String command) {
     String[] words = command.split("\\s+(?=(?:[^']*'[^']*')*[^']*$)");
     try {
-      CommandLine.ParseResult unused = Main.commandLine().parseArgs(words);
+      var _ = Main.commandLine().parseArgs(words);
     } catch (CommandLine.ParameterException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }

@@ -106,8 +106,7 @@ final class FileCorruptor {
   /** Returns the full output of {@code admin inspect}. */
   static String inspectionOutput(Path data) {
     StringWriter text = new StringWriter();
-    LogInspector.InspectionResult unused =
-        LogInspector.inspect(data, new InspectionPrinter(new PrintWriter(text, true)));
+    var _ = LogInspector.inspect(data, new InspectionPrinter(new PrintWriter(text, true)));
     return text.toString();
   }
 

@@ -40,7 +40,7 @@ final class FullCrashScenario {
       group.process(node).kill();
     }
     for (String node : group.nodes()) {
-      int unused = group.process(node).awaitExit();
+      var _ = group.process(node).awaitExit();
     }
     Set<String> before = new TreeSet<>(acknowledged);
     group.startMissing();

@@ -145,7 +145,7 @@ class LargeBackupTest {
   private static void load(
       QuorateClient client, AtomicLong responses, AtomicLong slowestNanos, AtomicBoolean ending) {
     long sent = System.nanoTime();
-    CompletableFuture<?> unused =
+    var _ =
         submit(client, "more")
             .thenRun(() -> {
               responses.incrementAndGet();

@@ -178,7 +178,7 @@ final class MultiProcessCluster implements AutoCloseable {
       }
     }
     for (String node : started) {
-      String unused = process(node).awaitLine(node + QuorateJvm.READY);
+      var _ = process(node).awaitLine(node + QuorateJvm.READY);
     }
   }
 

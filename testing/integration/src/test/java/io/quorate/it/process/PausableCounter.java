@@ -53,7 +53,7 @@ public class PausableCounter implements StateMachine {
 
   /** Runs a replica until it is killed. The arguments are the configuration file and the node. */
   public static void main(String[] args) throws InterruptedException {
-    QuorateNode unused = start(Path.of(args[0]), args[1]);
+    var _ = start(Path.of(args[0]), args[1]);
     System.out.println(STARTED);
     new CountDownLatch(1).await();
   }

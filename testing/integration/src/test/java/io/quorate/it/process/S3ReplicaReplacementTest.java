@@ -70,7 +70,7 @@ class S3ReplicaReplacementTest {
   }
 
   private void replace(Path config) {
-    String unused = start(config, 1).awaitLine(QuorateJvm.READY);
+    var _ = start(config, 1).awaitLine(QuorateJvm.READY);
 
     try (QuorateClient client =
         QuorateClient.connect(List.of(address(1)), MultiProcessCluster.LONG_TIMEOUT)) {

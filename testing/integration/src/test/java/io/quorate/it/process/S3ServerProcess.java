@@ -28,7 +28,7 @@ final class S3ServerProcess implements AutoCloseable {
    */
   static S3ServerProcess start(Path directory) throws IOException {
     S3ServerProcess endpoint = new S3ServerProcess(directory, FreePorts.nextPort());
-    String unused = endpoint.awaitReady();
+    var _ = endpoint.awaitReady();
     return endpoint;
   }
 
@@ -49,7 +49,7 @@ final class S3ServerProcess implements AutoCloseable {
   void killAndRestart() {
     jvm.close();
     jvm = launch();
-    String unused = awaitReady();
+    var _ = awaitReady();
   }
 
   String url() {

@@ -76,7 +76,7 @@ final class StopReasonsTest {
   void stalledReplicaResumesWhenTheCommandReturns() throws IOException {
     try (LocalCluster group = counters(1).set("state-machine.apply-timeout", "1s").startAll()) {
       Path pause = Files.createFile(tempDir.resolve(PausableCounter.PAUSE_COMMANDS + "n1"));
-      var unused = group.node("n1").log().submitIdempotent(new byte[1], Await.TIMEOUT);
+      var _ = group.node("n1").log().submitIdempotent(new byte[1], Await.TIMEOUT);
       awaitStop(group.node("n1"), StopReason.APPLY_STALLED);
 
       Files.delete(pause);
@@ -114,7 +114,7 @@ final class StopReasonsTest {
       QuorateNode node =
           group.start(
               "n1", failing(StateMachine.class, counter, "apply", new AssertionError("injected")));
-      var unused = node.log().submitIdempotent(new byte[1], Await.TIMEOUT);
+      var _ = node.log().submitIdempotent(new byte[1], Await.TIMEOUT);
       awaitStop(node, StopReason.STATE_MACHINE_FAILED);
 
       group.killAll();
@@ -216,7 +216,7 @@ final class StopReasonsTest {
         awaitServing(group);
         // n3 has recorded the startups of the old copies, so it would exclude the latest ones.
         group.wipe("n3");
-        Path unused = QuorateStorage.recover(group.config("n3"));
+        var _ = QuorateStorage.recover(group.config("n3"));
       } else {
         group.forceRecovery("n3");
       }

@@ -156,7 +156,7 @@ class UpgradeGuideTest {
   /** Restarts a replica with a different state machine class, and waits until it has caught up. */
   private void deploy(QuorateClient client, Payments payments, String node, Class<?> machine) {
     stop(node);
-    String unused = start(node, machine).awaitLine(QuorateJvm.READY);
+    var _ = start(node, machine).awaitLine(QuorateJvm.READY);
     long index = payments.awaitMore();
     Await.until(
         () -> {
@@ -263,7 +263,7 @@ class UpgradeGuideTest {
     private synchronized void submitUnlessFull() {
       int oldest = responses.size() - IN_FLIGHT_MAX;
       if (oldest < 0 || responses.get(oldest).isDone()) {
-        CompletableFuture<?> unused = submit();
+        var _ = submit();
       }
     }
 

@@ -84,7 +84,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Requests a switch whose seal contains the startup ids that the given replicas report. */
   void requestSwitch(String backend, List<SimNode> checked) {
-    var unused = requestSeal(checkSwitch(backend, checked));
+    var _ = requestSeal(checkSwitch(backend, checked));
   }
 
   /** Runs the checks on the given replicas, and returns a seal that contains their startup ids. */

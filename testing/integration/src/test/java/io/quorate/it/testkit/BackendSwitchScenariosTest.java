@@ -44,7 +44,7 @@ public class BackendSwitchScenariosTest {
       Scenario s = group.scenario;
       Hold deletes = s.bucket().hold(each -> each.request() instanceof ObjectRequest.Delete, 1_000);
       LogSeal seal = group.checkSwitch("raft", List.of());
-      var unused = group.requestSeal(seal);
+      var _ = group.requestSeal(seal);
       s.until(deletes::holds, TIMEOUT, "the leader deletes the old log");
 
       var repeated = group.requestSeal(seal);
@@ -122,7 +122,7 @@ public class BackendSwitchScenariosTest {
       Scenario s = group.scenario;
       LogSeal seal = group.checkSwitch("s3", List.of());
       Hold outage = s.cluster().objectStore().hold(each -> true, 1_000);
-      var unused = group.requestSeal(seal);
+      var _ = group.requestSeal(seal);
       s.run(Duration.ofSeconds(55));
 
       outage.drop();
@@ -464,7 +464,7 @@ public class BackendSwitchScenariosTest {
         s.happens("wipe " + wiped.id());
         s.happens("wipe " + spared.id());
         s.restart(wiped);
-        var unused = group.requestSeal(seal);
+        var _ = group.requestSeal(seal);
         group.awaitGeneration(wiped, 1);
         s.happens("lose-disk " + spared.id());
 
@@ -679,7 +679,7 @@ public class BackendSwitchScenariosTest {
       s.until(next::isLeader, TIMEOUT, "the slow replica leads");
       long inherited = next.disk().lastSlot();
       for (int i = 0; i < 5; i++) {
-        var unused = s.client(1).put(i, i);
+        var _ = s.client(1).put(i, i);
       }
       s.run(Duration.ofMillis(100));
 

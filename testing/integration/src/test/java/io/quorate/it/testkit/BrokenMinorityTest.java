@@ -70,7 +70,7 @@ public class BrokenMinorityTest {
   void brokenFollowerIsUnreadyAndLosesItsWatch(String backend, String faults)
       throws InterruptedException {
     Scenario s = Scenario.of(Backends.simulated(backend)).nodes(3).startCold();
-    var unused = new SimMachines(List.of(s.cluster()));
+    var _ = new SimMachines(List.of(s.cluster()));
     s.puts(1, 1, 0);
     SimNode broken = s.follower(1);
     Watch watch = clientOn(s, broken).watch(s.cluster().oracle().lastIndex() + 1);

@@ -63,7 +63,7 @@ final class BucketSwitchScenariosTest {
         group.scenario.cluster().nodes().stream().filter(node -> !node.equals(leader)).toList();
     var seal = group.checkSwitch("s3", followers);
     followers.forEach(SimNode::crash);
-    var unused = group.requestSeal(seal);
+    var _ = group.requestSeal(seal);
     group.awaitGeneration(leader, 1);
     return followers;
   }

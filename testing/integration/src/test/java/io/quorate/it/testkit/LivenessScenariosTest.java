@@ -160,7 +160,7 @@ public class LivenessScenariosTest {
     s.cluster().nodes().forEach(s::crash);
     s.bucket().faults().slow("/nodes/", Duration.ofSeconds(20).toNanos()); // It lists only itself.
     s.restart(outdated);
-    var unused = client.openSession();
+    var _ = client.openSession();
     s.run(Duration.ofSeconds(10));
     s.crash(outdated);
     s.restart(s.node(1));

@@ -82,7 +82,7 @@ final class OpenLoop {
     byte[] command = group.newCommand();
     int id = SlowGroup.idOf(command);
     long start = group.world.now();
-    var unused =
+    var _ =
         callers
             .get(id % callers.size())
             .apply(command)

@@ -168,7 +168,7 @@ public class RecreatedGroupTest {
   private void publish(String... words) throws InterruptedException {
     LogClient writer = group.client("writer-" + words[0], ClientOptions.DEFAULT);
     for (String word : words) {
-      var unused = writer.submit(ContractTestStateMachine.bytes("tell " + word));
+      var _ = writer.submit(ContractTestStateMachine.bytes("tell " + word));
     }
     for (int i = 0; i < 200; i++) {
       world.runUntil(world.now() + 50_000_000);

@@ -278,7 +278,7 @@ final class ReplacedDiskScenariosTest {
     node.loseDisk();
     node.start();
     for (int i = 0; i < peers.size(); i++) {
-      var unused = node.membership().admit(peers.get(i).id(), delayed.get(i), dialed, true);
+      var _ = node.membership().admit(peers.get(i).id(), delayed.get(i), dialed, true);
     }
 
     s.heal();
@@ -545,7 +545,7 @@ final class ReplacedDiskScenariosTest {
         skipped.crash();
         LogSeal seal = group.checkSwitch(backend, List.of(current, outdated));
         cut(s, current, outdated);
-        var unused = group.requestSeal(seal);
+        var _ = group.requestSeal(seal);
         group.awaitGeneration(current, 1);
         group.awaitGeneration(outdated, 1);
         s.run(PAUSE);
@@ -721,7 +721,7 @@ final class ReplacedDiskScenariosTest {
       s.until(() -> lost.disk().lastSlot() > 0, TIMEOUT, "the new disk has entries");
       lost.crash();
       // The leader has not recorded this startup, so the replica stays in recovery.
-      var unused =
+      var _ =
           group.requestSeal(
               group.checkSwitch("raft", List.of()).withKnownStarts(Map.of(lost.id(), 1L)));
       group.awaitGeneration(leader, 1);

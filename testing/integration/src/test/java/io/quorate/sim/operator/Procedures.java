@@ -416,7 +416,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     machine.disk().setLogBackend(original.backend().name());
     // Neither a damaged entry well before the seal nor a read error may hide it.
     if (machine.disk().lastSlot() > machine.disk().base().slot() + 20) {
-      boolean unused = machine.disk().rotEntry(machine.disk().base().slot() + 1, 0);
+      var _ = machine.disk().rotEntry(machine.disk().base().slot() + 1, 0);
     }
     machine.disk().failNextRead();
     fleet.start(machine);

@@ -31,7 +31,7 @@ final class ReusedNameTest extends OperatorFixture {
   @Test
   void rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor() {
     SimNode first = create("paxos");
-    var unused = admin.backUp(first);
+    var _ = admin.backUp(first);
     add("n2", "b");
     admin.remove(first);
     SimNode rebuilt = joining("n1", "a");

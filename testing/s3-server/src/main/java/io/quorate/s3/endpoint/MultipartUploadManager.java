@@ -150,7 +150,7 @@ final class MultipartUploadManager {
           UploadedContent.quoted(md5.digest()).replaceFirst("\"$", "-" + contents.size() + '"');
       ObjectContent whole = objects.concatenate(contents);
       try {
-        StoredObject unused =
+        var _ =
             objects.put(
                 request.storedKey(),
                 new UploadedContent(

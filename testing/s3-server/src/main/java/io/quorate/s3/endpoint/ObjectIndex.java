@@ -115,7 +115,7 @@ final class ObjectIndex {
 
   /** Deletes an object if the condition holds. */
   void delete(String key, Condition condition) throws S3ErrorException {
-    @Nullable StoredObject unused =
+    @Nullable StoredObject _ =
         withKeyLock(
             key,
             () -> {
@@ -182,7 +182,7 @@ final class ObjectIndex {
   }
 
   void createBucket(String bucket) throws S3ErrorException {
-    Instant unused =
+    var _ =
         withKeyLock(
             bucket,
             () -> {
@@ -192,7 +192,7 @@ final class ObjectIndex {
   }
 
   void removeBucket(String bucket) throws S3ErrorException {
-    @Nullable Instant unused =
+    @Nullable Instant _ =
         withKeyLock(
             bucket,
             () -> {

@@ -122,7 +122,7 @@ final class RequestHandler implements HttpHandler {
         yield S3Response.none();
       }
       case LATE -> {
-        var unused =
+        var _ =
             delayedWrites.schedule(
                 () -> execute(request, id), outcome.lateNanos(), TimeUnit.NANOSECONDS);
         yield S3Response.none();
@@ -178,7 +178,7 @@ final class RequestHandler implements HttpHandler {
   }
 
   private void add(String name, long amount) {
-    counts.computeIfAbsent(name, unused -> new LongAdder()).add(amount);
+    counts.computeIfAbsent(name, _ -> new LongAdder()).add(amount);
   }
 
   private static void pause(long nanos) {

@@ -203,7 +203,7 @@ public final class S3Endpoint implements AutoCloseable {
     try {
       // Wait for in-flight requests so that they cannot modify the directory after the server has
       // stopped.
-      boolean unused = workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+      var _ = workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

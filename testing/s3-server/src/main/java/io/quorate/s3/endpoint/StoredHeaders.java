@@ -64,11 +64,11 @@ final class StoredHeaders {
    * Adds the stored headers to a response, with overrides such as {@code response-content-type}.
    */
   static void addToResponse(S3Request request, StoredObject object, S3Response response) {
-    var unused = response.with(CONTENT_TYPE, DEFAULT_CONTENT_TYPE);
+    var _ = response.with(CONTENT_TYPE, DEFAULT_CONTENT_TYPE);
     object.headers().forEach(response::with);
     for (String name : NAMES) {
       if (request.has("response-" + name)) {
-        unused = response.with(name, request.parameter("response-" + name));
+        var _ = response.with(name, request.parameter("response-" + name));
       }
     }
   }

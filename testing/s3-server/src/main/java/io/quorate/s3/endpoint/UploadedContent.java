@@ -31,7 +31,7 @@ record UploadedContent(ObjectContent content, String etag, List<Long> parts) {
   /** Reads a whole stream and returns its ETag. */
   static String etag(InputStream in) throws IOException {
     DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
-    long unused = digested.transferTo(OutputStream.nullOutputStream());
+    var _ = digested.transferTo(OutputStream.nullOutputStream());
     return quoted(digested.getMessageDigest().digest());
   }
 

@@ -171,7 +171,7 @@ final class FaultInjectionTest {
     double[] sample =
         random
             .doubles(20_000)
-            .map(unused -> latency.sampleNanos(write, random) / 1e6)
+            .map(_ -> latency.sampleNanos(write, random) / 1e6)
             .sorted()
             .toArray();
     assertThat(sample[10_000]).isBetween(medianMs * 0.95, medianMs * 1.05);

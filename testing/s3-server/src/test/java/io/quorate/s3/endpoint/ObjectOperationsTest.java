@@ -171,7 +171,7 @@ final class ObjectOperationsTest extends ServerTestBase {
     void write(String text) throws S3ErrorException {
       UploadedContent body =
           objects.receive(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
-      StoredObject unused = objects.put("b/a", body, new TreeMap<>(), ObjectIndex.NONE);
+      var _ = objects.put("b/a", body, new TreeMap<>(), ObjectIndex.NONE);
     }
   }
 

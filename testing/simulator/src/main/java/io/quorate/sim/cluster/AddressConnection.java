@@ -39,7 +39,7 @@ final class AddressConnection extends SimGateway implements ReplicaConnector.Con
     this.owner = owner;
     this.address = address;
     this.expected = expected;
-    var unused = expected.ready().thenRun(() -> List.copyOf(pending).forEach(Call::send));
+    var _ = expected.ready().thenRun(() -> List.copyOf(pending).forEach(Call::send));
   }
 
   private @Nullable Target connected() {

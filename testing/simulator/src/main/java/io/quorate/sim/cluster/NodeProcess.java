@@ -189,7 +189,7 @@ final class NodeProcess {
   }
 
   void dispatchTo(int process, Runnable task) {
-    dispatch(unused -> {
+    dispatch(_ -> {
       if (runNumber == process) {
         task.run();
       }

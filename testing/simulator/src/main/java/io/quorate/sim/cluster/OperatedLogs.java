@@ -49,7 +49,7 @@ final class OperatedLogs {
     Log log =
         logs.computeIfAbsent(
             key,
-            unused ->
+            _ ->
                 new Log(
                     newOracle(spec),
                     new ArrayList<>(catalog.defaultInvariants(spec)),

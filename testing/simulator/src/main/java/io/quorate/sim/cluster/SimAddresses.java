@@ -45,7 +45,7 @@ public final class SimAddresses {
 
   /** Returns the IP address that was last published for a host. An unknown host gets a new one. */
   public String publishedIp(String host) {
-    return records.computeIfAbsent(hostOf(host), unused -> new DnsRecord(null, 0, newIp())).ip;
+    return records.computeIfAbsent(hostOf(host), _ -> new DnsRecord(null, 0, newIp())).ip;
   }
 
   /** Returns the IP address to which an address resolves now, or null if its host is unknown. */

@@ -91,7 +91,7 @@ final class SimConnector implements ReplicaConnector {
   /** Asks a machine for its identity. The request times out if there is no machine. */
   void identify(@Nullable SimNode found, long timeoutNanos, Consumer<@Nullable Identity> callback) {
     CompletableFuture<@Nullable Identity> response = new CompletableFuture<>();
-    var unused =
+    var _ =
         response.thenAccept(identity -> {
           if (identity != null) {
             identity.members().values().forEach(this::onLearned);

@@ -74,7 +74,7 @@ public final class SimLeaderTasks {
       world.after(
           delayNanos,
           () ->
-              node.ask(unused -> {
+              node.ask(_ -> {
                 if (node.runNumber() == runNumber) {
                   task.run();
                 }

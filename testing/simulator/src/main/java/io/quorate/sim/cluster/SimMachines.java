@@ -103,7 +103,7 @@ public final class SimMachines {
     if (running.stream().allMatch(SimNode::isPaused)) {
       return;
     }
-    SimProcess process = processes.computeIfAbsent(machine, unused -> new SimProcess(world));
+    SimProcess process = processes.computeIfAbsent(machine, _ -> new SimProcess(world));
     transportsOn(machine).forEach(transport -> transport.runIn(process));
     for (NodeId peer : groups.getFirst().machines()) {
       if (peer.equals(machine)) {

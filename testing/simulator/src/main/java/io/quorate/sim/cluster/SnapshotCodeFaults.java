@@ -138,7 +138,7 @@ public final class SnapshotCodeFaults implements AutoCloseable {
       ByteArrayOutputStream state = new ByteArrayOutputStream();
       while (in.available() > 0) {
         byte[] part = new byte[random.coin() ? in.available() : 1];
-        int unused = in.read(part);
+        var _ = in.read(part);
         state.writeBytes(part);
       }
       in.close();

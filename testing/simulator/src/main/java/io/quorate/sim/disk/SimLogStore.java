@@ -162,7 +162,7 @@ public final class SimLogStore implements LogStore {
 
   private List<Entry> readChecked(long fromSlot, long throughSlot, int bytesMax) {
     if (fromSlot <= disk.base().slot()) {
-      return List.of();
+      return new ArrayList<>();
     }
     disk.readOrFail();
     List<Entry> entries = new ArrayList<>();

@@ -218,21 +218,23 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     if (stopped || !hold.equals(longHold)) {
       return;
     }
-    ReleaseCondition event = hold.awaited.peekFirst();
-    if (event == null) {
-      onLongHold.accept(false);
-    } else if (event == ReleaseCondition.RECEIVER_FOLLOWS) {
-      disruptions.healAll();
-    } else if (event == ReleaseCondition.RECEIVER_CAMPAIGNS) {
-      SimNode leader = cluster.leader();
-      if (leader != null && !leader.machine().equals(hold.to)) {
-        disruptions.cutLinkFromLeader(leader, cluster.node(hold.to));
+    switch (hold.awaited.peekFirst()) {
+      case null -> onLongHold.accept(false);
+      case RECEIVER_FOLLOWS -> disruptions.healAll();
+      case RECEIVER_CAMPAIGNS -> {
+        SimNode leader = cluster.leader();
+        if (leader != null && !leader.machine().equals(hold.to)) {
+          disruptions.cutLinkFromLeader(leader, cluster.node(hold.to));
+        }
       }
-    } else if (event == ReleaseCondition.SENDER_RECOVERS) {
-      restarts.restart(cluster.node(hold.from));
-      // Heal the injected faults, because the restarted sender can recover only if the group has a
-      // leader.
-      disruptions.healAll();
+      case SENDER_RECOVERS -> {
+        restarts.restart(cluster.node(hold.from));
+        // Heal the injected faults, because the restarted sender can recover only if the group has
+        // a
+        // leader.
+        disruptions.healAll();
+      }
+      default -> {}
     }
   }
 

@@ -107,7 +107,7 @@ public final class FaultScheduleGenerator {
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
     if (SWITCHING.contains(family)) {
-      return List.of();
+      return new ArrayList<>();
     }
     if (family.equals("disk-twice")) {
       return RepeatedDiskLossGenerator.generate(random, nodes, meanGapNanos, untilNanos);

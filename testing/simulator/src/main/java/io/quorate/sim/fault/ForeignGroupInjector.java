@@ -86,7 +86,7 @@ final class ForeignGroupInjector {
     }
     for (ForeignReplica other : directories) {
       if (other != changed) {
-        String unused =
+        var _ =
             changed.replica.onOutboundHandshake(
                 other.name, other.replica.handshakeFor(changed.name));
       }

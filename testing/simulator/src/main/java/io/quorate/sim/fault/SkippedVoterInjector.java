@@ -56,7 +56,7 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
     SimNode outdated = others.remove(random.below(others.size()));
     others.add(leader);
     new Incident(skipped, outdated, others, cluster.switches() + 1).skip();
-    return checked;
+    return List.copyOf(checked);
   }
 
   private boolean isCurrent(SimNode node) {

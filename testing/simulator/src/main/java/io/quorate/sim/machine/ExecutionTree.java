@@ -65,7 +65,7 @@ final class ExecutionTree {
               next.epoch(),
               next.timeNanos(),
               ByteBuffer.wrap(next.command()));
-      latest = successors.computeIfAbsent(step, unused -> extend(log, previousIndex));
+      latest = successors.computeIfAbsent(step, _ -> extend(log, previousIndex));
     }
     return latest;
   }

@@ -172,7 +172,7 @@ final class ReplayProcess implements AutoCloseable {
     }
     // Identical JVMs generate the same sequence of identity hash codes, so skip a part of it.
     for (int i = 0; i < 1009 * number; i++) {
-      int unused = System.identityHashCode(new Object());
+      var _ = System.identityHashCode(new Object());
     }
     Response response;
     try {

@@ -127,7 +127,7 @@ public final class UpgradeSpec {
   /** Returns why a state machine cannot decode a command, or null if it can. */
   static @Nullable String decodeFailure(StateMachine machine, byte[] command) {
     try {
-      int unused = machine.requiredVersion(command.clone());
+      var _ = machine.requiredVersion(command.clone());
       return null;
     } catch (RuntimeException e) {
       return e.toString();

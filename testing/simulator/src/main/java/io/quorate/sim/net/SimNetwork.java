@@ -95,7 +95,7 @@ public final class SimNetwork {
 
   /** Returns the link from one endpoint to another, creating it if necessary. */
   public Link link(String from, String to) {
-    Map<String, Link> outgoing = linksBySender.computeIfAbsent(from, unused -> new HashMap<>());
+    Map<String, Link> outgoing = linksBySender.computeIfAbsent(from, _ -> new HashMap<>());
     Link link = outgoing.get(to);
     if (link == null) {
       String name = from + ">" + to;

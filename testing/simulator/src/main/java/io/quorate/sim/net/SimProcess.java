@@ -33,7 +33,7 @@ public final class SimProcess {
 
   /** Returns the detector for the process on another machine. */
   public ProcessFailureDetector detector(NodeId peer) {
-    return detectors.computeIfAbsent(peer, unused -> new ProcessFailureDetector(world.now()));
+    return detectors.computeIfAbsent(peer, _ -> new ProcessFailureDetector(world.now()));
   }
 
   /** Reserves a paced wake-up, and returns the time until it is due. */

@@ -50,7 +50,7 @@ final class ApplicationClient {
       return;
     }
     submitting = true;
-    var unused =
+    var _ =
         checker
             .submit(name, log::submit)
             .whenComplete((receipt, failure) -> {
@@ -66,7 +66,7 @@ final class ApplicationClient {
 
   private void read() {
     Consumer<byte[]> check = reads.begin(name);
-    var unused =
+    var _ =
         log.read(WriteList.encode(""), ReadConsistency.LINEARIZABLE)
             .thenAccept(check.andThen(result -> read = WriteList.stateIn(result)));
   }

@@ -98,7 +98,7 @@ final class HistoryChecker {
     world.coverage().hit(OperatorRun.WRITES);
     String write = "c" + world.coverage().count(OperatorRun.WRITES) + ",";
     CompletableFuture<Receipt> result = via.apply(WriteList.encode(write));
-    var unused =
+    var _ =
         result.thenAccept(receipt -> {
           String state = WriteList.stateIn(receipt.result());
           world.coverage().hit("operator.client writes");

@@ -161,8 +161,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
       int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {
     if (consistency instanceof ReadConsistency.Linearizable) {
       Consumer<byte[]> check = parts().applications.reads().begin("c" + client);
-      var unused =
-          via.apply(WriteList.encode("")).thenAccept(receipt -> check.accept(receipt.result()));
+      var _ = via.apply(WriteList.encode("")).thenAccept(receipt -> check.accept(receipt.result()));
     }
   }
 

@@ -41,7 +41,7 @@ public abstract class QuorumPluginContract<C> {
   /** Returns the settings that all replicas must share. */
   protected final String agreement(String text) {
     ConfigDocument document = document(text);
-    C unused = reader.apply(document.section("quorate." + name));
+    var _ = reader.apply(document.section("quorate." + name));
     assertThat(document.problems()).isEmpty();
     return document.agreement();
   }
