@@ -102,6 +102,30 @@ final class CommandRetryTest {
     s.check();
   }
 
+  /**
+   * Regression test: with S3, a candidate may have applied entries that the leader does not know to
+   * be stored. It acknowledged one, and a later read on the leader missed that write.
+   */
+  @Test
+  void replicaThatAwaitsAnElectionDoesNotAnswerRetries() {
+    long session = openSession();
+    assertThat(awaitReply(send(s.leader(), session, 1))).doesNotStartWith("NOT_LEADER");
+    s.run(Duration.ofMillis(500));
+    SimNode follower = s.follower(1);
+    s.crash(s.follower(2));
+    s.crash(s.leader());
+
+    // The follower buffers commands for a short time, once it has noticed that the leader is gone.
+    List<RecordingReplySink> callers = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      callers.add(send(follower, session, 1));
+      s.run(Duration.ofMillis(20));
+    }
+
+    assertThat(callers).allSatisfy(each -> assertThat(awaitReply(each)).startsWith("NOT_LEADER"));
+    assertThat(retriesAnswered(follower)).isZero();
+  }
+
   @Test
   void retryWaitsForCommandInFlight() {
     long session = openSession();

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -88,8 +89,14 @@ public final class RetryDeduplicator {
    */
   private boolean tryResolve(Retry retry, long round, boolean stopWaiting, Now now) {
     ReplySink sink = retry.sink();
-    switch (applier.answerRetry(
-        retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())) {
+    // With S3, another replica may have applied an entry before the leader knows that it is stored.
+    // If that replica acknowledged it, a later read on the leader could miss the write.
+    RetryStatus status =
+        role.get().role() == Role.LEADER
+            ? applier.answerRetry(
+                retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())
+            : RetryStatus.UNKNOWN;
+    switch (status) {
       case ANSWERED -> {
         batcher.admission().release(retry.admittedBytes());
         metrics.retriesAnswered().increment();
