@@ -211,7 +211,7 @@ public final class StatusCommand extends Subcommand {
     if (report.roles().size() > ROLES_SHOWN) {
       details.add("earlier role changes are omitted; pass --json for more");
     }
-    return details;
+    return List.copyOf(details);
   }
 
   private static String failureKind(ReplicaStatusResult response) {
@@ -261,7 +261,7 @@ public final class StatusCommand extends Subcommand {
     if (counters.containsKey("timers")) {
       details.add(FormatUtils.formatCount(counters.get("timers")) + " timers");
     }
-    return details;
+    return List.copyOf(details);
   }
 
   private static Table buildTable(
