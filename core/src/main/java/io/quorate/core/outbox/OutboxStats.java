@@ -13,11 +13,6 @@ public record OutboxStats(int timers, int waiting, int dead, long oldestNanos) {
   /** The summary of an empty outbox. */
   public static final OutboxStats EMPTY = new OutboxStats(0, 0, 0, Long.MAX_VALUE);
 
-  /** Returns true if there are any effects, including dead letters. */
-  public boolean hasEffects() {
-    return waiting > 0 || dead > 0;
-  }
-
   /** Returns the summary of an outbox, reusing this instance if nothing has changed. */
   public OutboxStats of(Outbox outbox) {
     WaitingEffects effects = outbox.effects();

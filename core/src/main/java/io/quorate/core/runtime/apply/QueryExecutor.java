@@ -160,6 +160,11 @@ public final class QueryExecutor {
       reject(call, EXPIRED);
       return;
     }
+    // With S3, a former leader may have applied entries that its successor does not serve yet.
+    if (applier.appliedEpoch() > preconditions.maxEpoch()) {
+      confirmAgain(call);
+      return;
+    }
     byte[] answer;
     try {
       var question = call.runtimeQuery();
@@ -203,6 +208,10 @@ public final class QueryExecutor {
               "this replica's state is older than the requested maximum staleness"));
       return;
     }
+    confirmAgain(call);
+  }
+
+  private void confirmAgain(PendingReadRequest call) {
     boolean queued = loop.offerRead(call);
     loop.wake();
     if (!queued) {

@@ -171,12 +171,13 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void answer(long readId, long slot) {
-    calls.answerReads(readId, slot, PendingReadRequest.NO_EXPIRY);
+    answer(readId, slot, PendingReadRequest.NO_EXPIRY);
   }
 
   @Override
   public void answer(long readId, long slot, long freshUntilNanos) {
-    calls.answerReads(readId, slot, freshUntilNanos);
+    long maxEpoch = role.role() == Role.LEADER ? role.epoch() : PendingReadRequest.ANY_EPOCH;
+    calls.answerReads(readId, slot, freshUntilNanos, maxEpoch);
   }
 
   @Override

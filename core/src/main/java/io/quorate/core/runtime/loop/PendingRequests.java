@@ -118,13 +118,14 @@ public final class PendingRequests {
 
   /**
    * Allows a batch of reads to be served once {@code slot} is applied, provided that happens before
-   * {@code freshUntilNanos}.
+   * {@code freshUntilNanos}, and before an entry of an epoch after {@code maxEpoch}.
    */
-  void answerReads(long readId, long slot, long freshUntilNanos) {
+  void answerReads(long readId, long slot, long freshUntilNanos, long maxEpoch) {
     List<PendingReadRequest> group = reads.remove(readId);
     if (group != null) { // The lookup returns null if these reads have already timed out.
       apply.offer(
-          new Task.Reads(group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos)));
+          new Task.Reads(
+              group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos, maxEpoch)));
     }
   }
 

@@ -12,7 +12,6 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -184,12 +183,6 @@ final class CommandHandler {
     if (refusal == null && kind.isUserCommand()) {
       byte[] command = Arrays.copyOfRange(payload, offset, offset + bytes);
       refusal = versions.validate(command, loop.role());
-    }
-    if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
-      // There is no side effect to change, so reply without logging the command. A group that does
-      // not use side effects may include older replicas that cannot apply it.
-      ReplyUtils.done(sink, tag, 0, 0, Settlement.Result.UNCHANGED.encode());
-      return false;
     }
     if (refusal == null) {
       refusal = disk.refusalOf(kind, payload, offset, bytes);

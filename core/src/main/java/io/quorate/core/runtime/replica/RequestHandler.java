@@ -220,7 +220,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         new PendingReadRequest(consistency, query, runtimeQuery, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
       PendingReadRequest.Preconditions terms =
-          new PendingReadRequest.Preconditions(0, local.minIndex(), PendingReadRequest.NO_EXPIRY);
+          new PendingReadRequest.Preconditions(
+              0, local.minIndex(), PendingReadRequest.NO_EXPIRY, PendingReadRequest.ANY_EPOCH);
       apply.offer(new Task.Reads(List.of(call), terms));
     } else if (queue.offerRead(call)) {
       wakeIfHalted();

@@ -25,6 +25,9 @@ public record PendingReadRequest(
   /** The value of {@code freshUntilNanos} for reads that have no staleness bound. */
   public static final long NO_EXPIRY = Long.MAX_VALUE;
 
+  /** The value of {@code maxEpoch} for reads that this replica has not confirmed as the leader. */
+  public static final long ANY_EPOCH = Long.MAX_VALUE;
+
   /**
    * The conditions for serving a read.
    *
@@ -32,6 +35,7 @@ public record PendingReadRequest(
    * @param minIndex the command index that must be applied first
    * @param freshUntilNanos the monotonic time after which serving the read would exceed its
    *     staleness bound
+   * @param maxEpoch the latest epoch whose entries the read may see
    */
-  public record Preconditions(long minSlot, long minIndex, long freshUntilNanos) {}
+  public record Preconditions(long minSlot, long minIndex, long freshUntilNanos, long maxEpoch) {}
 }
