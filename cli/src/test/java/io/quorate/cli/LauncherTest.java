@@ -345,34 +345,27 @@ final class LauncherTest {
     assertThat(run.out()).containsExactly("found");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "21, false, false, false",
-    "23, true, false, false",
-    "24, true, true, false",
-    "25, true, true, true"
-  })
-  void jvmFlagsMatchJavaVersion(String version, boolean unsafe, boolean aot, boolean compact)
-      throws IOException {
-    addToPath(createFakeJdk("path", version));
+  @Test
+  void passesTheCommonJvmFlags() throws IOException {
+    addToPath(createFakeJdk("path", "25"));
 
-    List<String> flags = quorate().out();
-
-    assertThat(flags.contains("--sun-misc-unsafe-memory-access=allow")).isEqualTo(unsafe);
-    assertThat(flags.contains("-Xlog:aot*=off")).isEqualTo(aot);
-    assertThat(flags.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
-    assertThat(flags).contains("--enable-native-access=ALL-UNNAMED");
+    assertThat(quorate().out())
+        .contains(
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow",
+            "-Xlog:aot*=off",
+            "-XX:+UseCompactObjectHeaders");
   }
 
   @ParameterizedTest
-  @CsvSource({"21, false", "22, true", "25, true"})
-  void serveUsesLowMemoryFlags(String version, boolean trims) throws IOException {
+  @ValueSource(strings = {"25", "26"})
+  void serveUsesLowMemoryFlags(String version) throws IOException {
     addToPath(createFakeJdk("path", version));
     Path archive = Files.createFile(distribution().resolve("classes-" + version + ".jsa"));
 
     List<String> flags = quorate("serve", "--config", "some.conf", "--node", "n1").out();
 
-    assertThat(flags.contains("-XX:TrimNativeHeapInterval=10000")).isEqualTo(trims);
+    assertThat(flags).contains("-XX:TrimNativeHeapInterval=10000");
     assertThat(flags).noneMatch(flag -> flag.contains(archive.toString()));
     assertThat(quorate("status").out())
         .contains("-XX:SharedArchiveFile=" + archive)
