@@ -5,6 +5,7 @@ package io.quorate.s3.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.api.SessionOptions;
 import io.quorate.api.effect.EffectOptions;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
@@ -14,6 +15,9 @@ import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.session.Nonce;
+import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.Hold;
@@ -99,6 +103,43 @@ final class NonLeaderRepliesTest extends S3ScenarioTestBase {
 
     assertThat(await(caller).refusal).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(pendingEffects()).hasSize(1);
+  }
+
+  @Test
+  void onlyTheLeaderReportsTheSessionLimit() {
+    s = Scenario.of(S3SimBackends.with(config())).nodes(3).seed(7).limits(oneSession()).start();
+    assertThat(await(openSessionOn(s.leader(), 1)).refusal).isNull();
+    s.untilEqual();
+
+    assertThat(await(openSessionOn(s.follower(1), 2)).refusal).isEqualTo(RefusalCode.NOT_LEADER);
+    assertThat(await(openSessionOn(s.leader(), 2)).refusal).isEqualTo(RefusalCode.SESSION_LIMIT);
+  }
+
+  private static RuntimeLimits oneSession() {
+    RuntimeLimits base = RuntimeLimits.DEFAULT;
+    return new RuntimeLimits(
+        base.commandBytesMax(),
+        base.inFlightBytesMax(),
+        base.batchBytesMax(),
+        base.batchCommandsMax(),
+        base.readsWaitingMax(),
+        base.readTimeout(),
+        base.inboxMessagesMax(),
+        base.applyBacklogBytesMax(),
+        base.snapshotEveryLogBytes(),
+        base.snapshotsKept(),
+        base.tailBytesMax(),
+        /* sessionsMax= */ 1,
+        base.sessionExpireAfter(),
+        base.scrubEvery());
+  }
+
+  private static Caller openSessionOn(SimNode node, long nonce) {
+    byte[] open = OpenSessionCommand.encodeRequest(new Nonce(0, nonce), SessionOptions.DEFAULT);
+    return call(
+        node,
+        (gateway, sink) ->
+            gateway.submit(CommandKind.OPEN_SESSION, 0, 0, 0, open, 0, open.length, sink, 0));
   }
 
   /** Writes a value that the follower reads from the bucket, while the leader gets no response. */

@@ -338,8 +338,8 @@ public final class Applier {
   }
 
   /**
-   * Answers a retried session command if it was already executed. The result of an executed command
-   * never changes, so the replica need not confirm that it is the leader.
+   * Answers a retried session command if it was already executed. Only the leader may call it,
+   * because a follower can have applied an entry that the leader's reads do not see yet.
    *
    * @param timeNanos the approximate consensus time
    */

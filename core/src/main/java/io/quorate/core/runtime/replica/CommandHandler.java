@@ -341,14 +341,6 @@ final class CommandHandler {
               + limits.commandBytesMax()
               + " bytes (limits.command). Split the command, or raise the limit on all nodes");
     }
-    if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
-      return Refusal.of(
-          RefusalCode.SESSION_LIMIT,
-          "the group has reached its limit of "
-              + limits.sessionsMax()
-              + " sessions. Close unused sessions, wait for them to expire, or increase"
-              + " 'sessions.max' on all nodes");
-    }
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {
       loop.sleep().onCallerWaiting();
@@ -359,6 +351,14 @@ final class CommandHandler {
         loop.onClientCommand();
       }
       return Refusal.notLeader(role.leader());
+    }
+    if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
+      return Refusal.of(
+          RefusalCode.SESSION_LIMIT,
+          "the group has reached its limit of "
+              + limits.sessionsMax()
+              + " sessions. Close unused sessions, wait for them to expire, or increase"
+              + " 'sessions.max' on all nodes");
     }
     if (kind == CommandKind.UNDER_EPOCH && role.epoch() != sequence) {
       return Refusal.of(
