@@ -53,11 +53,21 @@ public record Layout(List<Node> nodes) {
     return nodes.getFirst().simpleName();
   }
 
-  /** Returns true if both describe records, or both sealed interfaces, strings and so on. */
-  boolean hasKindOf(Layout other) {
-    return !nodes.isEmpty()
-        && !other.nodes.isEmpty()
-        && nodes.getFirst().kind().equals(other.nodes.getFirst().kind());
+  /** Returns false if each decoder rejects the other's values, as for a string and a record. */
+  boolean mayBeMistakenFor(Layout other) {
+    String own = cborType();
+    String others = other.cborType();
+    return own == null || others == null || own.equals(others);
+  }
+
+  /** Returns a name for the CBOR type of the values, or null if it is not known. */
+  private @Nullable String cborType() {
+    String kind = nodes.isEmpty() ? ANY : nodes.getFirst().kind();
+    return switch (kind) {
+      case RECORD, SEALED, "list" -> "list";
+      case "map", "String", "Long", "Double", "Boolean", "byte[]" -> kind;
+      default -> null;
+    };
   }
 
   /**

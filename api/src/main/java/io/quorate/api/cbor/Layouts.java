@@ -12,14 +12,14 @@ public record Layouts(Layout commands, Layout results, Layout queries) {
   /**
    * Describes why code with these layouts cannot follow code with the logged ones, or returns null.
    * Queries and results are included, because running clients keep using them. Their type may be
-   * replaced with another kind, such as a string with a record, which old clients cannot decode.
+   * replaced with one that old clients cannot decode, such as a string with a record.
    */
   public @Nullable String conflictWithLog(Layouts logged) {
     String conflict = logged.commands.conflictWith("the log", commands, "this code");
-    if (conflict == null && results.hasKindOf(logged.results)) {
+    if (conflict == null && results.mayBeMistakenFor(logged.results)) {
       conflict = logged.results.conflictWith("the log", results, "this code");
     }
-    if (conflict == null && queries.hasKindOf(logged.queries)) {
+    if (conflict == null && queries.mayBeMistakenFor(logged.queries)) {
       conflict = logged.queries.conflictWith("the log", queries, "this code");
     }
     return conflict;

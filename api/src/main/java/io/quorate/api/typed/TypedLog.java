@@ -128,7 +128,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   /** Resubmits the command stored in a retry ticket. See {@link ReplicatedLog#repeat(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> repeat(byte[] ticket) {
-    return typed(log.repeat(ticket), results);
+    return typed(checked.repeat(ticket), results);
   }
 
   /** Runs a query. See {@link ReplicatedLog#read(byte[], ReadConsistency)}. */

@@ -149,6 +149,19 @@ class LayoutTest {
   }
 
   @Test
+  void resultMayNotGetAnotherTypeWithTheSameEncoding() {
+    assertThat(resultConflict(Truncated.class, First.class)).contains("but First");
+    assertThat(resultConflict(Pay.class, long[].class)).isNotNull();
+    assertThat(resultConflict(Long.class, LocalDate.class)).isNotNull();
+    assertThat(resultConflict(Long.class, First.class)).isNull();
+  }
+
+  private static @Nullable String resultConflict(Class<?> old, Class<?> next) {
+    return new Layouts(Layout.NONE, layout(next), Layout.NONE)
+        .conflictWithLog(new Layouts(Layout.NONE, layout(old), Layout.NONE));
+  }
+
+  @Test
   void storedFormatIsStable() {
     assertThat(HexFormat.of().formatHex(layout(int[].class).encode()))
         .isEqualTo(

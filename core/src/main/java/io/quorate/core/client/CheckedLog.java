@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a client for records with certain layouts. One successful check is enough, because the
- * log refuses replicas whose layouts change incompatibly. Thread-safe.
+ * A view of a client for records with certain layouts. It checks them until they match once. From
+ * then on it relies on the log, which refuses replicas with incompatible layouts. Thread-safe.
  */
 final class CheckedLog implements ReplicatedLog {
   private final LogClient client;
@@ -90,7 +90,11 @@ final class CheckedLog implements ReplicatedLog {
 
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
-    return client.repeat(ticket); // The session that issued the ticket was checked.
+    // The session that issued the ticket was checked, but this client decodes the result.
+    CompletableFuture<Receipt> receipt = client.repeat(ticket);
+    return commandsMatch
+        ? receipt
+        : checks.beforeResult(receipt, this::resultConflict, LogClient.nanosOf(timeout));
   }
 
   @Override
@@ -144,12 +148,16 @@ final class CheckedLog implements ReplicatedLog {
     return refusal;
   }
 
+  private @Nullable String resultConflict(Layouts group) {
+    return group.results().conflictWith("the group", layouts.results(), "this client");
+  }
+
   private @Nullable ReadRefused refusalOf(Layout expected, Layout sent, Layouts group) {
     ReadRefused.Reason reason = ReadRefused.Reason.MALFORMED_COMMAND;
     String conflict = expected.conflictWith("the group", sent, "this client");
     if (conflict == null) {
       reason = ReadRefused.Reason.MALFORMED_RESULT;
-      conflict = group.results().conflictWith("the group", layouts.results(), "this client");
+      conflict = resultConflict(group);
     }
     return conflict == null
         ? null

@@ -7,6 +7,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.cbor.Layouts;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ReadRefused;
+import io.quorate.api.error.ResultDropped;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -92,7 +93,9 @@ final class LayoutChecks {
               ReadRefused refusal = check.apply(group);
               if (refusal == null) {
                 forward(
-                    call.apply(Duration.ofNanos(Math.max(deadline - calls.nowNanos(), 1))), future);
+                    call.apply(Duration.ofNanos(Math.max(deadline - calls.nowNanos(), 1))),
+                    future,
+                    future::setResult);
               } else {
                 future.setFailure(refusal);
               }
@@ -100,11 +103,46 @@ final class LayoutChecks {
     return future;
   }
 
-  private static <T> void forward(CompletableFuture<T> from, ResponseFuture<T> to) {
+  /**
+   * Holds back the result of a command that is sent in any case, and drops it if the check fails.
+   *
+   * @param check returns the conflict or null
+   */
+  CompletableFuture<Receipt> beforeResult(
+      CompletableFuture<Receipt> command,
+      Function<Layouts, @Nullable String> check,
+      long timeoutNanos) {
+    var future = new ResponseFuture<Receipt>(options.callbacks());
+    forward(command, future, receipt -> releaseIfChecked(receipt, check, timeoutNanos, future));
+    return future;
+  }
+
+  private void releaseIfChecked(
+      Receipt receipt,
+      Function<Layouts, @Nullable String> check,
+      long timeoutNanos,
+      ResponseFuture<Receipt> future) {
+    var answer = new ResponseFuture<Layouts>(ClientOptions.DIRECT);
+    answer.onOutcome((group, failure) -> {
+      String problem = failure == null ? check.apply(group) : failure.getMessage();
+      if (failure == null && problem == null) {
+        future.setResult(receipt);
+      } else {
+        future.setFailure(
+            new ResultDropped(
+                "the command was applied, but its result cannot be decoded: " + problem));
+      }
+    });
+    leader.hold(
+        new LayoutGate.Call(answer, calls.nowNanos() + timeoutNanos, false, answer::setResult));
+  }
+
+  private static <T> void forward(
+      CompletableFuture<T> from, ResponseFuture<T> to, Consumer<T> onResult) {
     BiConsumer<T, Throwable> complete =
         (result, failure) -> {
           if (failure == null) {
-            to.setResult(result);
+            onResult.accept(result);
           } else {
             to.setFailure(failure);
           }

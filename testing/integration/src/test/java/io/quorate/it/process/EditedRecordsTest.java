@@ -11,6 +11,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.ReadRefused;
+import io.quorate.api.error.ResultDropped;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.Codec;
 import io.quorate.api.statemachine.SnapshotSource;
@@ -134,6 +135,24 @@ final class EditedRecordsTest {
         assertThat(Await.value(typed(log, Pay.class).read("", ReadConsistency.LINEARIZABLE)))
             .isEqualTo(new Pay("ann", 200));
       }
+    }
+  }
+
+  @Test
+  void incompatibleClientDoesNotDecodeTheResultOfATicket() {
+    try (LocalCluster group = bank("raft");
+        QuorateClient issuer = group.connect();
+        QuorateClient client = group.connect()) {
+      var ticket = new CompletableFuture<byte[]>();
+      var session = Await.value(typed(issuer.log(), Pay.class).openSession());
+      var original = Await.value(session.submitRepeatable(new Pay("ann", 200), ticket::complete));
+
+      assertThat(Await.failure(typed(client.log(), Inserted.class).repeat(ticket.join())))
+          .isInstanceOf(ResultDropped.class)
+          .hasMessageContaining("Inserted.cents is component 2 in the group");
+      var repeated = Await.value(typed(client.log(), Pay.class).repeat(ticket.join()));
+      assertThat(repeated.index()).isEqualTo(original.index());
+      assertThat(repeated.result()).isEqualTo(new Pay("ann", 200));
     }
   }
 
