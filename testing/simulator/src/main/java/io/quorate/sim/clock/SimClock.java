@@ -21,6 +21,7 @@ public final class SimClock implements Clock {
   private long elapsedAtRateChange;
   private long wallOffset;
   private long busyNanos;
+  private long readAheadNanos;
   private boolean stepped;
 
   /**
@@ -37,8 +38,22 @@ public final class SimClock implements Clock {
 
   @Override
   public Now now() {
+    readAheadNanos = Math.max(readAheadNanos, busyNanos);
     long elapsed = elapsed(world.now() + busyNanos);
     return new Now(monotonicOffset + elapsed, EPOCH_WALL_NANOS + wallOffset + elapsed);
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return monotonicOffset + elapsed(world.now() + busyNanos);
+  }
+
+  /**
+   * Returns how far ahead of the simulation a busy actor has ever read the wall clock. Its turn is
+   * one event, so the other actors see that reading earlier than real threads could.
+   */
+  public long readAheadNanos() {
+    return readAheadNanos;
   }
 
   /** Lets time pass for the running actor only, which simulates a slow computation. */

@@ -81,7 +81,9 @@ public final class ConsensusTimeChecker {
       world.coverage().hit("clock.checked with a wrong clock");
     }
     boolean allAgree = wrong == 0 && toleranceMinNanos - offsetMaxNanos > AGREEING_MARGIN_NANOS;
-    if (aheadNanos > limitNanos || (allAgree && -aheadNanos > limitNanos + pausedNanos)) {
+    long readAheadNanos = clocks.stream().mapToLong(SimClock::readAheadNanos).max().orElse(0);
+    if (aheadNanos > limitNanos + readAheadNanos
+        || (allAgree && -aheadNanos > limitNanos + pausedNanos)) {
       world.fail(
           "consensus time is %s ms %s the true time in %s of %s (wrong clocks: %s)"
               .formatted(

@@ -74,6 +74,19 @@ final class WorldTest {
   }
 
   @Test
+  void aClockRemembersHowFarAheadItsWallClockWasRead() {
+    SimClock clock = new SimClock(world, 0, 0, 0);
+    clock.spend(300);
+    assertThat(clock.monotonicNanos()).isEqualTo(300);
+    assertThat(clock.readAheadNanos()).isZero();
+
+    assertThat(clock.now().wallNanos()).isEqualTo(SimClock.EPOCH_WALL_NANOS + 300);
+    assertThat(clock.endTurn()).isEqualTo(300);
+    assertThat(clock.now().wallNanos()).isEqualTo(SimClock.EPOCH_WALL_NANOS);
+    assertThat(clock.readAheadNanos()).isEqualTo(300);
+  }
+
+  @Test
   void deadlineConversionStaysWithinDrift() {
     SimRandom random = new SimRandom(3);
     for (int i = 0; i < 200; i++) {
