@@ -30,8 +30,8 @@ public final class ConsensusClock {
     /** Returns the voters, or null if every clock that is heard has a vote, as with S3. */
     @Nullable List<NodeId> replicas();
 
-    /** Returns the time of the object store, if there is one that reports it. */
-    OptionalLong storeNanos();
+    /** Returns the object store's time at the given moment, if there is a store that reports it. */
+    OptionalLong storeNanos(long monotonicNanos);
   }
 
   private final NodeId self;
@@ -177,7 +177,7 @@ public final class ConsensusClock {
       known.add(ownNanos);
     }
     peers.addVotes(known, peer -> replicas == null || replicas.contains(peer), nowNanos);
-    voters.storeNanos().ifPresent(known);
+    voters.storeNanos(nowNanos).ifPresent(known);
     long[] votes = known.build().toArray();
     int count = replicas == null ? votes.length : replicas.size();
     boolean alone = count == 1 && (replicas == null || replicas.contains(self));

@@ -26,8 +26,13 @@ final class ConsensusClockTest {
   private static final List<NodeId> THREE = List.of(N1, N2, N3);
   private static final RoleChange CANDIDATE = new RoleChange(Role.CANDIDATE, 1, null, "");
 
-  private record Voters(@Nullable List<NodeId> replicas, OptionalLong storeNanos)
-      implements ConsensusClock.Voters {}
+  private record Voters(@Nullable List<NodeId> replicas, OptionalLong store)
+      implements ConsensusClock.Voters {
+    @Override
+    public OptionalLong storeNanos(long monotonicNanos) {
+      return store;
+    }
+  }
 
   private ConsensusClock clock;
   private long wallOffset;

@@ -97,7 +97,7 @@ final class SharedState {
     time =
         new ConsensusClock(
             seat.self(),
-            new ClockVoters(onObjectStore ? null : group, storage.objects()),
+            new ClockVoters(onObjectStore ? null : group, storage.objects(), clock),
             2 * components.backend().clockTolerance().toNanos(),
             head.timeFloorNanos(),
             onObjectStore && generation.state() != null && seat.members().size() > 1,
@@ -115,7 +115,7 @@ final class SharedState {
   }
 
   /** With an object store, the group is null, because its members need not be running. */
-  private record ClockVoters(@Nullable MembershipTracker group, ObjectStore store)
+  private record ClockVoters(@Nullable MembershipTracker group, ObjectStore store, Clock clock)
       implements ConsensusClock.Voters {
     @Override
     public @Nullable List<NodeId> replicas() {
@@ -123,8 +123,12 @@ final class SharedState {
     }
 
     @Override
-    public OptionalLong storeNanos() {
-      return group == null ? store.wallNanos() : OptionalLong.empty();
+    public OptionalLong storeNanos(long monotonicNanos) {
+      OptionalLong now = group == null ? store.wallNanos() : OptionalLong.empty();
+      // The process may have been paused since the caller read its clock.
+      return now.isEmpty()
+          ? now
+          : OptionalLong.of(now.getAsLong() - (clock.monotonicNanos() - monotonicNanos));
     }
   }
 
