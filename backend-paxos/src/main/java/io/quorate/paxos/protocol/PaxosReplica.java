@@ -486,7 +486,7 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   private void becomeLeader(Now now, Effects out) {
-    proposer.becomeLeader(out);
+    proposer.becomeLeader(now, out);
     leader = new Leader(config, log, quorums, self, timeout, now);
     router.becomeLeader(leader.coordinator(), out);
     leader.start(now, out);

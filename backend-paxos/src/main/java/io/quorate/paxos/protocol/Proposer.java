@@ -2,6 +2,8 @@
 
 package io.quorate.paxos.protocol;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
@@ -45,6 +47,9 @@ final class Proposer {
    */
   static final long PREDECESSOR_LOAD_ID = -1;
 
+  /** A larger change of the time's offset from the monotonic clock counts as a jump. */
+  private static final long TIME_JUMP_NANOS = 100_000_000;
+
   /** The state of one phase 1 attempt. */
   private static final class Campaign {
     private final long ballot;
@@ -60,6 +65,9 @@ final class Proposer {
     private long configurationsSlot;
 
     private boolean valuesWritten;
+
+    /** The time of the takeover entry, as an offset from the monotonic clock. */
+    private long timeOffsetNanos;
 
     Campaign(long ballot, long attempt, boolean transfer, long startNanos) {
       this.ballot = ballot;
@@ -637,6 +645,7 @@ final class Proposer {
     }
     log.acceptEntireLog();
     log.appendControl(EntryKind.TAKEOVER, new byte[0], now);
+    current.timeOffsetNanos = timeOffset(now);
     if (!log.configurations().isRecorded()) {
       byte[] members = log.configurations().current().encode();
       log.appendControl(EntryKind.CONFIGURATION, members, now);
@@ -663,11 +672,20 @@ final class Proposer {
   }
 
   /** Ends phase 1 and becomes the leader. */
-  void becomeLeader(Effects out) {
+  void becomeLeader(Now now, Effects out) {
+    // Consensus time may jump while a candidate waits for its disk. Sessions are renewed from the
+    // time of the last takeover entry, so they would all expire.
+    if (timeOffset(now) - requireNonNull(campaign).timeOffsetNanos > TIME_JUMP_NANOS) {
+      log.appendControl(EntryKind.TAKEOVER, new byte[0], now);
+    }
     timer.onElected();
     campaign = null;
     resendNanos = Long.MAX_VALUE;
     state.transitionTo(
         Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
+  }
+
+  private static long timeOffset(Now now) {
+    return now.wallNanos() - now.monotonicNanos();
   }
 }

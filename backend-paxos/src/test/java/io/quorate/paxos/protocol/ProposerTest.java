@@ -229,6 +229,20 @@ public final class ProposerTest {
   }
 
   @Test
+  public void renewsSessionsAgainIfTheTimeJumpsBeforeItLeads() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.receive(N2, f.promise(f.startPhase1()));
+    assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
+    long jumped = f.now().wallNanos() + 90_000_000_000L;
+
+    f.wallNanos(jumped).persist().persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(3).kind()).isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(3).timeNanos()).isEqualTo(jumped);
+  }
+
+  @Test
   public void leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry() {
     PaxosFixture f = leaderWithDamagedFirstSlot();
 
