@@ -11,7 +11,6 @@ import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
@@ -29,6 +28,7 @@ import io.quorate.core.runtime.shared.StartupReplay;
 import io.quorate.core.time.ConsensusClock;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The queues and trackers that the actors of one replica share. */
@@ -97,7 +97,8 @@ final class SharedState {
     time =
         new ConsensusClock(
             seat.self(),
-            new ClockVoters(onObjectStore ? null : group, storage.objects(), clock),
+            new ClockVoters(
+                onObjectStore ? null : group, () -> storage.objects().wallNanos(), clock),
             2 * components.backend().clockTolerance().toNanos(),
             head.timeFloorNanos(),
             onObjectStore && generation.state() != null && seat.members().size() > 1,
@@ -115,7 +116,7 @@ final class SharedState {
   }
 
   /** With an object store, the group is null, because its members need not be running. */
-  private record ClockVoters(@Nullable MembershipTracker group, ObjectStore store, Clock clock)
+  record ClockVoters(@Nullable MembershipTracker group, Supplier<OptionalLong> store, Clock clock)
       implements ConsensusClock.Voters {
     @Override
     public @Nullable List<NodeId> replicas() {
@@ -124,7 +125,7 @@ final class SharedState {
 
     @Override
     public OptionalLong storeNanos(long monotonicNanos) {
-      OptionalLong now = group == null ? store.wallNanos() : OptionalLong.empty();
+      OptionalLong now = group == null ? store.get() : OptionalLong.empty();
       // The process may have been paused since the caller read its clock.
       return now.isEmpty()
           ? now

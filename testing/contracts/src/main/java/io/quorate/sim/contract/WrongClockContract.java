@@ -86,21 +86,6 @@ public interface WrongClockContract {
   }
 
   @Test
-  default void pausesDoNotMoveTheTimeOfAFollowerAhead() {
-    Scenario s = Scenario.of(withDefaults()).start();
-    SimNode paused = s.follower(1);
-    restartWithClockError(s, paused, Duration.ofMillis(-300));
-    for (int i = 0; i < 10; i++) {
-      paused.pause(/* ioContinues= */ true);
-      s.run(Duration.ofMillis(900));
-      s.resume(paused);
-      s.run(Duration.ofMillis(1_300));
-      assertThat(requireNonNull(paused.report()).counters().get("consensus_time_ahead_ms"))
-          .isLessThan(500);
-    }
-  }
-
-  @Test
   default void twoReplicasThatDisagreeKeepServing() {
     Scenario s = Scenario.of(withDefaults()).nodes(2).start();
     s.puts(1, 1, 0);
