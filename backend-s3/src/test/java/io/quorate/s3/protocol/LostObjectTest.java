@@ -238,6 +238,16 @@ public final class LostObjectTest {
   }
 
   @Test
+  void rejectsLocalSnapshotFromAnotherRestoreOfTheSameBackup() {
+    leader.publish(30);
+    var other = TestSnapshots.at(30, 1, harness.snapshotAt(30).hash(), 5_000_000, 0, 200);
+    TestReplica again = harness.start(A, S3TestHarness.disk(null, other));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(again.out.halts).singleElement().asString().contains("does not match");
+    assertThat(harness.root().epoch()).isEqualTo(1);
+  }
+
+  @Test
   void takeoverFenceMarkerRevealsLongGap() {
     harness.fence(1, 31);
     LongStream.rangeClosed(14, 30).forEach(slot -> bucket.remove(keys.slot(1, slot)));

@@ -367,6 +367,14 @@ public final class LogFetcher {
    */
   private boolean verifyLocalSnapshot(RootManifest root, Now now, Effects out) {
     LogPosition position = log.committed();
+    SnapshotLocation published = root.snapshot();
+    if (published != null
+        && published.slot() == position.slot()
+        && published.lastIndex() + 1 != position.nextIndex()) {
+      // Two restores of one backup have the same hash, and differ only in their indexes.
+      stopForSnapshotMismatch(position, context.keys().manifest(published), out);
+      return false;
+    }
     EpochSlotRange segment = root.segmentOf(position.slot());
     if (position.slot() < root.truncateSlot() || segment == null) {
       // Skip the check, because the snapshot's last entry may have been deleted from the bucket. A
@@ -437,19 +445,23 @@ public final class LogFetcher {
             scheduleRetry(then);
             return;
           }
-          stop();
-          effects.stop(
-              StopReason.BUCKET_MISMATCH,
-              "the local snapshot at slot "
-                  + position.slot()
-                  + " does not match "
-                  + key
-                  + ". Either the data directory belongs to another log, or the bucket has "
-                  + "lost objects. If the bucket is correct, move this replica's data "
-                  + "directory aside and restart. Otherwise restore the bucket's latest state, "
-                  + "or run 'quorate admin rebuild'");
+          stopForSnapshotMismatch(position, key, effects);
         },
         now,
         out);
+  }
+
+  private void stopForSnapshotMismatch(LogPosition position, String key, Effects out) {
+    stop();
+    out.stop(
+        StopReason.BUCKET_MISMATCH,
+        "the local snapshot at slot "
+            + position.slot()
+            + " does not match "
+            + key
+            + ". Either the data directory belongs to another log, or the bucket has "
+            + "lost objects. If the bucket is correct, move this replica's data "
+            + "directory aside and restart. Otherwise restore the bucket's latest state, "
+            + "or run 'quorate admin rebuild'");
   }
 }
