@@ -115,6 +115,20 @@ final class NonLeaderRepliesTest extends S3ScenarioTestBase {
     assertThat(await(openSessionOn(s.leader(), 2)).refusal).isEqualTo(RefusalCode.SESSION_LIMIT);
   }
 
+  @Test
+  void newLeaderReportsTheSessionLimitOnlyAfterItHasCaughtUp() {
+    s = Scenario.of(S3SimBackends.with(config())).nodes(3).seed(7).limits(oneSession()).start();
+    assertThat(await(openSessionOn(s.leader(), 1)).refusal).isNull();
+    s.untilEqual();
+    SimNode next = s.follower(1);
+    transfer(next);
+    s.until(next::isLeader, TIMEOUT, "the successor leads");
+
+    assertThat(await(openSessionOn(next, 2)).refusal).isEqualTo(RefusalCode.NOT_READY);
+    s.run(Duration.ofSeconds(1));
+    assertThat(await(openSessionOn(next, 2)).refusal).isEqualTo(RefusalCode.SESSION_LIMIT);
+  }
+
   private static RuntimeLimits oneSession() {
     RuntimeLimits base = RuntimeLimits.DEFAULT;
     return new RuntimeLimits(

@@ -341,10 +341,11 @@ final class CommandHandler {
               + limits.commandBytesMax()
               + " bytes (limits.command). Split the command, or raise the limit on all nodes");
     }
+    boolean full = kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax();
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {
       loop.sleep().onCallerWaiting();
-      if (loop.isAwaitingLeader() && kind != CommandKind.UNDER_EPOCH) {
+      if (loop.isAwaitingLeader() && kind != CommandKind.UNDER_EPOCH && !full) {
         return null;
       }
       if (kind != CommandKind.UNDER_EPOCH) {
@@ -352,7 +353,10 @@ final class CommandHandler {
       }
       return Refusal.notLeader(role.leader());
     }
-    if (kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax()) {
+    if (full && progress.appliedEpoch() != role.epoch()) {
+      return Refusal.of(RefusalCode.NOT_READY, "the new leader has not counted its sessions yet");
+    }
+    if (full) {
       return Refusal.of(
           RefusalCode.SESSION_LIMIT,
           "the group has reached its limit of "
