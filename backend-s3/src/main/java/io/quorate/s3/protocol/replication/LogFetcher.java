@@ -370,7 +370,8 @@ public final class LogFetcher {
     SnapshotLocation published = root.snapshot();
     if (published != null
         && published.slot() == position.slot()
-        && published.lastIndex() + 1 != position.nextIndex()) {
+        && (published.lastIndex() + 1 != position.nextIndex()
+            || !published.hash().equals(position.hash()))) {
       // Two restores of one backup have the same hash, and differ only in their indexes.
       stopForSnapshotMismatch(position, context.keys().manifest(published), out);
       return false;
