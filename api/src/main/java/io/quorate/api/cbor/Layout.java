@@ -62,7 +62,13 @@ public record Layout(List<Node> nodes) {
 
   /** Returns a name for the CBOR type of the values, or null if it is not known. */
   private @Nullable String cborType() {
-    String kind = nodes.isEmpty() ? ANY : nodes.getFirst().kind();
+    if (nodes.isEmpty()) {
+      return null;
+    }
+    Node root = nodes.getFirst();
+    Node encoded =
+        root.kind().equals(CONVERTED) ? nodes.get(root.members().getFirst().node()) : root;
+    String kind = encoded.kind();
     return switch (kind) {
       case RECORD, SEALED, "list" -> "list";
       case "map", "String", "Long", "Double", "Boolean", "byte[]" -> kind;

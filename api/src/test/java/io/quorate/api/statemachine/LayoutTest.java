@@ -154,6 +154,7 @@ class LayoutTest {
     assertThat(resultConflict(Pay.class, long[].class)).isNotNull();
     assertThat(resultConflict(Long.class, LocalDate.class)).isNotNull();
     assertThat(resultConflict(Long.class, First.class)).isNull();
+    assertThat(resultConflict(Locale.class, Pay.class)).isNull();
   }
 
   private static @Nullable String resultConflict(Class<?> old, Class<?> next) {

@@ -113,19 +113,23 @@ final class LayoutChecks {
       Function<Layouts, @Nullable String> check,
       long timeoutNanos) {
     var future = new ResponseFuture<Receipt>(options.callbacks());
-    forward(command, future, receipt -> releaseIfChecked(receipt, check, timeoutNanos, future));
+    long deadline = calls.nowNanos() + timeoutNanos;
+    forward(command, future, receipt -> releaseIfChecked(receipt, check, deadline, future));
     return future;
   }
 
   private void releaseIfChecked(
       Receipt receipt,
       Function<Layouts, @Nullable String> check,
-      long timeoutNanos,
+      long deadlineNanos,
       ResponseFuture<Receipt> future) {
     var answer = new ResponseFuture<Layouts>(ClientOptions.DIRECT);
     answer.onOutcome((group, failure) -> {
-      String problem = failure == null ? check.apply(group) : failure.getMessage();
-      if (failure == null && problem == null) {
+      String problem =
+          failure == null
+              ? check.apply(group)
+              : "the group's records are unknown (" + failure.getMessage() + "). Repeat the ticket";
+      if (problem == null) {
         future.setResult(receipt);
       } else {
         future.setFailure(
@@ -133,8 +137,7 @@ final class LayoutChecks {
                 "the command was applied, but its result cannot be decoded: " + problem));
       }
     });
-    leader.hold(
-        new LayoutGate.Call(answer, calls.nowNanos() + timeoutNanos, false, answer::setResult));
+    leader.hold(new LayoutGate.Call(answer, deadlineNanos, false, answer::setResult));
   }
 
   private static <T> void forward(
