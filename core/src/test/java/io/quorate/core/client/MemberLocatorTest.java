@@ -245,10 +245,15 @@ final class MemberLocatorTest {
 
   @Test
   void doesNotWaitForAnAddressThatItHasLeftBefore() {
-    run(3_000);
     logged.put(N3, "x");
+    listen("x", N3, OURS);
+    run(3_000);
+    listeners.remove("c");
+    run(22_000);
+    assertThat(locator.address(N3)).isEqualTo("x");
+
     // An outdated DNS record leads to the member again when IP addresses are reused.
-    for (String address : List.of("x", "c", "x")) {
+    for (String address : List.of("c", "x")) {
       listeners.keySet().removeAll(Set.of("c", "x"));
       listen(address, N3, OURS);
       fail(N3);

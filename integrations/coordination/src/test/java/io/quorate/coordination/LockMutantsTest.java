@@ -70,14 +70,6 @@ final class LockMutantsTest implements MutantSuite {
                 .replace("io.quorate.core.client.ResendTimer", "!window.hasSentCalls()", "true"),
             new MutantCase.Worlds(LockSimulationTest.OnVsr.class, 10_157, 100),
             "still waits"),
-        new MutantCase(
-            SourceMutant.named("wait long for an outdated address that looks like a proxy")
-                .replace("io.quorate.core.client.DiscoveryRound", "!current.identified", "true")
-                .replace("io.quorate.core.client.MemberRoute", "!moved", "isConfiguredAt(address)")
-                .replace(
-                    "io.quorate.core.client.MemberRoute", "15_000_000_000L", "30_000_000_000L"),
-            new MutantCase.Worlds(LockSimulationTest.OnRaft.class, 50_083, 100),
-            "a client cannot commit"),
         simulated(
             "still waits",
             SourceMutant.named("stay parked after a handover")
