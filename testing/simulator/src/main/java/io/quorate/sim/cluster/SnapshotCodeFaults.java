@@ -153,12 +153,15 @@ public final class SnapshotCodeFaults implements AutoCloseable {
     private void hang() {
       trace("hangs");
       int run = node.runNumber();
+      int generation = node.generation();
       CompletableFuture<Boolean> end = new CompletableFuture<>();
       long timeoutNanos = APPLY_TIMEOUT.toNanos();
       world.after(
           random.between(timeoutNanos * 3 / 2, timeoutNanos * 4),
           () -> {
-            ReplicaReport report = node.runNumber() == run ? node.report() : null;
+            // A restart or a backend switch abandons the snapshot, and later ones can succeed.
+            boolean abandoned = node.runNumber() != run || node.generation() != generation;
+            ReplicaReport report = abandoned ? null : node.report();
             if (report != null && report.healthy()) {
               world.fail(node.id() + " is healthy although its snapshot hangs");
             }
