@@ -10,6 +10,6 @@ package io.quorate.coordination;
  */
 public record Holder(String name, long token) {
   static Holder of(Value value) {
-    return new Holder(Grant.of(value).owner(), value.version());
+    return new Holder(Grant.of(value).owner(), Grant.tokenOf(value));
   }
 }

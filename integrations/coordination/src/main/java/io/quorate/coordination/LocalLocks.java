@@ -58,7 +58,7 @@ final class LocalLocks {
   /** Makes sure that the waiters learn of every handover after an index. */
   void watchAfter(long index) {
     if (watch != null && index < watchedAfterIndex) {
-      closeWatch(); // Responses were reordered, or the group was recreated.
+      closeWatch(); // Responses were reordered.
     }
     if (watch == null) {
       Watch opened = client.watchAfter(index);

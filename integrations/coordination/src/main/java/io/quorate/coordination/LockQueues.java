@@ -5,6 +5,8 @@ package io.quorate.coordination;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +54,8 @@ final class LockQueues {
       SortedMap<String, SequencedMap<UUID, Claim>> queues,
       LeaseClock clock,
       Duration longestLease,
-      long pausedUntilNanos) {}
+      long pausedUntilNanos,
+      @Nullable Long lastToken) {}
 
   private final Tables tables;
   private final SortedMap<String, SequencedMap<UUID, Claim>> queues;
@@ -63,9 +66,10 @@ final class LockQueues {
   private LeaseClock clock;
   private Duration longestLease;
   private long pausedUntilNanos;
+  private @Nullable Long lastToken;
 
   LockQueues(Tables tables) {
-    this(tables, new State(new TreeMap<>(), LeaseClock.START, LeaseTiming.DEFAULT, NONE));
+    this(tables, new State(new TreeMap<>(), LeaseClock.START, LeaseTiming.DEFAULT, NONE, null));
   }
 
   LockQueues(Tables tables, State state) {
@@ -75,12 +79,13 @@ final class LockQueues {
     clock = state.clock();
     longestLease = state.longestLease();
     pausedUntilNanos = state.pausedUntilNanos();
+    lastToken = state.lastToken();
   }
 
   State capture() {
     SortedMap<String, SequencedMap<UUID, Claim>> copy = new TreeMap<>(queues);
     copy.replaceAll((lock, queue) -> new LinkedHashMap<>(queue));
-    return new State(copy, clock, longestLease, pausedUntilNanos);
+    return new State(copy, clock, longestLease, pausedUntilNanos, lastToken);
   }
 
   LeaseClock clock() {
@@ -207,7 +212,7 @@ final class LockQueues {
 
   /** The claim keeps its lock and its timer, because its client may not hear of this. */
   boolean revoke(String lock, long token) {
-    Optional<Value> held = holder(lock).filter(value -> value.version() == token);
+    Optional<Value> held = holder(lock).filter(value -> Grant.tokenOf(value) == token);
     held.ifPresent(value ->
         queue(lock)
             .computeIfPresent(
@@ -303,10 +308,22 @@ final class LockQueues {
           .filter(each -> !each.getValue().hasMissedTurn())
           .findFirst()
           .filter(first -> first.getValue().mark() != Mark.WOKEN)
-          .map(first -> Grant.CODEC.encode(new Grant(first.getKey(), first.getValue().owner())))
+          .map(first ->
+              Grant.CODEC.encode(
+                  new Grant(first.getKey(), first.getValue().owner(), nextToken(context))))
           .ifPresent(grant ->
               tables.write(Table.lock(lock), Table.ONLY_KEY, grant, Optional.empty(), context));
     }
+  }
+
+  /** Follows the clock, so that a recreated group continues above the tokens of the old one. */
+  private @Nullable Long nextToken(ApplyContext context) {
+    if (context.version() >= 3) {
+      long floor =
+          Math.max(context.index(), ChronoUnit.MICROS.between(Instant.EPOCH, context.time()));
+      lastToken = lastToken == null ? floor : Math.max(floor, lastToken + 1);
+    }
+    return lastToken;
   }
 
   private boolean isRevoked(String lock, UUID id) {
@@ -317,7 +334,7 @@ final class LockQueues {
   private long token(String lock, UUID id) {
     return holder(lock)
         .filter(value -> Grant.of(value).claim().equals(id))
-        .map(Value::version)
+        .map(Grant::tokenOf)
         .orElse(0L);
   }
 

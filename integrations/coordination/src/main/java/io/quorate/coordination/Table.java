@@ -6,8 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * The entries of one map, counter or lock. A counter has at most one entry. So does a lock: its
- * value is a {@link Grant}, and its version is the token. All three can therefore be read and
- * watched in the same way.
+ * value is a {@link Grant}. All three can therefore be read and watched in the same way.
  */
 record Table(Kind kind, String name) implements Comparable<Table> {
   static final String ONLY_KEY = "";

@@ -16,6 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -59,6 +61,19 @@ class CoordinationStateMachineTest {
     apply(new Command.Release("lock", id(1)));
     assertThat(apply(new Command.Renew("lock", id(1)))).isZero();
     assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void tokensFollowTheClockSinceVersion3() {
+    assertThat(acquire(1)).isEqualTo(context.index());
+    apply(new Command.Release("lock", id(1)));
+    context.upgrade(machine);
+
+    long token = acquire(2);
+
+    assertThat(token).isEqualTo(ChronoUnit.MICROS.between(Instant.EPOCH, context.time()));
+    apply(new Command.Release("lock", id(2)));
+    assertThat(acquire(3)).isGreaterThan(token);
   }
 
   @Test
