@@ -11,6 +11,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.RocksDigest;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.snapshot.SnapshotInterval;
 import io.quorate.node.config.ConfigDocument;
@@ -134,20 +135,27 @@ final class ConfigReader {
     LoggerFactory.getLogger(ConfigReader.class).warn(warning);
   }
 
+  /** The settings of a client without a configuration file. It may have to ask for the group. */
+  record Connections(@Nullable GroupId group, GroupIdentity id, Module transport) {}
+
   /**
-   * Configures the transport on the class path, for clients without a configuration file.
+   * Reads the settings of a client without a configuration file.
    *
    * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
-  static Module readTransport(Map<String, String> settings) {
+  static Connections readConnections(Map<String, String> settings) {
     ConfigReader reader =
         new ConfigReader(new ConfigDocument(ConfigSource.fromValues(settings)), true);
-    Module transport = reader.readTransport(reader.readTls());
+    var connections =
+        new Connections(
+            reader.root.has("group") ? reader.readGroupName() : null,
+            reader.readGroupId(),
+            reader.readTransport(reader.readTls()));
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
     if (!reader.document.problems().isEmpty()) {
       throw new ConfigurationException(reader.document.problems());
     }
-    return transport;
+    return connections;
   }
 
   /** Returns the module of the storage engine on the class path, with default settings. */
@@ -175,7 +183,9 @@ final class ConfigReader {
       boolean joins,
       @Nullable Endpoint address,
       boolean membersRequired) {
-    GroupId group = readGroupId();
+    GroupId group = readGroupName();
+    GroupIdentity id = readGroupId();
+    boolean pinsAddresses = root.flag("pin-addresses", false);
     SortedMap<NodeId, Endpoint> members = readMembers(membersRequired);
     // A replica that binds another address can run with an outdated entry for itself.
     boolean listsOwnAddress = !root.has("listen");
@@ -203,7 +213,9 @@ final class ConfigReader {
             : Optional.empty();
     LeaderConfigSection leader = LeaderConfigSection.read(root.section("leader"), members.keySet());
     ServeSettings serve = readServeSettings();
-    Bootstrap bootstrap = root.choice("bootstrap", Bootstrap.AUTO);
+    // Elsewhere, an empty directory more often means a missing volume than a new group.
+    boolean local = members.values().stream().allMatch(Endpoint::isLoopback);
+    Bootstrap bootstrap = root.choice("bootstrap", local ? Bootstrap.AUTO : Bootstrap.NEVER);
     int featureLevelMax =
         root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
     RocksDigest rocksDigest =
@@ -241,7 +253,8 @@ final class ConfigReader {
     warnings.addAll(document.warnings());
     return new QuorateConfig(
         node,
-        new GroupConfig(group, backend, members, tls, document.agreement(), transport),
+        new GroupConfig(
+            group, id, backend, members, pinsAddresses, tls, document.agreement(), transport),
         joins,
         listsOwnAddress,
         bootstrap,
@@ -264,7 +277,18 @@ final class ConfigReader {
         stateMachine);
   }
 
-  private GroupId readGroupId() {
+  private GroupIdentity readGroupId() {
+    try {
+      return root.optionalText("group-id")
+          .map(GroupIdentity::parseGiven)
+          .orElse(GroupIdentity.UNKNOWN);
+    } catch (IllegalArgumentException e) {
+      root.problem("group-id", String.valueOf(e.getMessage()));
+      return GroupIdentity.UNKNOWN;
+    }
+  }
+
+  private GroupId readGroupName() {
     String name = root.clusterWide().text("group");
     if (!name.isEmpty()) {
       try {

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +141,28 @@ final class DestroyRequestSender implements AutoCloseable {
     });
     destroyed.forEach(remaining::remove);
     return new GroupDestruction(destroyed, remaining);
+  }
+
+  /** Returns the group id of a majority of the configured members, if there is one. */
+  GroupIdentity findMajority() {
+    Collection<Endpoint> configured = group.members().values();
+    for (Identification member : running.values()) {
+      GroupIdentity id = member.history().id();
+      if (2 * membersOf(id).stream().filter(configured::contains).count() > configured.size()) {
+        return id;
+      }
+    }
+    return GroupIdentity.UNKNOWN;
+  }
+
+  /** Lists the running members with their group ids. */
+  String describeRunning() {
+    return running.entrySet().stream()
+        .filter(each -> each.getValue().history().id().isKnown())
+        .map(each ->
+            "%s at %s with group id %s"
+                .formatted(names.get(each.getKey()), each.getKey(), each.getValue().history().id()))
+        .collect(Collectors.joining(", "));
   }
 
   /** Returns the group id of the healthy members that use an object store, if there are any. */

@@ -5,6 +5,7 @@ package io.quorate.node;
 import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
@@ -20,13 +21,17 @@ import java.util.function.Consumer;
 /**
  * The immutable client-side configuration of a group: its members and how to connect to them.
  *
+ * @param id the value of {@code group-id}, which is unknown if that is not set
+ * @param pinsAddresses whether remote clients reach the members only at the given addresses
  * @param agreement the hash of the settings on which all members must agree
  * @param transport the module that binds {@link io.quorate.node.plugin.Network}
  */
 public record GroupConfig(
     GroupId group,
+    GroupIdentity id,
     String backend,
     SortedMap<NodeId, Endpoint> members,
+    boolean pinsAddresses,
     Optional<TlsSettings> tls,
     String agreement,
     Module transport) {

@@ -43,8 +43,15 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     return new ConfigReader(ConfigSource.read(file, overrides)).readWithoutAddress(node);
   }
 
+  /** Lets the user confirm a deletion before it starts. */
+  public interface Confirmation {
+    /** Throws to cancel. The id is unknown if no replica can report it. */
+    void require(GroupIdentity id) throws IOException;
+  }
+
   /** Destroys the group that runs at the configured addresses, or else the configured bucket's. */
-  public static GroupDestruction ofGroup(QuorateConfig config) throws IOException {
+  public static GroupDestruction ofGroup(QuorateConfig config, Confirmation confirmation)
+      throws IOException {
     GroupConfig group = config.groupConfig();
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     try (var sender = new DestroyRequestSender(group, plugins.network(), null)) {
@@ -54,7 +61,9 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         ids = probeRegistered(config, location, sender);
       }
       if (!ids.isEmpty()) {
-        GroupDestruction result = sender.destroy(GroupHistory.of(onlyOne(ids)));
+        GroupIdentity id = choose(ids, config, location != null, sender);
+        confirmation.require(id);
+        GroupDestruction result = sender.destroy(GroupHistory.of(id));
         if (result.destroyed.isEmpty()) {
           throw new IOException(
               "no member has confirmed the deletion: "
@@ -78,6 +87,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
       var switches = new PendingSwitches(config, plugins);
       List<LogSeal> seals = location.findSeals(log.id());
       switches.requireOwn(seals);
+      confirmation.require(GroupIdentity.UNKNOWN);
       switches.destroyTargets(seals, GroupIdentity.UNKNOWN);
       location.destroy(log.id(), GroupIdentity.UNKNOWN);
       return result.withLocalDirectories(config, plugins);
@@ -137,10 +147,12 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
   }
 
   /** Destroys the group to which a stopped replica on this machine belongs. */
-  public static GroupDestruction ofReplica(QuorateConfig config) throws IOException {
+  public static GroupDestruction ofReplica(QuorateConfig config, Confirmation confirmation)
+      throws IOException {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     var eraser = new ReplicaEraser(config, plugins);
     if (eraser.isPartlyErased()) {
+      confirmation.require(GroupIdentity.UNKNOWN);
       eraser.erase(GroupIdentity.UNKNOWN);
       return new GroupDestruction(List.of(), new TreeMap<>());
     }
@@ -168,6 +180,12 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
       if (sender.isSelfRunning(id)) {
         throw ReplicaEraser.refusal(config.node() + " is running with another data directory");
       }
+      GroupIdentity given = config.groupConfig().id();
+      if (given.conflictsWith(id)) {
+        throw ReplicaEraser.refusal(
+            "%s has group id %s, but group-id is %s".formatted(config.node(), id, given));
+      }
+      confirmation.require(id);
       GroupDestruction result = sender.destroy(new GroupHistory(id, owner.history().ancestors()));
       eraser.erase(id);
       return result;
@@ -204,12 +222,32 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     }
   }
 
-  private static GroupIdentity onlyOne(Set<GroupIdentity> ids) throws IOException {
-    if (ids.size() > 1) {
-      throw new IOException(
-          "nothing was deleted, because the members belong to different groups. Stop a replica of"
-              + " the group to destroy, and run this command on its machine with --node");
+  /** Returns the group that the user means. A single address may have passed to another one. */
+  private static GroupIdentity choose(
+      Set<GroupIdentity> running,
+      QuorateConfig config,
+      boolean hasBucket,
+      DestroyRequestSender sender)
+      throws IOException {
+    GroupIdentity given = config.groupConfig().id();
+    GroupIdentity meant = given;
+    if (!meant.isKnown() && hasBucket) {
+      meant = sender.findUserOf(BackendSpecs.of(config));
     }
-    return ids.iterator().next();
+    if (!meant.isKnown()) {
+      meant = sender.findMajority();
+    }
+    if (running.contains(meant)) {
+      return meant;
+    }
+    throw new IOException(
+        ("nothing was deleted, because %s. The running members are %s. To destroy one of their"
+                + " groups, pass its id with --group-id. To destroy the group of a stopped replica,"
+                + " run this command on its machine with --node")
+            .formatted(
+                given.isKnown()
+                    ? "no running member has group id " + given
+                    : "no group has a majority of the configured members",
+                sender.describeRunning()));
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
 import io.quorate.core.client.ReplicaConnector;
@@ -21,13 +22,11 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
-import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.JvmClientPlatform;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
-import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StartException;
 import java.security.SecureRandom;
@@ -73,12 +72,19 @@ public final class QuorateClient implements AutoCloseable {
       Clock clock,
       QuorateRuntime runtime,
       ClientOptions options) {
-    this(group, group.members().keySet(), network, clock, runtime, options);
+    this(
+        group,
+        ExpectedHistory.ofRemoteClient(
+            Set.copyOf(NetworkConnector.toText(group.members()).values()), group.id()),
+        network,
+        clock,
+        runtime,
+        options);
   }
 
   private QuorateClient(
       GroupConfig group,
-      Set<NodeId> named,
+      ExpectedHistory expected,
       Network network,
       Clock clock,
       QuorateRuntime runtime,
@@ -92,8 +98,9 @@ public final class QuorateClient implements AutoCloseable {
         MemberLocator.remote(
             group.group(),
             NetworkConnector.toText(group.members()),
-            named,
-            new NetworkConnector(group.group(), network, resources));
+            group.pinsAddresses(),
+            new NetworkConnector(group.group(), network, resources),
+            expected);
     this.log =
         LogClient.start(
             directory,
@@ -128,7 +135,7 @@ public final class QuorateClient implements AutoCloseable {
    * Creates a client that discovers the group from the replicas at the given addresses. Blocks
    * until each has responded or timed out. Connections are plaintext; for TLS, use a configuration.
    *
-   * @throws StartException if no replica is reachable, or they belong to different groups
+   * @throws StartException if no replica is reachable, or the responses do not identify one group
    */
   public static QuorateClient connect(List<Endpoint> endpoints) {
     return connect(endpoints, ClientSettings.DEFAULT);
@@ -145,62 +152,25 @@ public final class QuorateClient implements AutoCloseable {
   /**
    * Like {@link #connect(List, ClientSettings)}, with connection settings.
    *
-   * @param connections values by configuration key, such as {@code tls.authority} and {@code
-   *     grpc.token-file}
+   * @param connections values by configuration key, such as {@code group}, {@code group-id}, {@code
+   *     tls.authority} and {@code grpc.token-file}
    * @throws io.quorate.node.config.ConfigurationException if the connection settings are invalid
    */
   public static QuorateClient connect(
       List<Endpoint> endpoints, Map<String, String> connections, ClientSettings settings) {
     ClientOptions options = settings.options();
-    Module transport = ConfigReader.readTransport(connections);
-    Network network = network(transport);
-    return discover(endpoints, network, transport, options);
-  }
-
-  private static QuorateClient discover(
-      List<Endpoint> endpoints, Network network, Module transport, ClientOptions options) {
+    ConfigReader.Connections given = ConfigReader.readConnections(connections);
+    Network network = network(given.transport());
     Duration share = options.timeout().dividedBy(3);
     Duration timeout = share.compareTo(DISCOVERY_TIMEOUT_MIN) < 0 ? DISCOVERY_TIMEOUT_MIN : share;
-    List<RemoteReplica> asked = new ArrayList<>();
-    List<CompletableFuture<Introduction>> responses = new ArrayList<>();
-    for (Endpoint endpoint : endpoints) {
-      RemoteReplica remote = network.connect(null, endpoint);
-      asked.add(remote);
-      responses.add(remote.introduction(timeout.toNanos()));
-    }
-    SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    SortedMap<NodeId, Endpoint> reached = new TreeMap<>();
-    List<String> failures = new ArrayList<>();
-    Introduction first = null;
-    for (int i = 0; i < responses.size(); i++) {
-      try {
-        Introduction response = responses.get(i).get();
-        if (first != null && !response.group().equals(first.group())) {
-          throw new StartException(
-              "the replicas belong to different groups: "
-                  + first.group()
-                  + ", "
-                  + response.group());
-        }
-        first = first == null ? response : first;
-        members.putAll(response.members());
-        reached.put(response.node(), endpoints.get(i));
-      } catch (ExecutionException e) {
-        failures.add(endpoints.get(i) + ": " + Waits.cause(e).getMessage());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        failures.add(endpoints.get(i) + ": interrupted");
-      }
-    }
-    asked.forEach(RemoteReplica::close);
-    if (first == null) {
-      throw new StartException("no replica can be reached: " + String.join("; ", failures));
-    }
-    // Prefer the addresses at which replicas were just reached to those that they advertise.
-    members.putAll(reached);
-    var group = new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
+    DiscoveredGroup found = DiscoveredGroup.at(endpoints, given, network, timeout);
     return new QuorateClient(
-        group, reached.keySet(), network, new SystemClock(), QuorateRuntime.shared(), options);
+        found.config(),
+        found.expected(),
+        network,
+        new SystemClock(),
+        QuorateRuntime.shared(),
+        options);
   }
 
   /**
@@ -357,8 +327,7 @@ public final class QuorateClient implements AutoCloseable {
    * future completes when the request is in the log.
    */
   public CompletableFuture<Void> changeMembers(NodeId leader, ChangeRequest request) {
-    return new AdminRequestSender(remote(leader).gateway())
-        .call(new AdminCommand.ChangeMembers(request));
+    return new AdminRequestSender(gateway(leader)).call(new AdminCommand.ChangeMembers(request));
   }
 
   /**
@@ -411,7 +380,7 @@ public final class QuorateClient implements AutoCloseable {
    */
   public static CompletableFuture<List<HostedGroup>> groupsAt(
       Endpoint address, Map<String, String> connections, Duration timeout) {
-    return listGroups(address, ConfigReader.readTransport(connections), timeout);
+    return listGroups(address, ConfigReader.readConnections(connections).transport(), timeout);
   }
 
   /** Like {@link #groupsAt(Endpoint, Map, Duration)}, with the connection settings of a group. */
@@ -436,17 +405,19 @@ public final class QuorateClient implements AutoCloseable {
    *     replica is not the leader or cannot transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(NodeId leader, Optional<NodeId> target) {
-    return new AdminRequestSender(remote(leader).gateway())
+    return new AdminRequestSender(gateway(leader))
         .call(new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
   /** Triggers a snapshot on one replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
-    return new AdminRequestSender(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
+    return new AdminRequestSender(gateway(node)).call(new AdminCommand.TakeSnapshot());
   }
 
+  /** Returns a gateway whose calls no replica of another group serves. */
   Gateway gateway(NodeId node) {
-    return remote(node).gateway();
+    var _ = remote(node); // This replaces a connection to the wrong replica.
+    return directory.gateway(node);
   }
 
   private RemoteReplica remote(NodeId node) {

@@ -334,7 +334,15 @@ public final class QuorateConfig {
     modules.set(0, backend);
     return new QuorateConfig(
         node,
-        new GroupConfig(group(), name, members(), tls(), settings.agreement(), group.transport()),
+        new GroupConfig(
+            group(),
+            group.id(),
+            name,
+            members(),
+            group.pinsAddresses(),
+            tls(),
+            settings.agreement(),
+            group.transport()),
         joins,
         listsOwnAddress,
         bootstrap,

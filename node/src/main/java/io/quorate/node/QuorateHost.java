@@ -240,7 +240,7 @@ public final class QuorateHost implements AutoCloseable {
       QuorateNode node = nodeOf(config);
       if (node == null || !GroupDestruction.awaitGroupId(node)) {
         remove(group);
-        return GroupDestruction.ofReplica(config).remaining();
+        return GroupDestruction.ofReplica(config, _ -> {}).remaining();
       }
       GroupDestruction result = GroupDestruction.ofNode(node);
       remove(group);

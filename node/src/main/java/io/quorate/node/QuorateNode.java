@@ -296,7 +296,10 @@ public final class QuorateNode implements AutoCloseable {
     ExpectedHistory expected =
         belonging() == Belonging.WAITS
             ? ExpectedHistory.ofJoiningReplica(
-                config.members().keySet(), replica.gateway()::history)
+                config.node(),
+                NetworkConnector.toText(config.members()),
+                config.groupConfig().id(),
+                replica.gateway()::history)
             : ExpectedHistory.ofMember(replica.gateway()::history);
     return LogClient.start(
         MemberLocator.embedded(

@@ -76,6 +76,11 @@ final class ClientMutantsTest implements MutantSuite {
             SkippedCommandTest.class,
             "aSkippedCommandIsNotReportedAsApplied",
             "ResultDropped"),
+        new MutantCase(
+            named("serve a client that has seen a later index")
+                .replace("io.quorate.core.client.ClientHistoryCheck", "seenIndex == 0 ?", "true ?"),
+            new Worlds(Rollbacks.class, 1, 100),
+            "got index"),
         // A rollback may have given the session id to another client.
         new MutantCase(
             named("ignore the nonce of a session")

@@ -8,10 +8,13 @@ import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.GroupDestruction;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,33 +42,33 @@ public final class DestroyCommand extends Subcommand {
               + " with the same name.")
   private @Nullable String node;
 
+  @Option(
+      names = "--group-id",
+      paramLabel = "<id>",
+      description = "Destroy only the group with this id. Needed if most members are down.")
+  private @Nullable String groupId;
+
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
   @Override
   public Integer call() throws IOException {
+    Map<String, String> overrides = new TreeMap<>(config.overrides());
+    if (groupId != null) {
+      overrides.put("group-id", groupId);
+    }
     QuorateConfig settings =
         GroupDestruction.load(
             config.file(),
             node == null ? null : ArgumentUtils.parseNodeId("--node", node),
-            config.overrides());
+            overrides);
     settings.warnings().forEach(this::warn);
     GroupId group = settings.group();
     PrintWriter out = out();
-    if (!yes) {
-      out.println(
-          "All data of group "
-              + group
-              + " will be permanently deleted, on every member"
-              + (node == null
-                  ? "."
-                  : " of the group whose files "
-                      + node
-                      + " has. A later group with the same name is kept."));
-      ConfirmationPrompt.require("Type yes to continue: ", out);
-    }
     GroupDestruction result =
-        node == null ? GroupDestruction.ofGroup(settings) : GroupDestruction.ofReplica(settings);
+        node == null
+            ? GroupDestruction.ofGroup(settings, id -> confirm(group, id))
+            : GroupDestruction.ofReplica(settings, id -> confirm(group, id));
     result
         .destroyed()
         .forEach(member -> out.println(member + " has deleted its files and stopped"));
@@ -98,5 +101,15 @@ public final class DestroyCommand extends Subcommand {
         "yours to delete, if any: backups, old object versions, the state machine's own files, and"
             + " the data directories of former members, such as S3 replicas that were stopped");
     return 0;
+  }
+
+  private void confirm(GroupId group, GroupIdentity id) throws IOException {
+    out()
+        .println(
+            "All data of group %s%s will be permanently deleted, on every member."
+                .formatted(group, id.isKnown() ? " with id " + id : ""));
+    if (!yes) {
+      ConfirmationPrompt.require("Type yes to continue: ", out());
+    }
   }
 }

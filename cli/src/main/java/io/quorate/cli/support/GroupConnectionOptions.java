@@ -58,6 +58,18 @@ public final class GroupConnectionOptions {
               + " QUORATE_TOKEN_FILE.")
   private @Nullable Path tokenFile;
 
+  @Option(
+      names = "--group",
+      paramLabel = "<name>",
+      description = "The name of the group. With --connect, it is needed if groups share a port.")
+  private @Nullable String group;
+
+  @Option(
+      names = "--group-id",
+      paramLabel = "<id>",
+      description = "Use only the group with this id, which 'quorate status' shows.")
+  private @Nullable String groupId;
+
   /** Mutually exclusive options for locating the group. */
   static final class ConnectionTarget {
     @Option(
@@ -93,9 +105,9 @@ public final class GroupConnectionOptions {
     }
     if (given.config != null) {
       PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
-      GroupConfig group =
+      GroupConfig file =
           GroupConfig.load(given.config, overrides(), warning -> ErrorHandler.warn(err, warning));
-      QuorateClient client = QuorateClient.connect(group, options);
+      QuorateClient client = QuorateClient.connect(file, options);
       try {
         client.requireGroup();
       } catch (StartException e) {
@@ -130,9 +142,9 @@ public final class GroupConnectionOptions {
         hosts.put(address, QuorateClient.groupsAt(address, overrides(), timeout));
       }
     } else {
-      GroupConfig group = GroupConfig.load(given.config, overrides());
-      for (Endpoint address : group.members().values()) {
-        hosts.put(address, QuorateClient.groupsAt(address, group, timeout));
+      GroupConfig file = GroupConfig.load(given.config, overrides());
+      for (Endpoint address : file.members().values()) {
+        hosts.put(address, QuorateClient.groupsAt(address, file, timeout));
       }
     }
     return hosts;
@@ -160,8 +172,18 @@ public final class GroupConnectionOptions {
 
   /** Returns the settings that override the configuration file. */
   private Map<String, String> overrides() {
+    Map<String, String> overrides = new TreeMap<>();
     String file = tokenFile == null ? System.getenv("QUORATE_TOKEN_FILE") : tokenFile.toString();
-    return file == null || file.isEmpty() ? Map.of() : Map.of("grpc.token-file", file);
+    if (file != null && !file.isEmpty()) {
+      overrides.put("grpc.token-file", file);
+    }
+    if (group != null) {
+      overrides.put("group", group);
+    }
+    if (groupId != null) {
+      overrides.put("group-id", groupId);
+    }
+    return overrides;
   }
 
   /** Returns the configuration file, or null if {@code --connect} was given instead. */
@@ -181,6 +203,12 @@ public final class GroupConnectionOptions {
     }
     if (tokenFile != null) {
       arguments.addAll(List.of("--token-file", tokenFile.toString()));
+    }
+    if (group != null) {
+      arguments.addAll(List.of("--group", group));
+    }
+    if (groupId != null) {
+      arguments.addAll(List.of("--group-id", groupId));
     }
     return arguments;
   }

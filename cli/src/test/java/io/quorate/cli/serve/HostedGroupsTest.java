@@ -101,6 +101,10 @@ final class HostedGroupsTest {
         .extracting(HostedGroup::backend)
         .containsExactlyInAnyOrder("paxos", "raft", "s3", "vsr");
     assertThat(put("vsr").code()).isZero();
+    assertThat(CommandResult.of("kv", "get", "k", "--connect", address).err())
+        .contains("several groups share this port", "--group");
+    assertThat(CommandResult.of("kv", "get", "k", "--connect", address, "--group", "vsr").out())
+        .startsWith("v");
 
     host.close();
     assertThat(host.groups()).isEmpty();

@@ -36,7 +36,7 @@ final class CallScheduler {
   private final RandomGenerator random;
   private final Runnable wake;
   private final ClientRouter router;
-  private final WatchPositions positions = new WatchPositions();
+  private final WatchPositions positions;
   private final CallQueue commands;
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
@@ -74,6 +74,7 @@ final class CallScheduler {
     this.timeoutNanos = LogClient.toCappedNanos(options.timeout());
     this.random = random;
     this.wake = wake;
+    this.positions = new WatchPositions(directory);
     this.commands = new CallQueue(attemptTimeoutNanos());
     this.leaderReads = new CallQueue(attemptTimeoutNanos());
     this.replicaReads = new CallQueue(attemptTimeoutNanos());
@@ -321,6 +322,6 @@ final class CallScheduler {
       calls = List.copyOf(pendingCalls);
       pendingCalls.clear();
     }
-    calls.forEach(call -> call.abort(reason));
+    calls.forEach(call -> call.abort(reason, /* closing= */ true));
   }
 }

@@ -31,7 +31,7 @@ public final class ClientErrorMapper {
    */
   static ConsensusException ofRead(Refusal refusal) {
     return switch (refusal.code()) {
-      case INDETERMINATE, NOT_READY, SWITCHING -> readRefused(refusal);
+      case INDETERMINATE, NOT_READY, SWITCHING, ROLLED_BACK -> readRefused(refusal);
       default -> ofCommand(refusal);
     };
   }
@@ -75,7 +75,7 @@ public final class ClientErrorMapper {
   public static ReadRefused readRefused(Refusal refusal) {
     ReadRefused.Reason reason =
         switch (refusal.code()) {
-          case INDETERMINATE, NOT_READY, SWITCHING -> ReadRefused.Reason.UNAVAILABLE;
+          case INDETERMINATE, NOT_READY, SWITCHING, ROLLED_BACK -> ReadRefused.Reason.UNAVAILABLE;
           case NOT_AUTHORIZED -> ReadRefused.Reason.NOT_AUTHORIZED;
           case MALFORMED_COMMAND -> ReadRefused.Reason.MALFORMED_COMMAND;
           case VERSION_NOT_ACTIVE -> ReadRefused.Reason.VERSION_NOT_ACTIVE;
@@ -92,7 +92,7 @@ public final class ClientErrorMapper {
       case STALE_SEQUENCE ->
           indeterminate(
               "the session no longer records whether this command was applied or skipped");
-      case NOT_LEADER, NOT_COMMITTED, NOT_READY, SWITCHING, EPOCH_OVER ->
+      case NOT_LEADER, NOT_COMMITTED, NOT_READY, SWITCHING, ROLLED_BACK, EPOCH_OVER ->
           new NotLeader(text, refusal.leader());
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);
       case DISK_FULL -> new Overloaded(text, Duration.ofSeconds(1));

@@ -3,41 +3,143 @@
 package io.quorate.core.client;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.GroupHistory;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
-/** The replica's side of {@link ExpectedHistory}. */
+/**
+ * The replica's side of {@link ExpectedHistory}, for one connection. It is confined to the thread
+ * that reads the connection.
+ */
 public final class ClientHistoryCheck {
-  private ClientHistoryCheck() {}
+  /** What a call needs from the replica. */
+  public enum Need {
+    /** Commands and the reads that go to the leader need everything that the client has seen. */
+    LATEST_STATE,
+    /** Other calls only need the right group. */
+    SAME_GROUP,
+    /** A backend switch also asks the replicas that have not learned their group id. */
+    NO_OTHER_GROUP;
 
-  /**
-   * Returns the error for all calls, or null if the replica has the history that the client
-   * expects.
-   */
-  public static @Nullable Refusal check(
-      NodeId self, GroupHistory own, @Nullable GroupHistory expected, ReplicaDoor replica) {
-    if (expected == null || own.relationTo(expected) == GroupHistory.Relation.SAME) {
+    /** Returns the need of a read. */
+    public static Need ofRead(@Nullable ReadConsistency consistency) {
+      return consistency instanceof ReadConsistency.Local
+              || consistency instanceof ReadConsistency.Bounded
+          ? SAME_GROUP
+          : LATEST_STATE;
+    }
+
+    /** Returns the need of a request that the replica answers without its state machine. */
+    public static Need ofSubject(Gateway.@Nullable Subject subject) {
+      return subject == Gateway.Subject.SWITCH ? NO_OTHER_GROUP : SAME_GROUP;
+    }
+  }
+
+  /** A linearizable read that does not call the state machine. */
+  private static final byte[] BARRIER = {1};
+
+  private final NodeId self;
+  private final ReplicaDoor replica;
+  private @Nullable GroupIdentity expected;
+
+  /** Null once the replica has applied everything that the client has seen. */
+  private @Nullable Position missing;
+
+  /** Creates a check that accepts all calls until {@link #expect} is called. */
+  public ClientHistoryCheck(NodeId self, ReplicaDoor replica) {
+    this.self = self;
+    this.replica = replica;
+  }
+
+  /** Sets the client's group id, and the highest index that the client has seen in that group. */
+  public void expect(GroupIdentity id, long seenIndex) {
+    expected = id;
+    missing = seenIndex == 0 ? null : new Position(seenIndex);
+  }
+
+  /** Returns the error for a call, or null if the replica with the given id may serve it. */
+  public @Nullable Refusal check(GroupIdentity own, Need need) {
+    if (expected == null || (!own.isKnown() && need == Need.NO_OTHER_GROUP)) {
       return null;
     }
-    String text;
-    if (!own.id().isKnown()) {
-      text =
-          "node "
-              + self
-              + " does not know its group id yet (health: "
-              + replica.report().health()
-              + ")";
-    } else if (!expected.id().isKnown()) {
-      text = "the local replica does not know its group id yet";
-    } else {
-      text =
-          ("node %s has group id %s, but this client expects %s. Correct the address, or"
-                  + " restart the client if the group was replaced")
-              .formatted(self, own.id(), expected.id());
+    if (!own.isKnown() || !own.equals(expected)) {
+      return Refusal.of(RefusalCode.NOT_READY, describeMismatch(own, expected));
     }
-    return Refusal.of(RefusalCode.NOT_READY, text);
+    if (missing != null && missing.isReached()) {
+      missing = null;
+    }
+    return missing == null ? null : missing.refusal(need);
+  }
+
+  private String describeMismatch(GroupIdentity own, GroupIdentity wanted) {
+    if (!own.isKnown()) {
+      return "node %s does not know its group id yet (health: %s)"
+          .formatted(self, replica.report().health());
+    }
+    if (!wanted.isKnown()) {
+      return "the caller does not know its group id yet";
+    }
+    return ("node %s has group id %s, but this client expects %s. Correct the address or group-id,"
+            + " or connect again if the group was replaced")
+        .formatted(self, own, wanted);
+  }
+
+  /**
+   * An index that the replica has not applied. It may only lag, or be a deposed leader, so it asks
+   * for a linearizable read. That read starts after the client has seen the index, and therefore
+   * includes it unless the group was rolled back.
+   */
+  private final class Position implements Gateway.ReplySink {
+    private final long seenIndex;
+    private volatile boolean reading;
+    private volatile @Nullable Refusal rolledBack;
+
+    Position(long seenIndex) {
+      this.seenIndex = seenIndex;
+    }
+
+    boolean isReached() {
+      return rolledBack == null && replica.appliedIndex() >= seenIndex;
+    }
+
+    @Nullable Refusal refusal(Need need) {
+      if (rolledBack == null && !reading) {
+        reading = true;
+        replica.ask(Gateway.Subject.MACHINE, BARRIER, this, 0);
+        replica.flush();
+      }
+      if (rolledBack != null || need != Need.LATEST_STATE) {
+        return rolledBack;
+      }
+      return Refusal.of(
+          RefusalCode.NOT_READY,
+          "node %s has not applied index %d yet, which this client has seen"
+              .formatted(self, seenIndex));
+    }
+
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      if (index < seenIndex) {
+        rolledBack =
+            Refusal.of(
+                RefusalCode.ROLLED_BACK,
+                ("the group was rolled back: this client has seen index %d, but the log ended at"
+                        + " %d. Restore the newer data, or connect again to accept the loss")
+                    .formatted(seenIndex, index));
+      }
+      reading = false;
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      reading = false;
+    }
+
+    @Override
+    public void flush() {}
   }
 }

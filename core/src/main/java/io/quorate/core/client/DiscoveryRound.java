@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory.Response;
 import io.quorate.core.client.ReplicaConnector.Connection;
 import io.quorate.core.client.ReplicaConnector.Identity;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,7 +35,7 @@ final class DiscoveryRound {
     NO_RESPONSE,
     OTHER_NAME,
     OTHER_HISTORY,
-    /** The replica is starting, has an empty directory or runs an early release. */
+    /** The replica is starting, or has an empty directory. */
     UNKNOWN_HISTORY,
     FULL
   }
@@ -53,7 +52,6 @@ final class DiscoveryRound {
 
     boolean done;
     boolean merged;
-    boolean identified;
 
     Probe(String address, Connection connection) {
       this.address = address;
@@ -80,7 +78,6 @@ final class DiscoveryRound {
   /** Whether the requests to the members' other addresses have ended too. */
   private boolean searched;
 
-  private boolean skippedAddress;
   private boolean replacesMembers;
   private @Nullable MemberRoute wanted;
   private long graceEndNanos = Long.MAX_VALUE;
@@ -125,13 +122,16 @@ final class DiscoveryRound {
     if (!expected.ready().isDone()) {
       return false;
     }
-    updateRoutes(nowNanos);
+    updateRoutes();
     if (isComplete()) {
       searched = true;
       expected.update(votes(), /* complete= */ true);
-      updateRoutes(nowNanos); // The responses of a recreated group count only now.
+      updateRoutes(); // The responses of a restored group count only now.
     }
     if (isComplete()) {
+      if (wanted == null && !replacesMembers) {
+        expected.checkReplaced(responses(), table.memberAddresses());
+      }
       if (!replacesMembers) {
         probes.forEach((route, asked) -> conclude(route, asked.get(0), nowNanos));
       }
@@ -192,35 +192,33 @@ final class DiscoveryRound {
       Probe best = best(route);
       Identity found = best.identity;
       if (found != null && !mayBeCopy(route, best)) {
-        votes.add(new Response(route.node, found.node(), found.history()));
+        votes.add(new Response(route.node, best.address, found));
       }
     }
     return votes;
+  }
+
+  private List<Response> responses() {
+    List<Response> responses = new ArrayList<>();
+    probes.forEach((route, asked) -> {
+      for (Probe probe : asked) {
+        if (probe.identity != null) {
+          responses.add(new Response(route.node, probe.address, probe.identity));
+        }
+      }
+    });
+    return responses;
   }
 
   private Probe best(MemberRoute route) {
     List<Probe> asked = Objects.requireNonNull(probes.get(route));
     Probe best = asked.get(0);
     for (Probe probe : asked) {
-      if (isEligible(route, probe) && match(route, probe).compareTo(match(route, best)) > 0) {
+      if (!mayBeCopy(route, probe) && match(route, probe).compareTo(match(route, best)) > 0) {
         best = probe;
       }
     }
     return best;
-  }
-
-  /**
-   * Returns false for an unrelated group at a reported address. In the client's network, that
-   * address may belong to another deployment, so it does not show that the group was recreated.
-   */
-  private boolean isEligible(MemberRoute route, Probe candidate) {
-    Identity found = candidate.identity;
-    GroupHistory history = expected.current();
-    if (found == null || history == null || route.isConfiguredAt(candidate.address)) {
-      return true;
-    }
-    return found.history().relationTo(history) != Relation.UNRELATED
-        && !mayBeCopy(route, candidate);
   }
 
   /**
@@ -232,9 +230,8 @@ final class DiscoveryRound {
     if (found == null || route.isConfiguredAt(probe.address)) {
       return false;
     }
-    GroupHistory history = expected.current();
-    Relation relation = history == null ? Relation.UNKNOWN : found.history().relationTo(history);
-    if (relation == Relation.DESCENDANT && (!searched || skippedAddress)) {
+    Relation relation = found.history().relationTo(expected.current());
+    if (relation == Relation.DESCENDANT && !searched) {
       return true;
     }
     return relation != Relation.SAME
@@ -251,8 +248,7 @@ final class DiscoveryRound {
     if (!found.node().equals(route.node)) {
       return Match.OTHER_NAME;
     }
-    GroupHistory history = expected.current();
-    if (history == null || !history.id().isKnown()) {
+    if (!expected.current().id().isKnown()) {
       return Match.FULL;
     }
     if (!found.history().id().isKnown()) {
@@ -262,11 +258,10 @@ final class DiscoveryRound {
   }
 
   private boolean lacksHistory(Identity found) {
-    GroupHistory history = expected.current();
-    return history != null && history.id().isKnown() && !found.history().id().isKnown();
+    return expected.current().id().isKnown() && !found.history().id().isKnown();
   }
 
-  private void updateRoutes(long nowNanos) {
+  private void updateRoutes() {
     for (Probe probe : allProbes()) {
       Identity found = probe.identity;
       if (found != null && !probe.merged && !expected.excludes(found.history())) {
@@ -275,14 +270,8 @@ final class DiscoveryRound {
       }
     }
     probes.forEach((route, asked) -> {
-      Probe current = asked.get(0);
-      if (current.identity != null && match(route, current) == Match.FULL) {
-        if (!current.identified) {
-          current.identified = true;
-          route.onIdentified(current.address, current.identity, nowNanos);
-        }
-      } else if (!replacesMembers) {
-        search(route, asked, nowNanos);
+      if (match(route, asked.get(0)) != Match.FULL && !replacesMembers) {
+        search(route, asked);
       }
     });
   }
@@ -318,7 +307,7 @@ final class DiscoveryRound {
     return members;
   }
 
-  private void search(MemberRoute route, List<Probe> asked, long nowNanos) {
+  private void search(MemberRoute route, List<Probe> asked) {
     Probe current = asked.get(0);
     if (!current.done || !isInUse(route, current)) {
       return;
@@ -331,23 +320,13 @@ final class DiscoveryRound {
       }
       return;
     }
-    // A replica of the wrong group must not confirm its history with the addresses that it reports.
-    if (!expected.needsConfirmation() || isSuspected(route, nowNanos) || route.equals(wanted)) {
-      // A replica's own client uses the same addresses as the replica, so it has no proxy to keep.
-      boolean mayWait = table.isRemote() && current.identity == null && !route.equals(wanted);
-      for (String address : route.candidates()) {
-        // A short stall must not take the traffic off the path that the user has chosen.
-        if (mayWait && route.isProxyFor(address, nowNanos)) {
-          skippedAddress = true;
-          continue;
-        }
-        boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));
-        Connection connection = known ? null : table.tryConnect(address);
-        if (connection != null) {
-          Probe probe = new Probe(address, connection);
-          asked.add(probe);
-          send(probe);
-        }
+    for (String address : route.candidates()) {
+      boolean known = asked.stream().anyMatch(probe -> probe.address.equals(address));
+      Connection connection = known ? null : table.tryConnect(address);
+      if (connection != null) {
+        Probe probe = new Probe(address, connection);
+        asked.add(probe);
+        send(probe);
       }
     }
   }

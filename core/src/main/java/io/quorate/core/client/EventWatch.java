@@ -11,7 +11,6 @@ import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
@@ -77,7 +76,6 @@ final class EventWatch implements Watch {
   /** A single long-poll request for events, which also receives the replica's response. */
   private final class PollRequest implements ReplySink {
     private final Origin from = next;
-    private final boolean expectsHistory = history.id().isKnown();
     private final long deadlineNanos;
     private volatile boolean timedOut;
     private volatile byte @Nullable [] response;
@@ -174,7 +172,8 @@ final class EventWatch implements Watch {
    * this method again if no response arrives.
    */
   private long proceed(long now) {
-    if (!followHistory() || acceptLateEvents()) {
+    followHistory();
+    if (acceptLateEvents()) {
       return now;
     }
     PollRequest request = pending;
@@ -188,7 +187,7 @@ final class EventWatch implements Watch {
     Refusal refusal = request.refusal;
     if (response != null) {
       pending = null;
-      onResponse(request, response, now);
+      onResponse(response, now);
     } else if (refusal != null) {
       pending = null;
       refused(refusal, now);
@@ -211,7 +210,7 @@ final class EventWatch implements Watch {
     PollRequest late = answeredLate.getAndSet(null);
     byte[] response = late != null && late.from.equals(next) ? late.response : null;
     EventPage page = response == null ? null : decode(response, "an earlier replica");
-    if (late == null || page == null || page.events().isEmpty() || mustRepeat(late, page)) {
+    if (late == null || page == null || page.events().isEmpty()) {
       return false;
     }
     pending = null;
@@ -246,58 +245,35 @@ final class EventWatch implements Watch {
     }
   }
 
-  private void onResponse(PollRequest request, byte[] response, long now) {
+  private void onResponse(byte[] response, long now) {
     EventPage page = decode(response, search.replica().toString());
     if (page == null) {
       return;
     }
     if (page.gone()) {
       onEventsMissing(page.next().index(), now);
-    } else if (mustRepeat(request, page)) {
-      pauseUntilNanos = now + backoff.next();
     } else {
       accept(page);
     }
   }
 
   /**
-   * A client that started while its group was down knows no history. If it delivered events now, it
-   * could not notice that the next ones come from a recreated group.
+   * Notes if the client has moved to a descendant, in which the position means something else. The
+   * next response then ends the watch, and gives the index at which a new one can start.
    */
-  private boolean mustRepeat(PollRequest request, EventPage page) {
-    return !request.expectsHistory && !page.events().isEmpty() && directory.tryLearnHistory();
-  }
-
-  /**
-   * Ends the watch and returns false if the client has moved to a history in which the position
-   * means something else. In a descendant, the next response ends the watch and gives the index at
-   * which a new one can start.
-   */
-  private boolean followHistory() {
+  private void followHistory() {
     GroupHistory current = directory.history();
     client.calls().positions().onSeen(current);
-    Relation relation = current.relationTo(history);
-    if (relation.differs() && relation != Relation.DESCENDANT) {
-      terminate(
-          new EventsGone(
-              "the group was recreated or restored, and earlier events may have been undone. Read"
-                  + " the current state, then watch from the next index",
-              1));
-      return false;
-    }
-    if (relation == Relation.DESCENDANT && !next.equals(new Origin(1, 0))) {
+    if (current.relationTo(history).differs() && !next.equals(new Origin(1, 0))) {
       positionPredatesRecovery = true;
     }
     if (current.id().isKnown()) {
       history = current;
     }
-    return true;
   }
 
   private void accept(EventPage page) {
-    if (!followHistory()) { // It may have changed while the request was being sent.
-      return;
-    }
+    followHistory(); // It may have changed while the request was being sent.
     if (!page.events().isEmpty()) {
       if (positionPredatesRecovery) {
         // The histories can differ before the gap: a forced recovery keeps uncommitted entries,
@@ -311,6 +287,7 @@ final class EventWatch implements Watch {
                 resumeIndex));
         return;
       }
+      directory.onSeen(page.events().getLast().index());
       resumeIndex = page.events().getLast().index() + 1;
     }
     next = page.next();

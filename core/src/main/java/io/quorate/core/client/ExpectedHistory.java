@@ -3,11 +3,14 @@
 package io.quorate.core.client;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.client.ReplicaConnector.Identity;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
-import java.util.Collections;
-import java.util.Comparator;
+import io.quorate.core.group.GroupIdentity;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -17,67 +20,74 @@ import org.jspecify.annotations.Nullable;
  * The history whose replicas may serve a client. The client sends it with its calls, and replicas
  * of any other history reject them. Thread-safe.
  *
- * <p>A client in a replica's process expects that replica's history. A remote client learns the
- * history from the members. It follows a descendant, and never returns to an ancestor. It moves to
- * an unrelated history only if the group appears to have been deleted and created again.
+ * <p>A client in a replica's process expects that replica's history. A remote client is given the
+ * group id, or learns it once. It then follows a descendant, but never moves to an ancestor or to
+ * an unrelated history.
  */
 public final class ExpectedHistory {
   /**
-   * The response from the address of one member.
+   * The response from one address.
    *
-   * @param responder the name of the replica that listens at this address
+   * @param member the name that the client expected there
    */
-  public record Response(NodeId member, NodeId responder, GroupHistory history) {}
+  public record Response(NodeId member, String address, Identity found) {
+    GroupHistory history() {
+      return found.history();
+    }
+  }
 
-  private final Set<NodeId> configured;
-  private final Supplier<GroupHistory> local;
+  private final Set<String> configured;
+  private final @Nullable Supplier<GroupHistory> local;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /** The last known history of the local replica, which may report none during a backend switch. */
-  private volatile @Nullable GroupHistory own;
+  private volatile GroupHistory own = GroupHistory.UNKNOWN;
 
-  private volatile @Nullable GroupHistory learned;
+  private volatile GroupHistory learned;
+  private volatile long seenIndex;
+  private volatile @Nullable String doubt;
+  private volatile @Nullable String lossReason;
 
-  /** Whether a majority has reported the learned history. Until then, it may be outvoted. */
-  private volatile boolean confirmed;
-
-  /** Whether the configured names are arbitrary, as for the address of a load balancer. */
-  private boolean ignoreNames;
-
-  private ExpectedHistory(Set<NodeId> configured, Supplier<GroupHistory> local) {
+  private ExpectedHistory(
+      Set<String> configured, GroupIdentity given, @Nullable Supplier<GroupHistory> local) {
     this.configured = Set.copyOf(configured);
+    this.learned = GroupHistory.of(given);
     this.local = local;
+    if (!isLearning()) {
+      ready.complete(null);
+    }
   }
 
-  /** Creates the expectation of a remote client with the given configured members. */
-  public static ExpectedHistory ofRemoteClient(Set<NodeId> configured) {
-    return new ExpectedHistory(configured, () -> GroupHistory.UNKNOWN);
+  /**
+   * Creates the expectation of a remote client.
+   *
+   * @param configured the addresses that the user gave
+   * @param given the group id that the user gave, which may be unknown
+   */
+  public static ExpectedHistory ofRemoteClient(Set<String> configured, GroupIdentity given) {
+    return new ExpectedHistory(configured, given, null);
   }
 
   /** Creates the expectation of a replica that acts as a remote client until it has been added. */
   public static ExpectedHistory ofJoiningReplica(
-      Set<NodeId> configured, Supplier<GroupHistory> local) {
-    return new ExpectedHistory(configured, local);
+      NodeId self, Map<NodeId, String> members, GroupIdentity given, Supplier<GroupHistory> local) {
+    Map<NodeId, String> others = new HashMap<>(members);
+    others.remove(self);
+    return new ExpectedHistory(Set.copyOf(others.values()), given, local);
   }
 
   /** Creates the expectation of a member, which trusts only its own history. */
   public static ExpectedHistory ofMember(Supplier<GroupHistory> local) {
-    ExpectedHistory expected = new ExpectedHistory(Set.of(), local);
-    expected.own = GroupHistory.UNKNOWN;
-    expected.ready.complete(null);
-    return expected;
+    return new ExpectedHistory(Set.of(), GroupIdentity.UNKNOWN, local);
   }
 
-  /**
-   * Returns the expected history, or null if any replica may serve the client. A history without an
-   * id matches no replica.
-   */
-  public @Nullable GroupHistory current() {
-    GroupHistory latest = local.get();
+  /** Returns the expected history. While its id is unknown, it matches no replica. */
+  public GroupHistory current() {
+    GroupHistory latest = local == null ? own : local.get();
     if (latest.id().isKnown() && !latest.equals(own)) {
       own = latest;
     }
-    return own == null ? learned : own;
+    return own.id().isKnown() ? own : learned;
   }
 
   /** Returns a future that completes when the client may send its first call. */
@@ -85,17 +95,41 @@ public final class ExpectedHistory {
     return ready;
   }
 
-  /** Returns true if the members should be asked for their history even while calls succeed. */
-  public boolean needsConfirmation() {
-    return !ready.isDone() || (own == null && !confirmed);
+  /** Returns the highest index that the expected history has shown to a remote client. */
+  public long seenIndex() {
+    return seenIndex;
+  }
+
+  /** Records an index from a response. A race may keep a lower one, which is harmless. */
+  void onSeen(long index) {
+    if (local == null && index > seenIndex) {
+      seenIndex = index;
+    }
+  }
+
+  /** Returns true if the client must still learn its group id from the members. */
+  boolean isLearning() {
+    return !configured.isEmpty() && !current().id().isKnown();
+  }
+
+  /** Returns why the replicas that respond do not identify the group, or null. */
+  public @Nullable String doubt() {
+    return isLearning() ? doubt : null;
+  }
+
+  /** Returns why the client can never use its group again, or null. */
+  @Nullable String lossReason() {
+    return lossReason;
+  }
+
+  /** Records that a replica has proved that the group was rolled back. */
+  void onRolledBack(String reason) {
+    lossReason = reason;
   }
 
   /** Returns true if a replica reports a history, and it is not the expected one. */
   public boolean excludes(GroupHistory reported) {
-    GroupHistory expected = current();
-    return expected != null
-        && reported.id().isKnown()
-        && reported.relationTo(expected) != Relation.SAME;
+    return reported.id().isKnown() && reported.relationTo(current()) != Relation.SAME;
   }
 
   /**
@@ -103,64 +137,107 @@ public final class ExpectedHistory {
    *
    * @param complete whether all other requests have failed
    */
-  public void update(List<Response> responses, boolean complete) {
-    learn(responses.stream().filter(each -> each.history.id().isKnown()).toList(), complete);
-    if (complete || learned != null) {
+  public void update(List<Response> all, boolean complete) {
+    List<Response> responses = all.stream().filter(each -> each.history().id().isKnown()).toList();
+    synchronized (this) {
+      if (isLearning()) {
+        learn(responses, complete);
+      }
+      boolean gone = complete && responses.stream().noneMatch(each -> has(each, Relation.SAME));
+      for (Response response : responses) {
+        // A descendant under another name may be a test system that was restored from a backup.
+        if (has(response, Relation.DESCENDANT) && (gone || hasExpectedName(response))) {
+          seenIndex = 0;
+          learned = response.history();
+        } else if (has(response, Relation.SAME) && !response.history().ancestors().isEmpty()) {
+          learned = response.history();
+        }
+      }
+    }
+    if (complete || !isLearning()) {
       ready.complete(null);
     }
   }
 
-  private synchronized void learn(List<Response> responses, boolean complete) {
-    boolean gone =
-        complete && responses.stream().noneMatch(each -> relationOf(each) == Relation.SAME);
+  private void learn(List<Response> responses, boolean complete) {
     for (Response response : responses) {
-      if (2 * votesFor(response, responses) > configured.size()) {
-        boolean accepted =
-            switch (relationOf(response)) {
-              case SAME, DESCENDANT, UNKNOWN -> true;
-              case UNRELATED -> gone || !confirmed;
-              case ANCESTOR -> false;
-            };
-        if (accepted) {
-          adopt(response);
-          confirmed = true;
-        }
+      if (2 * addressesOf(response.history(), responses, complete).size() > configured.size()) {
+        learned = response.history();
+        return;
       }
     }
-    if (learned == null && complete && !responses.isEmpty()) {
-      Response best =
-          Collections.max(responses, Comparator.comparingLong(each -> votesFor(each, responses)));
-      ignoreNames = votesFor(best, responses) == 0;
-      adopt(best);
+    if (complete) {
+      doubt = responses.isEmpty() ? null : describeDoubt(responses.getFirst());
     }
+  }
+
+  /**
+   * Returns the configured addresses that speak for a history. Where nobody else responds, so do
+   * those that its replicas list, because members may be down or the file may be outdated.
+   */
+  private Set<String> addressesOf(
+      GroupHistory history, List<Response> responses, boolean complete) {
+    Set<String> addresses = new HashSet<>();
+    Set<String> taken = new HashSet<>();
     for (Response response : responses) {
-      // A descendant under another name may be a test system that was restored from a backup.
-      if (relationOf(response) == Relation.DESCENDANT && (gone || hasExpectedName(response))) {
-        adopt(response);
+      if (!response.history().id().equals(history.id())) {
+        taken.add(response.address);
+        continue;
+      }
+      if (hasExpectedName(response)) {
+        addresses.add(response.address);
+      }
+      if (complete) {
+        addresses.addAll(response.found.members().values());
+        addresses.addAll(response.found.announced().values());
+        addresses.addAll(response.found.past().addresses());
+      }
+    }
+    addresses.removeAll(taken);
+    addresses.retainAll(configured);
+    return addresses;
+  }
+
+  private String describeDoubt(Response response) {
+    return ("cannot tell which group is meant, because no group has had a majority of the %d"
+            + " configured addresses. Node %s at %s has group id %s. If that is the right group,"
+            + " set group-id to it. Otherwise correct the addresses, or wait for the other members")
+        .formatted(
+            configured.size(), response.found.node(), response.address, response.history().id());
+  }
+
+  /**
+   * Gives up if an unrelated group has taken a majority of the members' current addresses.
+   *
+   * @param responses those of all addresses that a finished search has tried
+   * @param current the addresses at which the client last knew its members
+   */
+  void checkReplaced(List<Response> responses, Set<String> current) {
+    if (local != null || responses.stream().anyMatch(each -> has(each, Relation.SAME))) {
+      return;
+    }
+    List<GroupIdentity> others =
+        responses.stream()
+            .filter(each -> has(each, Relation.UNRELATED) && each.found.past().ancestorsKnown())
+            .filter(each -> current.contains(each.address) && hasExpectedName(each))
+            .map(each -> each.history().id())
+            .toList();
+    for (GroupIdentity other : others) {
+      if (2 * others.stream().filter(other::equals).count() > current.size()) {
+        lossReason =
+            ("this client belongs to group id %s, but its members now run an unrelated group with"
+                    + " id %s. To use that group, connect again with no group-id or with its id")
+                .formatted(learned.id(), other);
       }
     }
   }
 
-  private void adopt(Response response) {
-    // A restored replica omits its ancestors until it has seen a quorum. Do not forget them.
-    if (relationOf(response) != Relation.SAME || !response.history.ancestors().isEmpty()) {
-      learned = response.history;
-    }
+  private boolean has(Response response, Relation relation) {
+    return response.history().relationTo(learned) == relation;
   }
 
-  private Relation relationOf(Response response) {
-    GroupHistory known = learned;
-    return known == null ? Relation.UNKNOWN : response.history.relationTo(known);
-  }
-
-  private long votesFor(Response candidate, List<Response> responses) {
-    return responses.stream()
-        .filter(each -> configured.contains(each.member) && hasExpectedName(each))
-        .filter(each -> each.history.relationTo(candidate.history) == Relation.SAME)
-        .count();
-  }
-
+  /** The name of a single address is arbitrary, because it may be a load balancer. */
   private boolean hasExpectedName(Response response) {
-    return ignoreNames || response.member.equals(response.responder);
+    return configured.size() == 1 || response.member.equals(response.found.node());
   }
 }

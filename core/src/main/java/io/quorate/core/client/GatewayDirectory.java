@@ -20,20 +20,18 @@ public interface GatewayDirectory extends AutoCloseable {
 
   /**
    * Returns the history that calls currently expect, whose id may be unknown. It changes when the
-   * client moves to a restored or recreated group. Never blocks.
+   * client moves to a restored group. Never blocks.
    */
   default GroupHistory history() {
     return GroupHistory.UNKNOWN;
   }
 
-  /**
-   * Reports that a replica has served a call that expected no history, and looks that history up if
-   * it is still unknown. Never blocks.
-   *
-   * @return true if a repeated call may expect one, and false if the group seems to have no id
-   */
-  default boolean tryLearnHistory() {
-    return false;
+  /** Reports an index that the group has shown to the client. Never blocks. */
+  default void onSeen(long index) {}
+
+  /** Returns why the group is lost to this client, which must then close, or null. */
+  default @Nullable String lossReason() {
+    return null;
   }
 
   /** Returns the known replicas. The list is never empty, and may grow as more are discovered. */

@@ -365,6 +365,11 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   public long turn(Now now) {
     long nanos = now.monotonicNanos();
     long next = directory.turn(nanos, !sessions.isEmpty());
+    String lost = directory.lossReason();
+    if (lost != null && calls.closedReason() == null) {
+      abortAll(lost);
+      directory.close();
+    }
     if (calls.positions().moveTo(directory.history())) {
       synchronized (lock) {
         // A watch must not sit out its backoff while other calls already see the new group.

@@ -8,13 +8,13 @@ import io.quorate.core.client.ReplicaConnector.Connection;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +29,8 @@ public final class MemberLocator implements GatewayDirectory {
   /** The time between polls, the minimum time between rounds, and the timeout of their requests. */
   private static final long INTERVAL_NANOS = 2_000_000_000;
 
-  private static final long CONFIRM_INTERVAL_NANOS_MAX = 60_000_000_000L;
-
-  /** Groups of early releases have no id, however often they are asked. */
-  private static final int LOOKUPS_MAX = 2;
+  /** The minimum time between rounds while calls wait for the group id. */
+  private static final long LEARNING_INTERVAL_NANOS = 200_000_000;
 
   private static final long UNSET = Long.MIN_VALUE;
 
@@ -46,24 +44,20 @@ public final class MemberLocator implements GatewayDirectory {
   private volatile boolean signalled;
   private volatile boolean used;
   private volatile boolean unknownLeader;
-  private volatile boolean lookupWanted;
-  private final AtomicInteger lookups = new AtomicInteger();
 
   // Guarded by this.
   private final List<DiscoveryRound> rounds = new ArrayList<>();
   private boolean closed;
-  private @Nullable DiscoveryRound lookup;
 
   // Confined to the client's timer task.
   private long nextPollNanos = UNSET;
-  private long nextRoundNanos = UNSET;
-  private long nextConfirmNanos = UNSET;
-  private long confirmIntervalNanos = 1_000_000_000;
+  private long lastRoundNanos = UNSET;
   private long dueNanos = UNSET;
 
   private MemberLocator(
       GroupId group,
       Map<NodeId, String> members,
+      MemberRoute.Source source,
       ReplicaConnector connector,
       ExpectedHistory expected,
       @Nullable NodeId self,
@@ -74,18 +68,22 @@ public final class MemberLocator implements GatewayDirectory {
         self == null || replica == null
             ? null
             : new Local(self, replica, new MemberPoll(this::signal));
-    table = new RoutingTable(members, self, connector, expected, this::signal);
+    table = new RoutingTable(members, source, self, connector, expected, this::signal);
   }
 
   /**
    * Creates the locator of a remote client.
    *
-   * @param named the members whose addresses the user gave. Only they decide which group is meant
+   * @param pinned whether the given members must be reached only at the given addresses
    */
   public static MemberLocator remote(
-      GroupId group, Map<NodeId, String> members, Set<NodeId> named, ReplicaConnector connector) {
-    return new MemberLocator(
-        group, members, connector, ExpectedHistory.ofRemoteClient(named), null, null);
+      GroupId group,
+      Map<NodeId, String> members,
+      boolean pinned,
+      ReplicaConnector connector,
+      ExpectedHistory expected) {
+    var source = pinned ? MemberRoute.Source.PINNED : MemberRoute.Source.CONFIGURED;
+    return new MemberLocator(group, members, source, connector, expected, null, null);
   }
 
   /**
@@ -99,7 +97,9 @@ public final class MemberLocator implements GatewayDirectory {
       ExpectedHistory expected,
       NodeId self,
       ReplicaDoor replica) {
-    var locator = new MemberLocator(group, members, connector, expected, self, replica);
+    var locator =
+        new MemberLocator(
+            group, members, MemberRoute.Source.CONFIGURED, connector, expected, self, replica);
     locator.discoverHistory();
     return locator;
   }
@@ -121,21 +121,17 @@ public final class MemberLocator implements GatewayDirectory {
 
   @Override
   public GroupHistory history() {
-    GroupHistory history = expected.current();
-    return history == null ? GroupHistory.UNKNOWN : history;
+    return expected.current();
   }
 
   @Override
-  public boolean tryLearnHistory() {
-    if (history().id().isKnown()) {
-      return true;
-    }
-    if (local != null || lookups.get() >= LOOKUPS_MAX) {
-      return false;
-    }
-    lookupWanted = true;
-    signal();
-    return true;
+  public void onSeen(long index) {
+    expected.onSeen(index);
+  }
+
+  @Override
+  public @Nullable String lossReason() {
+    return expected.lossReason();
   }
 
   @Override
@@ -155,6 +151,11 @@ public final class MemberLocator implements GatewayDirectory {
       return local.gateway;
     }
     discoverHistory();
+    String doubt = expected.doubt();
+    if (doubt != null) {
+      // The errors of the members that are down would hide the cause.
+      return new RefusingGateway(Refusal.of(RefusalCode.NOT_READY, doubt));
+    }
     Connection connection = connection(node);
     // An idle caller may still name a member that was forgotten long ago.
     return connection == null ? gateway(nodes().get(0)) : connection.gateway();
@@ -279,40 +280,33 @@ public final class MemberLocator implements GatewayDirectory {
       nextPollNanos = nowNanos + INTERVAL_NANOS;
       askLocalReplica();
       if (local == null || hasSessions) {
-        pollMembers(nowNanos);
+        pollMembers();
       }
     }
     boolean failing = hasFailures(nowNanos);
     if (failing) {
       askLocalReplica();
     }
-    if (failing && nowNanos >= nextRoundNanos) {
-      nextRoundNanos = nowNanos + INTERVAL_NANOS;
+    if ((failing || (used && expected.isLearning())) && nowNanos >= nextRoundNanos(failing)) {
+      lastRoundNanos = nowNanos;
       unknownLeader = false;
       rounds.add(newRound(INTERVAL_NANOS));
-    } else if (used && expected.needsConfirmation() && nowNanos >= nextConfirmNanos) {
-      nextConfirmNanos = nowNanos + confirmIntervalNanos;
-      confirmIntervalNanos = Math.min(2 * confirmIntervalNanos, CONFIRM_INTERVAL_NANOS_MAX);
-      rounds.add(newRound(INTERVAL_NANOS));
-    }
-    if (lookupWanted && !rounds.contains(lookup)) {
-      lookup = newRound(INTERVAL_NANOS);
-      rounds.add(lookup);
     }
     readPolls();
     long next = local == null ? nextPollNanos : Long.MAX_VALUE;
     for (DiscoveryRound round : List.copyOf(rounds)) {
       if (closed || round.advance(nowNanos)) {
         rounds.remove(round);
-        if (round.equals(lookup)) {
-          lookupWanted = false;
-          lookups.incrementAndGet();
-        }
       } else {
         next = Math.min(next, round.dueNanos());
       }
     }
-    return hasFailures(nowNanos) ? Math.min(next, Math.max(nowNanos, nextRoundNanos)) : next;
+    return hasFailures(nowNanos) ? Math.min(next, Math.max(nowNanos, nextRoundNanos(true))) : next;
+  }
+
+  private long nextRoundNanos(boolean failing) {
+    boolean urgent = failing && expected.isLearning();
+    return lastRoundNanos + (urgent ? LEARNING_INTERVAL_NANOS : INTERVAL_NANOS);
   }
 
   private boolean hasFailures(long nowNanos) {
@@ -333,13 +327,11 @@ public final class MemberLocator implements GatewayDirectory {
   /**
    * Without polls, an idle client would lose its group once all members had moved or been replaced.
    */
-  private void pollMembers(long nowNanos) {
+  private void pollMembers() {
     used = true;
     for (MemberRoute route : table.routes()) {
       if (nodes().contains(route.node)) {
-        if (!route.poll.isUnanswered()) {
-          route.onResponse(nowNanos);
-        } else if (!route.candidates().isEmpty()) {
+        if (route.poll.isUnanswered() && !route.candidates().isEmpty()) {
           route.onFailure();
         }
         route.poll.send(route.connection().gateway());
@@ -353,6 +345,10 @@ public final class MemberLocator implements GatewayDirectory {
     }
     for (MemberRoute route : table.routes()) {
       table.addMembers(route.poll.takeAddresses());
+      String rollback = route.poll.rollback();
+      if (rollback != null) {
+        expected.onRolledBack(rollback);
+      }
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks one replica for its committed members. This is cheap enough to repeat while all is well,
@@ -25,6 +26,7 @@ final class MemberPoll implements Gateway.ReplySink {
   private volatile byte[] view = EMPTY;
   private volatile boolean unread;
   private volatile boolean unanswered;
+  private volatile @Nullable String rollback;
 
   MemberPoll(Runnable onChange) {
     this.onChange = onChange;
@@ -39,6 +41,11 @@ final class MemberPoll implements Gateway.ReplySink {
   /** Returns true if the last request has failed or is still pending. */
   boolean isUnanswered() {
     return unanswered;
+  }
+
+  /** Returns the replica's proof that the group was rolled back, or null. */
+  @Nullable String rollback() {
+    return rollback;
   }
 
   /** Returns the members in a new response, with an empty address if the replica reports none. */
@@ -74,6 +81,10 @@ final class MemberPoll implements Gateway.ReplySink {
     // A replica without membership information has answered too. One that rejects the client's
     // token may belong to another deployment, which has taken over the address.
     unanswered = refusal.code() != RefusalCode.UNSUPPORTED;
+    if (refusal.code() == RefusalCode.ROLLED_BACK) {
+      rollback = refusal.text();
+      onChange.run();
+    }
   }
 
   @Override

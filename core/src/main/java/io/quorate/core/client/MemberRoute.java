@@ -16,35 +16,32 @@ final class MemberRoute {
   private static final int REPORTED_MAX = 8;
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
-  /**
-   * How long a proxy may be down before it is bypassed. This is as long as the transport takes to
-   * give up on a hung connection. The wait must end, because an outdated address that still leads
-   * to the member looks just like a proxy.
-   */
-  private static final long PROXY_TIMEOUT_NANOS = 15_000_000_000L;
-
   final NodeId node;
   final MemberPoll poll;
   private final @Nullable String configured;
+  private final boolean pinned;
 
   /** The most recently reported addresses, oldest first. */
   private final List<String> reported = new ArrayList<>();
 
-  /** The address that the member advertised when it responded at the configured one. */
-  private @Nullable String proxyTarget;
-
-  private long lastResponseNanos;
-  private boolean moved;
   private volatile String address;
   private volatile Connection connection;
   private volatile boolean failed;
   private boolean suspected;
   private long ignoreFailuresUntilNanos = Long.MIN_VALUE;
 
-  MemberRoute(
-      NodeId node, String address, boolean configured, Connection connection, Runnable wake) {
+  /** Where the first address of a route comes from. */
+  enum Source {
+    REPORTED,
+    CONFIGURED,
+    /** It is configured, and the client must use no other. */
+    PINNED
+  }
+
+  MemberRoute(NodeId node, String address, Source source, Connection connection, Runnable wake) {
     this.node = node;
-    this.configured = configured ? address : null;
+    this.configured = source == Source.REPORTED ? null : address;
+    this.pinned = source == Source.PINNED;
     this.address = address;
     this.connection = connection;
     this.poll = new MemberPoll(wake);
@@ -66,28 +63,10 @@ final class MemberRoute {
     return candidate.equals(configured);
   }
 
-  void onResponse(long nowNanos) {
-    lastResponseNanos = nowNanos;
-  }
-
-  /** Records that the right replica has responded at an address. */
-  void onIdentified(String at, ReplicaConnector.Identity found, long nowNanos) {
-    onResponse(nowNanos);
-    if (isConfiguredAt(at)) {
-      // A later change of the logged address may be a move that has not happened yet.
-      String logged = proxyTarget == null ? found.members().get(node) : proxyTarget;
-      proxyTarget = found.announced().getOrDefault(node, logged);
-    }
-  }
-
-  /** Returns true if only the configured address was used, and it recently led to the candidate. */
-  boolean isProxyFor(String candidate, long nowNanos) {
-    return !moved
-        && candidate.equals(proxyTarget)
-        && nowNanos - lastResponseNanos < PROXY_TIMEOUT_NANOS;
-  }
-
   void addCandidate(String candidate) {
+    if (pinned) {
+      return;
+    }
     reported.remove(candidate);
     reported.add(candidate);
     if (reported.size() > REPORTED_MAX) {
@@ -128,7 +107,6 @@ final class MemberRoute {
 
   void moveTo(String newAddress, Connection newConnection) {
     Connection old = connection;
-    moved = true;
     address = newAddress;
     connection = newConnection;
     old.close();

@@ -4,6 +4,7 @@ package io.quorate.core.client;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.Gateway;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -23,7 +24,8 @@ public interface ReplicaConnector {
       NodeId node,
       GroupHistory history,
       Map<NodeId, String> members,
-      Map<NodeId, String> announced) {}
+      Map<NodeId, String> announced,
+      GroupPast past) {}
 
   /**
    * A connection that opens on first use. It resolves its host name only when it opens or has

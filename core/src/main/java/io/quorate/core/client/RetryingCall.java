@@ -358,7 +358,7 @@ final class RetryingCall<T> implements ReplySink {
     if (nowNanos < deadlineNanos) {
       return false;
     }
-    abort("timed out waiting for a response");
+    abort("timed out waiting for a response", /* closing= */ false);
     return true;
   }
 
@@ -373,16 +373,20 @@ final class RetryingCall<T> implements ReplySink {
     future.completeExceptionally(errorOf(Refusal.of(RefusalCode.CLOSED, reason)));
   }
 
-  /** Fails the call immediately. */
-  void abort(String reason) {
+  /** Fails the call immediately, because it has timed out or its client is closing. */
+  void abort(String reason, boolean closing) {
     Refusal verdict;
     synchronized (this) {
       aborted = true;
       Refusal refusal = attempt == 0 && queue != null ? queue.lastRefusal() : errors.summary();
-      verdict =
-          inFlight || maybeApplied || refusal == null
-              ? Refusal.of(RefusalCode.INDETERMINATE, reason + lastErrorSuffix(refusal))
-              : refusal;
+      boolean open = inFlight || maybeApplied;
+      if (closing && (!open || kind == Kind.READ || kind == Kind.READ_ANYWHERE)) {
+        verdict = Refusal.of(RefusalCode.CLOSED, reason);
+      } else if (open || refusal == null) {
+        verdict = Refusal.of(RefusalCode.INDETERMINATE, reason + lastErrorSuffix(refusal));
+      } else {
+        verdict = refusal;
+      }
     }
     leaveQueue();
     future.setFailure(errorOf(verdict));

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,6 @@ final class RoutingTable {
   private final ReplicaConnector connector;
   private final ExpectedHistory expected;
   private final Runnable wake;
-  private final boolean remote;
 
   /** The former members that are not configured, oldest first. */
   private final List<MemberRoute> former = new ArrayList<>();
@@ -35,6 +36,7 @@ final class RoutingTable {
 
   RoutingTable(
       Map<NodeId, String> configured,
+      MemberRoute.Source source,
       @Nullable NodeId self,
       ReplicaConnector connector,
       ExpectedHistory expected,
@@ -42,19 +44,13 @@ final class RoutingTable {
     this.connector = connector;
     this.expected = expected;
     this.wake = wake;
-    this.remote = self == null;
     this.members = self == null ? List.of() : List.of(self);
     new TreeMap<>(configured)
         .forEach((node, address) -> {
           if (!node.equals(self)) {
-            add(new MemberRoute(node, address, true, connector.connect(address, expected), wake));
+            add(new MemberRoute(node, address, source, connector.connect(address, expected), wake));
           }
         });
-  }
-
-  /** Returns false for the client in a replica's process. */
-  boolean isRemote() {
-    return remote;
   }
 
   /** Returns the replicas to which calls are sent, with the local one first. */
@@ -65,6 +61,14 @@ final class RoutingTable {
   /** Returns the routes to the current and former members. */
   Collection<MemberRoute> routes() {
     return routes.values();
+  }
+
+  /** Returns the current addresses of the remote members. */
+  Set<String> memberAddresses() {
+    return routes().stream()
+        .filter(route -> members.contains(route.node))
+        .map(MemberRoute::address)
+        .collect(Collectors.toSet());
   }
 
   @Nullable MemberRoute route(NodeId node) {
@@ -91,7 +95,7 @@ final class RoutingTable {
       }
       Connection connection = address.isEmpty() ? null : tryConnect(address);
       if (connection != null) {
-        add(new MemberRoute(node, address, false, connection, wake));
+        add(new MemberRoute(node, address, MemberRoute.Source.REPORTED, connection, wake));
       }
     });
     addCandidates(reported);

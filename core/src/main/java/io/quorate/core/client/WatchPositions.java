@@ -7,10 +7,11 @@ import io.quorate.core.group.GroupHistory;
 
 /**
  * Infers the history from which the application has a watch position. The client may move to a
- * recreated group at any time, but the application learns positions there only from a read, a watch
+ * restored group at any time, but the application learns positions there only from a read, a watch
  * or a receipt. Thread-safe.
  */
 final class WatchPositions {
+  private final GatewayDirectory directory;
   private volatile GroupHistory current = GroupHistory.UNKNOWN;
 
   /** The history of the latest read or watch. */
@@ -19,6 +20,10 @@ final class WatchPositions {
   // The indexes of the receipts from the current history, while it differs from the one seen.
   private long firstReceipt = Long.MAX_VALUE;
   private long lastReceipt;
+
+  WatchPositions(GatewayDirectory directory) {
+    this.directory = directory;
+  }
 
   /** Records the history whose replicas serve the client. Returns true if it has changed. */
   synchronized boolean moveTo(GroupHistory history) {
@@ -42,12 +47,14 @@ final class WatchPositions {
 
   /** Records a read, and returns its result. */
   byte[] onRead(Receipt response) {
+    directory.onSeen(response.index());
     onSeen(current);
     return response.result();
   }
 
   /** Records a command's receipt, and returns it. */
   Receipt onReceipt(Receipt receipt) {
+    directory.onSeen(receipt.index());
     if (differ(current, seen)) {
       synchronized (this) {
         firstReceipt = Math.min(firstReceipt, receipt.index());

@@ -34,6 +34,19 @@ public record GroupIdentity(long value) {
     return new GroupIdentity(HexFormat.fromHexDigitsToLong(text));
   }
 
+  /**
+   * Parses an id that a user has given.
+   *
+   * @throws IllegalArgumentException if no group can have this id
+   */
+  public static GroupIdentity parseGiven(String text) {
+    if (!text.matches("[4-7]\\p{XDigit}{15}")) {
+      throw new IllegalArgumentException(
+          "must be the 16 hexadecimal digits that 'quorate status' shows, but was " + text);
+    }
+    return parse(text);
+  }
+
   /** Returns true unless this is {@link #UNKNOWN}. */
   public boolean isKnown() {
     return value != 0;

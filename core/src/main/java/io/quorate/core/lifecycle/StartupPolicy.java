@@ -225,10 +225,10 @@ public final class StartupPolicy {
       throw new StartRefusedException(
           Reason.UNINITIALIZED,
           config.directory()
-              + " is not initialized, and quorate.bootstrap is 'never'. Check that the right disk"
-              + " is mounted. If this member has lost its disk, run 'quorate recover --lost-disk'."
-              + " To start a new member, pass --join. To create a new group, run 'quorate init' for"
-              + " each member");
+              + " is not initialized, and quorate.bootstrap is 'never', which is the default unless"
+              + " all members are on loopback. Check that the right disk is mounted. If this member"
+              + " has lost its disk, run 'quorate recover --lost-disk'. To start a new member, pass"
+              + " --join. To create a new group, run 'quorate init' for each member");
     }
   }
 
@@ -277,8 +277,9 @@ public final class StartupPolicy {
             + config.group()
             + " has no log in "
             + describe(config.backend())
-            + ", and quorate.bootstrap is 'never'. Check the backend, bucket and prefix. To create"
-            + " a new group, run 'quorate init' once");
+            + ", and quorate.bootstrap is 'never', which is the default unless all members are on"
+            + " loopback. Check the backend, bucket and prefix. To create a new group, run 'quorate"
+            + " init' once");
   }
 
   /** Checks the configured nodes that have never been members of this replica's group. */

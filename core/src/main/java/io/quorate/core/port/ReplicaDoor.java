@@ -4,6 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
@@ -39,6 +40,16 @@ public interface ReplicaDoor extends Gateway {
    */
   default Map<NodeId, String> announcedAddresses() {
     return Map.of();
+  }
+
+  /** Returns the index of the last applied command. Never blocks. */
+  default long appliedIndex() {
+    return report().appliedIndex();
+  }
+
+  /** Returns what the replica can show about its group's past. Never blocks. */
+  default GroupPast past() {
+    return GroupPast.UNKNOWN;
   }
 
   /** Returns the history of the replica's group, whose id may be unknown. Never blocks. */

@@ -62,7 +62,10 @@ public enum RefusalCode {
   /** A special case of {@link #UNSUPPORTED}: the command needs a later state machine version. */
   VERSION_NOT_ACTIVE(21, Outcome.NOT_APPLIED),
   /** A special case of {@link #OVERLOADED}: no quorum has disk space, so a retry will not help. */
-  DISK_FULL(22, Outcome.NOT_APPLIED);
+  DISK_FULL(22, Outcome.NOT_APPLIED),
+
+  /** A special case of {@link #NOT_READY}: the log lacks an index that the client has seen. */
+  ROLLED_BACK(23, Outcome.NOT_APPLIED);
 
   private final int number;
   private final Outcome outcome;
@@ -101,7 +104,7 @@ public enum RefusalCode {
   public RefusalCode general() {
     return switch (this) {
       case DISK_FULL -> OVERLOADED;
-      case SWITCHING -> NOT_READY;
+      case SWITCHING, ROLLED_BACK -> NOT_READY;
       case NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE -> UNSUPPORTED;
       default -> this;
     };

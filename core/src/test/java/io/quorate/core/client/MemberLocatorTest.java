@@ -11,6 +11,7 @@ import io.quorate.core.client.ReplicaConnector.Identity;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
@@ -46,6 +47,7 @@ final class MemberLocatorTest {
   private static final NodeId N3 = NodeId.of("n3");
   private static final GroupHistory OURS = GroupHistory.of(GroupIdentity.of(4));
   private static final GroupHistory OTHER = GroupHistory.of(GroupIdentity.of(8));
+  private static final GroupPast PAST = new GroupPast(true, Set.of());
   private static final Map<NodeId, String> CONFIGURED = Map.of(N1, "a", N2, "b", N3, "c");
 
   private final Map<NodeId, String> logged = new TreeMap<>(CONFIGURED);
@@ -56,8 +58,7 @@ final class MemberLocatorTest {
   private final List<String> open = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
   private final List<String> reconnected = new ArrayList<>();
-  private MemberLocator locator =
-      MemberLocator.remote(GROUP, CONFIGURED, CONFIGURED.keySet(), this::connect);
+  private MemberLocator locator = remote(GroupIdentity.UNKNOWN, /* pinned= */ false);
   private long nowNanos = -5_000 * MILLI;
 
   MemberLocatorTest() {
@@ -73,14 +74,48 @@ final class MemberLocatorTest {
   }
 
   @Test
-  void watchesStopWaitingForAGroupWithoutAnId() {
+  void waitingCallsLearnTheIdOfANewGroupQuickly() {
     CONFIGURED.forEach((node, address) -> listen(address, node, GroupHistory.UNKNOWN));
-    for (int i = 0; i < 2; i++) {
-      assertThat(locator.tryLearnHistory()).isTrue();
-      run(200);
-    }
+    fail(N1);
+    CONFIGURED.forEach((node, address) -> listen(address, node, OURS));
 
-    assertThat(locator.tryLearnHistory()).isFalse();
+    locator.unreachable(N1);
+    run(250);
+
+    assertThat(locator.history()).isEqualTo(OURS);
+  }
+
+  @Test
+  void clientThatStartsInAnOutageWaitsForItsGroup() {
+    listeners.clear();
+    listeners.put("c", new Identity(N3, OTHER, Map.of(N1, "x", N2, "y", N3, "c"), Map.of(), PAST));
+    listen("x", N1, OTHER);
+    listen("y", N2, OTHER);
+    run(10_000);
+
+    assertThat(locator.gateway(N1))
+        .isInstanceOfSatisfying(
+            RefusingGateway.class,
+            gateway ->
+                assertThat(gateway.refusal().text()).contains("group-id", OTHER.id().toString()));
+    assertThat(asked).doesNotContain("x", "y");
+
+    listen("a", N1, OURS);
+    fail(N1);
+    assertThat(locator.history()).isEqualTo(OURS);
+    assertThat(locator.gateway(N1)).isInstanceOf(Fake.class);
+  }
+
+  @Test
+  void givenIdNeedsNoMajority() {
+    locator = remote(OURS.id(), /* pinned= */ false);
+    listeners.clear();
+    listeners.put("c", new Identity(N3, OURS, Map.of(N1, "x", N3, "c"), Map.of(), PAST));
+    listen("x", N1, OURS);
+
+    fail(N1);
+
+    assertThat(locator.address(N1)).isEqualTo("x");
   }
 
   @Test
@@ -184,16 +219,28 @@ final class MemberLocatorTest {
   }
 
   @Test
-  void findsAGroupThatIsRecreatedAtTheConfiguredAddresses() {
-    idleClientFollowsMembersThatMoveRepeatedly();
-    listeners.clear();
-    logged.putAll(CONFIGURED);
+  void givesUpIfTheGroupIsRecreated() {
+    run(3_000);
     CONFIGURED.forEach((node, address) -> listen(address, node, OTHER));
 
     fail(N1);
 
-    assertThat(locator.history()).isEqualTo(OTHER);
-    assertThat(locator.addresses()).isEqualTo(CONFIGURED);
+    assertThat(locator.history()).isEqualTo(OURS);
+    assertThat(locator.lossReason()).contains(OURS.id().toString(), OTHER.id().toString());
+  }
+
+  @Test
+  void outlastsAnOutageWhileAnotherGroupHasTheAddressesThatTheMembersLeft() {
+    idleClientFollowsMembersThatMoveRepeatedly();
+    listeners.clear();
+    CONFIGURED.forEach((node, address) -> listen(address, node, OTHER));
+    run(10_000);
+
+    logged.forEach((node, address) -> listen(address, node, OURS));
+    fail(N1);
+
+    assertThat(locator.lossReason()).isNull();
+    assertThat(locator.addresses()).isEqualTo(logged);
   }
 
   @Test
@@ -213,21 +260,19 @@ final class MemberLocatorTest {
     assertThat(locator.addresses()).isEqualTo(CONFIGURED);
   }
 
-  @Test
-  void bypassesAProxyOnlyAfterALongOutage() {
+  @ParameterizedTest
+  @CsvSource({"true, c", "false, internal"})
+  void bypassesAProxyUnlessItsAddressIsPinned(boolean pinned, String chosen) {
+    locator = remote(GroupIdentity.UNKNOWN, pinned);
     logged.put(N3, "internal");
     listen("internal", N3, OURS);
-    for (int outage = 0; outage < 2; outage++) {
-      listen("c", N3, OURS);
-      run(60_000);
-      listeners.remove("c");
-      run(12_000);
-      assertThat(asked).as("addresses that the client used").doesNotContain("internal");
-    }
+    run(3_000);
 
-    run(10_000);
+    listeners.remove("c");
+    fail(N3);
 
-    assertThat(locator.address(N3)).isEqualTo("internal");
+    assertThat(locator.address(N3)).isEqualTo(chosen);
+    assertThat(asked.contains("internal")).isNotEqualTo(pinned);
   }
 
   @Test
@@ -241,98 +286,6 @@ final class MemberLocatorTest {
     run(20_000);
 
     assertThat(locator.address(N3)).isEqualTo("internal");
-  }
-
-  @Test
-  void doesNotWaitForAnAddressThatItHasLeftBefore() {
-    logged.put(N3, "x");
-    listen("x", N3, OURS);
-    run(3_000);
-    listeners.remove("c");
-    run(22_000);
-    assertThat(locator.address(N3)).isEqualTo("x");
-
-    // An outdated DNS record leads to the member again when IP addresses are reused.
-    for (String address : List.of("c", "x")) {
-      listeners.keySet().removeAll(Set.of("c", "x"));
-      listen(address, N3, OURS);
-      fail(N3);
-      assertThat(locator.address(N3)).isEqualTo(address);
-      fail(N1);
-    }
-  }
-
-  @Test
-  void longRoundDoesNotExtendTheWaitForAProxy() {
-    logged.put(N3, "internal");
-    listen("internal", N3, OURS);
-    run(3_000);
-    silent.add("b");
-    fail(N2);
-
-    listeners.remove("c");
-    run(20_000);
-
-    assertThat(locator.address(N3)).isEqualTo("internal");
-  }
-
-  @Test
-  void embeddedClientDoesNotWaitForAProxy() {
-    locator =
-        MemberLocator.embedded(
-            GROUP,
-            CONFIGURED,
-            this::connect,
-            ExpectedHistory.ofMember(() -> OURS),
-            N2,
-            new Fake("b"));
-    announced.put(N3, "internal");
-    listen("internal", N3, OURS);
-    fail(N1);
-
-    listeners.remove("c");
-    fail(N3);
-
-    assertThat(locator.address(N3)).isEqualTo("internal");
-  }
-
-  @Test
-  void keepsAProxyWhoseTargetHasChanged() {
-    run(3_000);
-    announced.put(N3, "internal");
-    listen("internal", N3, OURS);
-    fail(N3);
-
-    listeners.remove("c");
-    fail(N3);
-
-    assertThat(locator.address(N3)).isEqualTo("c");
-  }
-
-  @Test
-  void followsAMemberAwayFromItsProxyAtOnce() {
-    logged.put(N3, "internal");
-    run(3_000);
-
-    listeners.remove("c");
-    logged.put(N3, "x");
-    listen("x", N3, OURS);
-    fail(N3);
-
-    assertThat(locator.address(N3)).isEqualTo("x");
-  }
-
-  @Test
-  void doesNotMistakeAnEarlyAnnouncementForAProxy() {
-    logged.put(N3, "x");
-    announced.put(N3, "c");
-    run(3_000);
-
-    listeners.remove("c");
-    listen("x", N3, OURS);
-    fail(N3);
-
-    assertThat(locator.address(N3)).isEqualTo("x");
   }
 
   @Test
@@ -438,7 +391,7 @@ final class MemberLocatorTest {
   @Test
   void findsAMovedMemberThatTheLastKnownReplicaOmitted() {
     NodeId added = NodeId.of("n4");
-    listeners.keySet().retainAll(Set.of("a")); // No majority ever confirms the history.
+    listeners.keySet().retainAll(Set.of("a"));
     for (String address : List.of("x", "y")) {
       logged.put(added, address);
       fail(N1);
@@ -473,8 +426,15 @@ final class MemberLocatorTest {
 
   @Test
   void removingAForgottenRouteKeepsItsReplacement() {
-    var expected = ExpectedHistory.ofRemoteClient(Set.of(N1));
-    var table = new RoutingTable(Map.of(N1, "a"), null, this::connect, expected, () -> {});
+    var expected = ExpectedHistory.ofRemoteClient(Set.of("a"), GroupIdentity.UNKNOWN);
+    var table =
+        new RoutingTable(
+            Map.of(N1, "a"),
+            MemberRoute.Source.CONFIGURED,
+            null,
+            this::connect,
+            expected,
+            () -> {});
     table.addMembers(Map.of(N2, "b"));
     MemberRoute forgotten = table.route(N2);
     table.remove(forgotten);
@@ -501,7 +461,7 @@ final class MemberLocatorTest {
   void emptyReplicaDoesNotReplaceTheMembers() {
     run(3_000);
     listeners.clear();
-    listeners.put("a", new Identity(N1, GroupHistory.UNKNOWN, Map.of(N1, "a"), Map.of()));
+    listeners.put("a", new Identity(N1, GroupHistory.UNKNOWN, Map.of(N1, "a"), Map.of(), PAST));
 
     fail(N2);
 
@@ -517,7 +477,7 @@ final class MemberLocatorTest {
     logged.keySet().retainAll(Set.of(N1));
     announced.putAll(Map.of(N3, "c", successor, "x"));
     listen("c", N3, knowsHistory ? OURS : GroupHistory.UNKNOWN);
-    listeners.put("x", new Identity(successor, OURS, Map.of(successor, "x"), Map.of()));
+    listeners.put("x", new Identity(successor, OURS, Map.of(successor, "x"), Map.of(), PAST));
 
     fail(N1);
     fail(N1);
@@ -556,8 +516,13 @@ final class MemberLocatorTest {
     assertThat(open).isEmpty();
   }
 
+  private MemberLocator remote(GroupIdentity given, boolean pinned) {
+    var expected = ExpectedHistory.ofRemoteClient(Set.copyOf(CONFIGURED.values()), given);
+    return MemberLocator.remote(GROUP, CONFIGURED, pinned, this::connect, expected);
+  }
+
   private void listen(String address, NodeId node, GroupHistory history) {
-    listeners.put(address, new Identity(node, history, logged, announced));
+    listeners.put(address, new Identity(node, history, logged, announced, PAST));
   }
 
   private void fail(NodeId node) {

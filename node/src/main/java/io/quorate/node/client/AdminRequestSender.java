@@ -82,6 +82,7 @@ public final class AdminRequestSender {
           SESSION_EXPIRED,
           NOT_READY,
           SWITCHING,
+          ROLLED_BACK,
           UNSUPPORTED,
           NOT_AUTHORIZED,
           MALFORMED_COMMAND,

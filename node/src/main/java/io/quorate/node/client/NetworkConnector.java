@@ -37,14 +37,25 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
 
   /**
    * Returns the replica behind a connection of this class. Its gateway does not check the history,
-   * so that operators can reach every replica.
+   * so use it only to observe a replica.
    *
    * @param misdirected selects the open connections that must not be used again
    */
   public static RemoteReplica replicaOf(Connection connection, Predicate<Identity> misdirected) {
     RemoteReplica replica = ((RemoteConnection) connection).replica;
-    replica.redialIf(found -> misdirected.test(RemoteConnection.identityOf(found)));
+    replica.redialIf(found -> misdirected.test(identityOf(found)));
     return replica;
+  }
+
+  /** Converts a response to the form that the client uses. */
+  public static Identity identityOf(Location found) {
+    Introduction introduction = found.identification().introduction();
+    return new Identity(
+        introduction.node(),
+        found.identification().history(),
+        toText(introduction.members()),
+        toText(found.announced()),
+        found.past());
   }
 
   @Override
@@ -72,17 +83,8 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
       var _ =
           CompletableFuture.completedFuture(timeoutNanos)
               .thenCompose(replica::locate)
-              .thenApply(RemoteConnection::identityOf)
+              .thenApply(NetworkConnector::identityOf)
               .whenComplete((identity, failure) -> callback.accept(identity));
-    }
-
-    private static Identity identityOf(Location found) {
-      Introduction introduction = found.identification().introduction();
-      return new Identity(
-          introduction.node(),
-          found.identification().history(),
-          toText(introduction.members()),
-          toText(found.announced()));
     }
 
     @Override

@@ -2,6 +2,8 @@
 
 package io.quorate.node.config;
 
+import java.net.InetAddress;
+
 /**
  * The network address of a replica.
  *
@@ -51,6 +53,15 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
 
   private static boolean isIllegalHostCharacter(int character) {
     return Character.isWhitespace(character) || character == '/' || character == '@';
+  }
+
+  /** Returns true if the host is {@code localhost} or a loopback address. Does not query DNS. */
+  public boolean isLoopback() {
+    try {
+      return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
+    } catch (IllegalArgumentException e) {
+      return false; // It is a host name.
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.ReplicaDoor;
@@ -107,8 +108,9 @@ public interface Network {
   /** An introduction with the replica's history, whose id is unknown if none was reported. */
   record Identification(Introduction introduction, GroupHistory history) {}
 
-  /** An identification with the replica's {@link ReplicaDoor#announcedAddresses}. */
-  record Location(Identification identification, SortedMap<NodeId, Endpoint> announced) {}
+  /** An identification with the replica's {@link ReplicaDoor#announcedAddresses} and past. */
+  record Location(
+      Identification identification, SortedMap<NodeId, Endpoint> announced, GroupPast past) {}
 
   /** A client's connection to a remote replica. It reconnects automatically until closed. */
   interface RemoteReplica extends AutoCloseable {
@@ -140,7 +142,8 @@ public interface Network {
      * open. The host name may refer to another machine by now.
      */
     default CompletableFuture<Location> locate(long timeoutNanos) {
-      return identify(timeoutNanos).thenApply(found -> new Location(found, new TreeMap<>()));
+      return identify(timeoutNanos)
+          .thenApply(found -> new Location(found, new TreeMap<>(), GroupPast.UNKNOWN));
     }
 
     /**

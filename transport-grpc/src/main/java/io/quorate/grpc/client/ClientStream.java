@@ -14,6 +14,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -171,9 +172,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
             .setGroup(wanted == null ? "" : wanted.value())
             .setReplica(config.replica());
-    GroupHistory history = expected == null ? null : expected.current();
-    if (history != null) {
-      hello.setExpectedGroupId(history.id().value());
+    if (expected != null) {
+      hello.setExpectedGroupId(expected.current().id().value());
     }
     sender.sendHandshake(new CallFrame.Hello(hello.build().toByteArray()));
   }
@@ -253,10 +253,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  /** Sends the ID of the expected history, if that has changed. */
+  /** Sends the ID of the expected history and the index seen in it, if the history has changed. */
   private RecordSender.OfferResult sendExpectedHistory() {
     GroupHistory history = expected == null ? null : expected.current();
-    if (history == null || history.equals(lastSentHistory)) {
+    if (expected == null || history == null || history.equals(lastSentHistory)) {
       return RecordSender.OfferResult.ACCEPTED;
     }
     RecordSender.OfferResult offer =
@@ -265,7 +265,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             0,
             NO_CALL,
             history.id().value(),
-            0,
+            expected.seenIndex(),
             0,
             new byte[0],
             0,
@@ -448,7 +448,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             members,
             hello.getCommandBytesMax(),
             GroupHistory.of(new GroupIdentity(hello.getGroupId())),
-            new TreeMap<>()));
+            new TreeMap<>(),
+            GroupPast.UNKNOWN));
     sender.open(EventLoops.get().current());
     wire.request();
   }

@@ -18,6 +18,7 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -41,6 +42,7 @@ import io.quorate.grpc.proto.StatusRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -138,7 +140,9 @@ public final class GrpcStatusClient {
                 new GroupHistory(
                     new GroupIdentity(future.getGroupId()),
                     future.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),
-                StatusReportCodec.decode(future.getAnnouncedList())));
+                StatusReportCodec.decode(future.getAnnouncedList()),
+                new GroupPast(
+                    future.getAncestorsKnown(), Set.copyOf(future.getPastAddressesList()))));
   }
 
   private <Q, R, T> CompletableFuture<T> call(

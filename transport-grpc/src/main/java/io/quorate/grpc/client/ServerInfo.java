@@ -5,6 +5,7 @@ package io.quorate.grpc.client;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupPast;
 import io.quorate.grpc.Endpoint;
 import java.util.SortedMap;
 
@@ -17,6 +18,7 @@ import java.util.SortedMap;
  * @param commandBytesMax the maximum command size, or 0 if not reported
  * @param history the history of the group. Only a membership response contains its ancestors
  * @param announced other addresses that members advertise, also only in a membership response
+ * @param past also only in a membership response
  */
 public record ServerInfo(
     GroupId group,
@@ -24,4 +26,5 @@ public record ServerInfo(
     SortedMap<NodeId, Endpoint> members,
     long commandBytesMax,
     GroupHistory history,
-    SortedMap<NodeId, Endpoint> announced) {}
+    SortedMap<NodeId, Endpoint> announced,
+    GroupPast past) {}

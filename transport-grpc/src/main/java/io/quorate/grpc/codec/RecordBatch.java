@@ -68,7 +68,7 @@ public final class RecordBatch {
 
     /**
      * Replaces the expected group ID of the handshake for all calls that follow. It is encoded like
-     * {@link #GROUP}.
+     * {@link #GROUP}. The next field holds the highest index that the client has seen.
      */
     public static final int EXPECTED_GROUP = 8;
 

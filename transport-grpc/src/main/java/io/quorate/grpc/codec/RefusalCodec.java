@@ -39,7 +39,7 @@ public final class RefusalCodec {
       case TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
       case OUT_OF_ORDER, WINDOW_FULL -> Status.Code.OUT_OF_RANGE;
       case SESSION_EXPIRED -> Status.Code.NOT_FOUND;
-      case NOT_READY, SWITCHING, HALTED, CLOSED -> Status.Code.UNAVAILABLE;
+      case NOT_READY, SWITCHING, ROLLED_BACK, HALTED, CLOSED -> Status.Code.UNAVAILABLE;
       case UNSUPPORTED, NOT_AUTHORIZED, MALFORMED_COMMAND, VERSION_NOT_ACTIVE ->
           Status.Code.UNIMPLEMENTED;
       case INDETERMINATE -> Status.Code.UNKNOWN;

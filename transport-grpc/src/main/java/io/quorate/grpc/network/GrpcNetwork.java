@@ -429,7 +429,9 @@ public final class GrpcNetwork implements Network {
       var introduction = new Introduction(info.group(), info.node(), addresses(info.members()));
       var identification = new Identification(introduction, info.history());
       return ifSameGroup(
-          info.group(), info.node(), new Location(identification, addresses(info.announced())));
+          info.group(),
+          info.node(),
+          new Location(identification, addresses(info.announced()), info.past()));
     }
 
     private static SortedMap<NodeId, io.quorate.node.config.Endpoint> addresses(

@@ -13,6 +13,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.Receipt;
 import io.quorate.api.error.CommandTooLarge;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.runtime.SharedTimer;
@@ -54,7 +56,11 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
 
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final Metadata.Key<String> GROUP_ID =
+      Metadata.Key.of("quorate-group-id", Metadata.ASCII_STRING_MARSHALLER);
+
   private final PlainGroup group;
+  private final @Nullable String expectedId;
   private final PlainMethod<Q, R> method;
   private final ServerCall<InputStream, InputStream> call;
   private final CallerIdentity caller;
@@ -80,6 +86,7 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
       ServerCall<InputStream, InputStream> call,
       Metadata headers) {
     this.group = group;
+    expectedId = headers.get(GROUP_ID);
     this.method = method;
     this.call = call;
     caller = group.callers().apply(call, headers);
@@ -93,6 +100,9 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
   /** Admits the call before its request is read, or throws. */
   PlainCall<Q, R> start(PlainService service) {
     checkAccess();
+    if (expectedId != null) {
+      checkGroupId(expectedId);
+    }
     String machine = group.proxy().stateMachine();
     if (!service.supports(machine)) {
       throw Statuses.error(
@@ -104,6 +114,26 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
     call.setOnReadyThreshold(READY_BELOW_BYTES);
     call.request(1);
     return this;
+  }
+
+  private void checkGroupId(String text) {
+    GroupIdentity expected;
+    try {
+      expected = GroupIdentity.parseGiven(text);
+    } catch (IllegalArgumentException e) {
+      throw Statuses.error(Status.INVALID_ARGUMENT, "quorate-group-id " + e.getMessage());
+    }
+    boolean ancestorsKnown = group.proxy().local().past().ancestorsKnown();
+    GroupHistory own = group.history().get();
+    if (own.id().equals(expected) || own.ancestors().contains(expected)) {
+      return;
+    }
+    throw ancestorsKnown
+        ? Statuses.error(
+            Status.FAILED_PRECONDITION,
+            "this group has id %s, not %s. Correct the address, or omit quorate-group-id to use it"
+                .formatted(own.id(), expected))
+        : Statuses.error(Status.UNAVAILABLE, "the replica has not confirmed its group id yet");
   }
 
   /** Throws unless the replica is serving and the caller has the permission for this method. */
@@ -248,7 +278,12 @@ public final class PlainCall<Q extends MessageLite, R extends MessageLite>
    * do not retry a call that has received headers.
    */
   void sendHeaders() {
-    call.sendHeaders(new Metadata());
+    Metadata headers = new Metadata();
+    GroupIdentity id = group.history().get().id();
+    if (id.isKnown()) {
+      headers.put(GROUP_ID, id.toString());
+    }
+    call.sendHeaders(headers);
   }
 
   /** Sends a response, which ends a unary call. */

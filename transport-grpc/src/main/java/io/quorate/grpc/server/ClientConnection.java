@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ClientHistoryCheck;
+import io.quorate.core.client.ClientHistoryCheck.Need;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
@@ -102,7 +103,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private final SessionSlots<Nonce> nonces = new SessionSlots<>();
 
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
-  private @Nullable GroupHistory expectedHistory;
+  private final ClientHistoryCheck historyCheck;
 
   ClientConnection(
       ServerConfig config,
@@ -118,6 +119,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     this.members = members;
     this.handler = handler;
     this.history = history;
+    this.historyCheck = new ClientHistoryCheck(config.self(), handler);
     this.caller = caller;
     this.switchAccess = switchAccess;
     this.call = call;
@@ -177,11 +179,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
     // the frame is being processed.
     pendingCalls.getAndIncrement();
-    Refusal otherHistory = checkHistory();
+    GroupIdentity own = history.get().id();
     while (records.advance()) {
       if (records.type() == RecordBatch.RecordType.EXPECTED_GROUP) {
-        expectedHistory = GroupHistory.of(new GroupIdentity(records.first()));
-        otherHistory = checkHistory();
+        historyCheck.expect(new GroupIdentity(records.first()), records.second());
         continue;
       }
       if (records.type() == RecordBatch.RecordType.GROUP) {
@@ -193,6 +194,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
         nonces.set(records.first(), nonce);
         continue;
       }
+      Refusal otherHistory = historyCheck.check(own, needOf(records));
       if (draining) {
         sender.sendRefusal(
             records.tag(), Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
@@ -276,17 +278,20 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     handshakeDone = true;
     fromReplica = hello.getReplica();
     if (hello.hasExpectedGroupId()) {
-      expectedHistory = GroupHistory.of(new GroupIdentity(hello.getExpectedGroupId()));
+      historyCheck.expect(new GroupIdentity(hello.getExpectedGroupId()), 0);
     }
     sender.open(EventLoops.get().current());
     call.request(1);
   }
 
-  /**
-   * Returns the error for all calls unless this replica has the history that the client expects.
-   */
-  private @Nullable Refusal checkHistory() {
-    return ClientHistoryCheck.check(config.self(), history.get(), expectedHistory, handler);
+  private static Need needOf(RecordBatch record) {
+    return switch (record.type()) {
+      case RecordBatch.RecordType.COMMAND -> Need.LATEST_STATE;
+      case RecordBatch.RecordType.READ ->
+          Need.ofRead(decodeConsistency(record.detail(), record.first()));
+      case RecordBatch.RecordType.ASK -> Need.ofSubject(Gateway.Subject.ofNumber(record.detail()));
+      default -> Need.SAME_GROUP;
+    };
   }
 
   private void admit(RecordBatch record) {

@@ -13,6 +13,8 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.quorate.api.GroupId;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
@@ -22,10 +24,12 @@ import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.SharedStreamAcceptor;
 import io.quorate.grpc.plain.PlainGroup;
 import io.quorate.grpc.plain.PlainServices;
+import io.quorate.grpc.proto.ReplicaGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -279,6 +283,12 @@ final class SharedServerPort {
 
   /** Routes each call to the group named in its header. */
   private static final class GroupRouter extends HandlerRegistry {
+    private static final Refusal GROUP_NOT_NAMED =
+        Refusal.of(
+            RefusalCode.UNSUPPORTED,
+            "several groups share this port. Name one with --group, or with the connection setting"
+                + " 'group'. 'quorate status --all-groups' lists them");
+
     private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
 
     /**
@@ -358,6 +368,10 @@ final class SharedServerPort {
       return ServerMethodDefinition.create(
           template.getMethodDescriptor(),
           (call, headers) -> {
+            if (GroupHeader.read(headers) == null
+                && ReplicaGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+              return RefusalCodec.reject(call, GROUP_NOT_NAMED);
+            }
             ServerMethodDefinition<Q, R> method = findTargetMethod(name, template, headers);
             return method == null
                 ? rejectUnavailable(call, headers)

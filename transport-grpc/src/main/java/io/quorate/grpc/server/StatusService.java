@@ -5,6 +5,7 @@ package io.quorate.grpc.server;
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
@@ -51,6 +52,9 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
 
   @Override
   public void members(MembersRequest request, StreamObserver<MembersReply> reply) {
+    ReplicaDoor handler = clients.handler();
+    // Read this first, because the ancestors may become known in between.
+    GroupPast past = handler == null ? GroupPast.UNKNOWN : handler.past();
     GroupHistory history = clients.history();
     reply.onNext(
         MembersReply.newBuilder()
@@ -60,6 +64,8 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
             .setNode(config.self().value())
             .addAllMembers(StatusReportCodec.encode(clients.members()))
             .addAllAnnounced(StatusReportCodec.encode(clients.announcedAddresses()))
+            .setAncestorsKnown(past.ancestorsKnown())
+            .addAllPastAddresses(past.addresses())
             .build());
     reply.onCompleted();
   }

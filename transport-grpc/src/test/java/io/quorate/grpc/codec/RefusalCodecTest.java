@@ -46,13 +46,13 @@ final class RefusalCodecTest {
 
   @Test
   void numbersAreStable() {
-    assertThat(IntStream.rangeClosed(1, 22).mapToObj(number -> RefusalCode.ofNumber(number).name()))
+    assertThat(IntStream.rangeClosed(1, 23).mapToObj(number -> RefusalCode.ofNumber(number).name()))
         .containsExactly(
             """
             COMMAND_FAILED RESULT_DROPPED STALE_SEQUENCE NOT_LEADER OVERLOADED TOO_LARGE
             OUT_OF_ORDER WINDOW_FULL SESSION_EXPIRED SESSION_LIMIT NOT_READY UNSUPPORTED HALTED
             CLOSED INDETERMINATE NOT_COMMITTED EPOCH_OVER SWITCHING NOT_AUTHORIZED
-            MALFORMED_COMMAND VERSION_NOT_ACTIVE DISK_FULL
+            MALFORMED_COMMAND VERSION_NOT_ACTIVE DISK_FULL ROLLED_BACK
             """
                 .strip()
                 .split("\\s+", -1));

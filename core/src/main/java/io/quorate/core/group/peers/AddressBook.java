@@ -15,9 +15,12 @@ import java.util.stream.Stream;
  * therefore neither dials them nor reports them to clients, although its log contains them.
  *
  * @param listed the addresses in the configuration file at the last start
+ * @param former the latest addresses that single members have left, oldest first. A client with an
+ *     outdated file recognizes its group by them
  */
-record AddressBook(List<Address> listed, Retired retired) {
-  static final AddressBook EMPTY = new AddressBook(List.of(), Retired.NONE);
+record AddressBook(List<Address> listed, Retired retired, List<Address> former) {
+  static final AddressBook EMPTY = new AddressBook(List.of(), Retired.NONE, List.of());
+  private static final int FORMER_MAX = 64;
 
   /** The address of one member. */
   record Address(NodeId node, String value) {
@@ -94,7 +97,19 @@ record AddressBook(List<Address> listed, Retired retired) {
 
   /** Returns this book with the file of the current start. */
   AddressBook list(Listing file) {
-    return new AddressBook(file.addresses, retired).reinstate(file.addresses);
+    return new AddressBook(file.addresses, retired, former)
+        .reinstate(file.addresses)
+        .leave(listed, file.addresses);
+  }
+
+  /** Remembers the addresses that are no longer in use. */
+  AddressBook leave(List<Address> before, List<Address> after) {
+    List<Address> all =
+        Stream.concat(former.stream(), before.stream().filter(each -> !after.contains(each)))
+            .distinct()
+            .toList();
+    return new AddressBook(
+        listed, retired, all.subList(Math.max(0, all.size() - FORMER_MAX), all.size()));
   }
 
   /** Adds the retired addresses of a peer, except those that are in use. */
@@ -115,12 +130,13 @@ record AddressBook(List<Address> listed, Retired retired) {
 
   AddressBook reinstate(List<Address> inUse) {
     List<Address> rest = retired.addresses.stream().filter(each -> !inUse.contains(each)).toList();
-    return new AddressBook(listed, new Retired(rest, retired.sinceSlot));
+    return new AddressBook(listed, new Retired(rest, retired.sinceSlot), former);
   }
 
   AddressBook retire(Stream<Address> more, long sinceSlot) {
     List<Address> all = Stream.concat(retired.addresses.stream(), more).distinct().toList();
-    return new AddressBook(listed, new Retired(all, Math.max(sinceSlot, retired.sinceSlot)));
+    return new AddressBook(
+        listed, new Retired(all, Math.max(sinceSlot, retired.sinceSlot)), former);
   }
 
   /** Replaces a retired address with the listed one, or with none. */

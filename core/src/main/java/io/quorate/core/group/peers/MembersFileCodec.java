@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * listed=n1=b:1 n2=b:2       see {@link AddressBook}
  * retired=n2=a:2
  * retired-since=1201
+ * former=n3=a:3
  * rocks-digest=history       see {@link Membership#hasHistoryDigests}
  * checksum=1d2c3b4a
  * </pre>
@@ -108,6 +109,7 @@ final class MembersFileCodec {
     append(text, "listed", addresses.listed().toArray());
     append(text, "retired", addresses.retired().addresses().toArray());
     append(text, "retired-since", addresses.retired().sinceSlot());
+    append(text, "former", addresses.former().toArray());
     if (historyDigests) {
       append(text, "rocks-digest", "history");
     }
@@ -208,7 +210,8 @@ final class MembersFileCodec {
             parseAddresses(fields.get("listed")),
             new AddressBook.Retired(
                 parseAddresses(fields.get("retired")),
-                parseNumber(fields.getOrDefault("retired-since", "0")))));
+                parseNumber(fields.getOrDefault("retired-since", "0"))),
+            parseAddresses(fields.get("former"))));
   }
 
   private static List<Address> parseAddresses(@Nullable String line) {

@@ -185,6 +185,11 @@ public final class Membership {
     }
   }
 
+  /** Returns the addresses that members have left, as far as this directory has seen it. */
+  public List<String> formerAddresses() {
+    return record().addresses().former().stream().map(Address::value).toList();
+  }
+
   /** Removes the addresses that the group has left as a whole. */
   public Configuration withoutRetiredAddresses(Configuration members) {
     return new Configuration(

@@ -170,8 +170,9 @@ record MembershipRecord(
             && directory.status() == LocalDirectory.Status.ADMITTED
             && changed.slot() == changed.joinSlot();
     LocalDirectory own = added ? directory.as(directory.status(), changed.joinSlot()) : directory;
-    return new MembershipRecord(
-        changed, own, starts, known, history, exclusion, ignored, addresses);
+    AddressBook book =
+        addresses.leave(Address.of(memberState.committed()), Address.of(changed.committed()));
+    return new MembershipRecord(changed, own, starts, known, history, exclusion, ignored, book);
   }
 
   /**

@@ -301,8 +301,12 @@ final class CommandHandler {
   }
 
   /** Returns true if this replica has applied the command with this index. */
-  boolean hasApplied(long index) {
-    return index <= progress.appliedIndex();
+  long appliedIndex() {
+    return progress.appliedIndex();
+  }
+
+  boolean hasAppliedGroupId() {
+    return !identity.isMissing();
   }
 
   void upgrade(UpgradeRequest request, ReplySink sink, long tag) {

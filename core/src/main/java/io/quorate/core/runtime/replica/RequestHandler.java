@@ -10,6 +10,7 @@ import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.OutboxQuery;
@@ -34,6 +35,7 @@ import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -185,7 +187,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     // The id of a session is the index of the command that opened it. Do not wait for that index,
     // because a group that was rolled back may never reach it.
     read(
-        commands.hasApplied(session)
+        session <= commands.appliedIndex()
             ? ReadConsistency.local(session)
             : ReadConsistency.LINEARIZABLE,
         EMPTY,
@@ -264,6 +266,16 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   @Override
   public ReplicaReport report() {
     return health.report();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return commands.appliedIndex();
+  }
+
+  @Override
+  public GroupPast past() {
+    return new GroupPast(commands.hasAppliedGroupId(), Set.of());
   }
 
   @Override

@@ -57,11 +57,12 @@ public final class GroupIdentityTracker implements ReplySink {
   @SuppressWarnings("ReferenceEquality")
   void onApplied(GroupIdRecords latest) {
     if (latest != rows) {
-      rows = latest;
-      inFlight = false;
+      // Store the ancestors before isMissing() reports that they are known.
       if (latest.current().isKnown()) {
         members.storeHistory(latest.history());
       }
+      rows = latest;
+      inFlight = false;
     }
   }
 

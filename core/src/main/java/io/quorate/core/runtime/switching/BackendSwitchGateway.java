@@ -12,6 +12,7 @@ import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupPast;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.log.CommandKind;
@@ -31,8 +32,10 @@ import io.quorate.core.session.Nonce;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -280,6 +283,20 @@ record BackendSwitchGateway(
   @Override
   public Map<NodeId, String> announcedAddresses() {
     return owner.members().membership().announcedAddresses();
+  }
+
+  @Override
+  public long appliedIndex() {
+    Replica replica = owner.replica();
+    return replica == null ? 0 : replica.gateway().appliedIndex();
+  }
+
+  @Override
+  public GroupPast past() {
+    Set<String> addresses = new TreeSet<>(validator.environment().listedAddresses().values());
+    addresses.addAll(owner.members().stored().formerAddresses());
+    Replica replica = owner.replica();
+    return new GroupPast(replica != null && replica.gateway().past().ancestorsKnown(), addresses);
   }
 
   @Override

@@ -33,7 +33,7 @@ final class AddressBookTest {
       String name, String last, String known, String file, boolean joins, String retired) {
     var listing = new AddressBook.Listing(NodeId.of("n1"), parse(file), joins);
 
-    var before = new AddressBook(parse(last), AddressBook.Retired.NONE);
+    var before = new AddressBook(parse(last), AddressBook.Retired.NONE, List.of());
     AddressBook book =
         (before.isMove(listing, parse(known)) ? before.retire(parse(known).stream(), 7) : before)
             .list(listing);

@@ -18,6 +18,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.proto.CompareAndSetRequest;
 import io.quorate.grpc.proto.DeleteRequest;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,30 @@ final class PlainServiceTest {
 
   private LocalCluster store(String backend, int size) {
     return new LocalCluster(directory, backend, size, KvStateMachine::new);
+  }
+
+  @Test
+  void groupIdHeaderKeepsACallerInItsGroup() {
+    try (var cluster = store("raft", 1).startAll();
+        var plain = PlainClient.to(cluster.node("n1"))) {
+      var headers = new AtomicReference<Metadata>();
+      var capturing =
+          plain
+              .kv()
+              .withInterceptors(
+                  MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>()));
+      var _ = PlainClient.retry(() -> capturing.put(PlainClient.put("k", "v")));
+      String name = "quorate-group-id";
+      String id = headers.get().get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+      var get = PlainClient.get("k");
+
+      assertThat(id).isEqualTo(cluster.node("n1").status().identity().toString());
+      assertThat(plain.with(name, id).kv().get(get).getIndex()).isPositive();
+      PlainClient.assertStatus(
+          Code.FAILED_PRECONDITION, id, () -> plain.with(name, "4000000000000001").kv().get(get));
+      PlainClient.assertStatus(
+          Code.INVALID_ARGUMENT, "16 hexadecimal", () -> plain.with(name, "orders").kv().get(get));
+    }
   }
 
   @Test

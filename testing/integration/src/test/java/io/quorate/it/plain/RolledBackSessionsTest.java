@@ -9,14 +9,21 @@ import io.grpc.Status.Code;
 import io.quorate.api.Session;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.it.process.Directories;
+import io.quorate.it.process.TcpRelay;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +40,12 @@ final class RolledBackSessionsTest {
   @Test
   void lostSessionsCannotUseOrCloseTheSessionsThatHaveTheirIds() throws IOException {
     try (var cluster = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
-        var old = cluster.connect()) {
+        var relay = new TcpRelay(cluster.node("n1").address());
+        var old =
+            QuorateClient.connect(
+                GroupConfig.load(
+                    cluster.configFile(),
+                    Map.of("members.n1", relay.address(), "pin-addresses", "true")))) {
       Session kept = old.log().openSession().join();
       cluster.stop("n1");
       Path copy = directory.resolve("copy");
@@ -44,6 +56,8 @@ final class RolledBackSessionsTest {
           lost.add(old.log().openSession().join());
         }
         var token = plain.open();
+        // The client would close if it returned before the group has reached its index again.
+        relay.pointTo(Endpoint.parse(FreePorts.address()));
         cluster.stop("n1");
         Files.move(cluster.data("n1"), directory.resolve("newer"));
         Files.move(copy, cluster.data("n1"));
@@ -59,6 +73,10 @@ final class RolledBackSessionsTest {
       assertThat(fresh)
           .map(Session::id)
           .containsAnyElementsOf(lost.stream().map(Session::id).toList());
+      for (int i = 0; i < lost.size(); i++) {
+        Await.value(fresh.getFirst().submit(PUT));
+      }
+      relay.pointTo(cluster.node("n1").address());
 
       for (Session session : lost.reversed()) {
         if (session.id() % 2 == 0) {

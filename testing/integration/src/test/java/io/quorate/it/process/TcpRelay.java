@@ -9,20 +9,20 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /** Behaves like a host name: a change of its target affects only new connections. */
-final class TcpRelay implements AutoCloseable {
+public final class TcpRelay implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private volatile Endpoint target;
 
-  TcpRelay(Endpoint target) throws IOException {
+  public TcpRelay(Endpoint target) throws IOException {
     this.target = target;
     Thread.ofVirtual().start(this::serve);
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + server.getLocalPort();
   }
 
-  void pointTo(Endpoint newTarget) {
+  public void pointTo(Endpoint newTarget) {
     target = newTarget;
   }
 

@@ -232,24 +232,14 @@ class ProgressMutantsTest implements MutantSuite {
             "groupGetsItsIdBeforeItsFirstCommand",
             "the index of the first command"),
         MutantCase.story(
-            SourceMutant.named("continue a watch in a recreated group")
-                .replace("io.quorate.core.client.EventWatch", "relation.differs()", "false"),
+            SourceMutant.named("wait for a group that was replaced")
+                .replace(
+                    "io.quorate.core.client.DiscoveryRound",
+                    "expected.checkReplaced(responses(), table.memberAddresses());",
+                    ""),
             RecreatedGroupTest.class,
             "watchFailsInsteadOfMixingHistories",
-            "events of both groups"),
-        MutantCase.story(
-            SourceMutant.named("deliver events of an unknown history")
-                .replace(
-                    "io.quorate.core.client.EventWatch", "directory.tryLearnHistory()", "false"),
-            RecreatedGroupTest.class,
-            "watchThatStartedWhileTheGroupWasDownDoesNotMixHistories",
-            "events of both groups"),
-        MutantCase.story(
-            SourceMutant.named("start a watch at a position of the deleted group")
-                .replace("io.quorate.core.client.WatchPositions", ": seen;", ": current;"),
-            RecreatedGroupTest.class,
-            "watchFailsAtAPositionThatWasReadFromTheOldGroup",
-            "events after a stale position"));
+            "events of both groups"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

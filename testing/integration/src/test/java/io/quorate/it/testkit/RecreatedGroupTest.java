@@ -4,8 +4,7 @@ package io.quorate.it.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
-import io.quorate.api.error.EventsGone;
+import io.quorate.api.error.Closed;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
@@ -25,8 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes a simulated group, and creates it again at the same addresses under a running watch. */
 public class RecreatedGroupTest {
@@ -44,7 +41,7 @@ public class RecreatedGroupTest {
     publish("x", "y", "z");
 
     assertThat(world.failure()).isNull();
-    assertThat(seen).as("events of both groups").containsExactly("a", "b", "gone", "x", "y", "z");
+    assertThat(seen).as("events of both groups").containsExactly("a", "b", "closed");
   }
 
   /** A snapshot between the command and the id would lose the command's events. */
@@ -84,45 +81,20 @@ public class RecreatedGroupTest {
   }
 
   @Test
-  public void watchFailsAtAPositionThatWasReadFromTheOldGroup() throws InterruptedException {
+  void callsFailUntilTheApplicationConnectsAgain() throws InterruptedException {
     publish("a");
-    read();
     recreate();
-    var other = watcher.submitIdempotent(ContractTestStateMachine.bytes("tell w"));
-    world.runUntil(other::isDone, world.now() + 10_000_000_000L);
-    watch = watcher.watch(20);
+
+    var waiting = watcher.submitIdempotent(ContractTestStateMachine.bytes("tell w"));
     publish("x");
 
-    assertThat(seen).as("events after a stale position").containsExactly("a", "gone", "w", "x");
-  }
-
-  @Test
-  public void watchAcceptsAPositionThatWasReadFromTheNewGroup() throws InterruptedException {
-    publish("a");
-    read();
-    recreate();
-    read();
-    watch = watcher.watch(2);
-    publish("x");
-
-    assertThat(seen).containsExactly("a", "x");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void watchAcceptsTheIndexOfAReceiptFromTheNewGroup(boolean inSession)
-      throws InterruptedException {
-    publish("a");
-    read();
-    recreate();
-    byte[] command = ContractTestStateMachine.bytes("tell w");
-    var receipt = inSession ? watcher.submit(command) : watcher.submitIdempotent(command);
-    world.runUntil(receipt::isDone, world.now() + 10_000_000_000L);
-    assertThat(receipt).isCompleted();
-    watch = watcher.watch(receipt.join().index() + 1);
-    publish("x");
-
-    assertThat(seen).containsExactly("a", "x");
+    assertThat(waiting).isCompletedExceptionally();
+    assertThat(waiting.exceptionNow()).hasMessageContaining("unrelated group");
+    assertThat(watcher.submit(new byte[1]).exceptionNow()).isInstanceOf(Closed.class);
+    seen.clear();
+    watch = SimCluster.clientOf(() -> group, "again", ClientOptions.DEFAULT).watch(1);
+    publish("y");
+    assertThat(seen).containsExactly("x", "y");
   }
 
   @Test
@@ -130,18 +102,11 @@ public class RecreatedGroupTest {
       throws InterruptedException {
     world.runUntil(10_000_000);
     group.nodes().forEach(SimNode::crash);
-    world.runUntil(70_000_000_000L); // By now, the client asks for the history once a minute.
+    world.runUntil(70_000_000_000L);
     group.start();
     world.runUntil(75_000_000_000L);
 
     watchFailsInsteadOfMixingHistories();
-  }
-
-  private void read() {
-    var result =
-        watcher.read(ContractTestStateMachine.bytes("index"), ReadConsistency.LINEARIZABLE);
-    world.runUntil(result::isDone, world.now() + 10_000_000_000L);
-    assertThat(result).isCompleted();
   }
 
   private void recreate() {
@@ -177,9 +142,10 @@ public class RecreatedGroupTest {
         if (event != null) {
           seen.add(ContractTestStateMachine.text(event.payload()));
         }
-      } catch (EventsGone gone) {
-        seen.add("gone");
-        watch = watcher.watch(gone.firstIndex());
+      } catch (Closed closed) {
+        if (!seen.contains("closed")) {
+          seen.add("closed");
+        }
       }
     }
   }

@@ -7,8 +7,10 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaDoor;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -31,10 +33,7 @@ public final class SimClients {
         name, options, locator(new SimConnector(() -> cluster, name, Runnable::run), members));
   }
 
-  /**
-   * Creates a remote client that has only the address of a load balancer. Unlike a client with a
-   * list of members, it also accepts an unrelated group that is smaller or has other names.
-   */
+  /** Creates a remote client that has only the address of a load balancer. */
   static LogClient following(Supplier<SimCluster> current, String name, ClientOptions options) {
     Map<NodeId, String> members = Map.of(NodeId.of("balancer"), SimConnector.LOAD_BALANCER);
     return current
@@ -43,7 +42,10 @@ public final class SimClients {
   }
 
   private static MemberLocator locator(SimConnector connector, Map<NodeId, String> members) {
-    return MemberLocator.remote(connector.cluster().group(), members, members.keySet(), connector);
+    var expected =
+        ExpectedHistory.ofRemoteClient(Set.copyOf(members.values()), GroupIdentity.UNKNOWN);
+    return MemberLocator.remote(
+        connector.cluster().group(), members, /* pinned= */ false, connector, expected);
   }
 
   private static Map<NodeId, String> addressesOf(SimCluster cluster) {
@@ -60,7 +62,8 @@ public final class SimClients {
     ReplicaDoor replica = node.lifecycle().gateway();
     ExpectedHistory expected =
         node.isWaitingToJoin()
-            ? ExpectedHistory.ofJoiningReplica(node.location().listed().keySet(), replica::history)
+            ? ExpectedHistory.ofJoiningReplica(
+                node.id(), node.location().listed(), GroupIdentity.UNKNOWN, replica::history)
             : ExpectedHistory.ofMember(replica::history);
     int run = node.runNumber();
     var connector =

@@ -4,8 +4,9 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ClientHistoryCheck;
+import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.GatewayDirectory;
-import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -49,11 +50,11 @@ final class SimConnections implements GatewayDirectory {
 
   @Override
   public Gateway gateway(NodeId node) {
-    return connections.computeIfAbsent(node, id -> new Connection(cluster.node(id), () -> null));
+    return connections.computeIfAbsent(node, id -> new Connection(cluster.node(id), null));
   }
 
   /** Opens a connection whose calls only a replica of the expected history serves. */
-  SimGateway open(SimNode node, Supplier<@Nullable GroupHistory> expected) {
+  SimGateway open(SimNode node, ExpectedHistory expected) {
     return new Connection(node, expected);
   }
 
@@ -64,11 +65,13 @@ final class SimConnections implements GatewayDirectory {
 
   private final class Connection extends SimGateway {
     private final SimNode node;
-    private final Supplier<@Nullable GroupHistory> expected;
+    private final @Nullable ExpectedHistory expected;
     private int connectedTo;
     private @Nullable ServerConnection serverConnection;
+    private @Nullable ClientHistoryCheck check;
+    private @Nullable GroupIdentity checkedId;
 
-    Connection(SimNode node, Supplier<@Nullable GroupHistory> expected) {
+    Connection(SimNode node, @Nullable ExpectedHistory expected) {
       this.expected = expected;
       this.node = node;
     }
@@ -79,22 +82,29 @@ final class SimConnections implements GatewayDirectory {
           request.attempt() == null
               ? sink
               : cluster.commandObserver().onSend(request.attempt().apply(client, node.id()), sink);
-      GroupHistory history = expected.get();
+      GroupIdentity id = expected == null ? null : expected.current().id();
+      long seenIndex = expected == null ? 0 : expected.seenIndex();
       network.carry(
           client,
           node.machine().value(),
           request.sizeBytes(),
-          () -> deliver(history, request, observed, tag));
+          () -> deliver(id, seenIndex, request, observed, tag));
     }
 
     private void deliver(
-        @Nullable GroupHistory history, Request request, ReplySink sink, long tag) {
+        @Nullable GroupIdentity id, long seenIndex, Request request, ReplySink sink, long tag) {
       boolean delivered =
           node.dispatch(handler -> {
             ServerConnection server = server();
             long serverTag = server.register(sink, tag);
-            Refusal refusal =
-                ClientHistoryCheck.check(node.id(), handler.history(), history, handler);
+            if (check == null) {
+              check = new ClientHistoryCheck(node.id(), handler);
+            }
+            if (id != null && !id.equals(checkedId)) {
+              checkedId = id;
+              check.expect(id, seenIndex);
+            }
+            Refusal refusal = check.check(handler.history().id(), request.need());
             if (refusal != null) {
               server.refused(serverTag, refusal);
               return;
@@ -122,6 +132,8 @@ final class SimConnections implements GatewayDirectory {
         current = new ServerConnection(world, node.id().value(), this::sendResponse);
         connectedTo = node.runNumber();
         serverConnection = current;
+        check = null;
+        checkedId = null;
         node.connect(current);
       }
       return current;

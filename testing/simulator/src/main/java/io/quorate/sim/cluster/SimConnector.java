@@ -73,7 +73,7 @@ final class SimConnector implements ReplicaConnector {
   }
 
   SimGateway open(SimNode node, ExpectedHistory expected) {
-    return new SimConnections(cluster(), endpoint, List.of()).open(node, expected::current);
+    return new SimConnections(cluster(), endpoint, List.of()).open(node, expected);
   }
 
   void deliver(Runnable callback) {
@@ -120,7 +120,8 @@ final class SimConnector implements ReplicaConnector {
                           node.id(),
                           replica.history(),
                           node.location().known(),
-                          replica.announcedAddresses())))) {
+                          replica.announcedAddresses(),
+                          replica.past())))) {
             reply.accept(null);
           }
         });

@@ -4,6 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.client.ClientHistoryCheck.Need;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
@@ -25,6 +26,7 @@ abstract class SimGateway implements Gateway {
       long sizeBytes,
       @Nullable BiFunction<String, NodeId, CommandObserver.Attempt> attempt,
       @Nullable Subject subject,
+      Need need,
       RemoteCall call) {}
 
   abstract void send(Request request, ReplySink sink, long tag);
@@ -49,24 +51,28 @@ abstract class SimGateway implements Gateway {
                 openedIn, nonce, kind, session, sequence, acked, copy, 0, copy.length, reply, id);
     BiFunction<String, NodeId, CommandObserver.Attempt> attempt =
         (client, replica) -> new CommandObserver.Attempt(client, replica, kind, sequence, copy);
-    send(new Request(64L + payloadBytes, attempt, null, call), sink, tag);
+    send(new Request(64L + payloadBytes, attempt, null, Need.LATEST_STATE, call), sink, tag);
   }
 
   @Override
   public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
     RemoteCall call = (to, reply, id) -> to.read(consistency, query, reply, id);
-    send(new Request(32L + query.length, null, null, call), sink, tag);
+    send(new Request(32L + query.length, null, null, Need.ofRead(consistency), call), sink, tag);
   }
 
   @Override
   public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
     RemoteCall call = (to, reply, id) -> to.ask(subject, question, reply, id);
-    send(new Request(32L + question.length, null, subject, call), sink, tag);
+    send(
+        new Request(32L + question.length, null, subject, Need.ofSubject(subject), call),
+        sink,
+        tag);
   }
 
   @Override
   public void admin(AdminCommand command, ReplySink sink, long tag) {
-    send(new Request(32, null, null, (to, reply, id) -> to.admin(command, reply, id)), sink, tag);
+    RemoteCall call = (to, reply, id) -> to.admin(command, reply, id);
+    send(new Request(32, null, null, Need.SAME_GROUP, call), sink, tag);
   }
 
   @Override

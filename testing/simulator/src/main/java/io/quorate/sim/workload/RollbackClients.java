@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that keep running while their group is rolled back. Checks that every result belongs to
- * its own command, that no command is applied twice in one history, and that sessions are lost only
- * in a rollback.
+ * its own command, that no command is applied twice in one history, that no client sees its indexes
+ * go backwards, and that sessions and clients are lost only in a rollback.
  */
 public final class RollbackClients {
   private final World world;
@@ -83,9 +83,10 @@ public final class RollbackClients {
   public void submitFromAll(boolean mustSucceed) {
     for (Client client : clients) {
       byte[] command = client.nextCommand();
-      check(command, client.log.submit(command))
+      client
+          .submit(command)
           .whenComplete((receipt, failure) -> {
-            if (failure != null && mustSucceed) {
+            if (failure != null && mustSucceed && !isRollback(failure)) {
               world.fail(text(command) + " failed in a healthy group: " + failure);
             }
           });
@@ -107,13 +108,19 @@ public final class RollbackClients {
     });
   }
 
+  private static boolean isRollback(Throwable failure) {
+    return String.valueOf(failure.getMessage()).contains("the group was rolled back");
+  }
+
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private final class Client {
     private final String name;
-    private final ReplicatedLog log;
+    private ReplicatedLog log;
+    private int rollbacksAtConnect = rollbacks;
+    private long seenIndex;
     private final boolean opensSessions = random.chance(0.3);
     private @Nullable Session session;
     private int rollbacksAtOpen;
@@ -127,11 +134,42 @@ public final class RollbackClients {
       return ("command " + ++serial + " of " + name).getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Connects again, as an application must, if the client has noticed a rollback. */
+    CompletableFuture<Receipt> submit(byte[] command) {
+      ReplicatedLog used = log;
+      long seenBefore = seenIndex;
+      return check(command, used.submit(command))
+          .whenComplete((receipt, failure) -> {
+            if (!used.equals(log)) {
+              return;
+            }
+            if (failure == null) {
+              if (receipt.index() <= seenBefore) {
+                world.fail(name + " got index " + receipt.index() + " after " + seenBefore);
+              }
+              seenIndex = Math.max(seenIndex, receipt.index());
+            } else if (isRollback(failure)) {
+              connectAgain();
+            }
+          });
+    }
+
+    private void connectAgain() {
+      if (rollbacksAtConnect == rollbacks) {
+        world.fail(name + " was closed without a rollback");
+      }
+      world.coverage().hit("client.noticed the rollback");
+      log = SimCluster.clientOf(group, name + "-" + rollbacks, ClientOptions.DEFAULT);
+      rollbacksAtConnect = rollbacks;
+      seenIndex = 0;
+      session = null;
+    }
+
     void call() {
       byte[] command = nextCommand();
       Session own = session;
       if (!opensSessions) {
-        check(command, log.submit(command));
+        var _ = submit(command);
       } else if (own == null) {
         int before = rollbacks;
         log.openSession()

@@ -1,0 +1,17 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group;
+
+import java.util.Set;
+
+/**
+ * What a replica can show about its group's past, to a client that looks for its group.
+ *
+ * @param ancestorsKnown whether the replica has applied its group id. Until then, a restored
+ *     replica reports no ancestors
+ * @param addresses the addresses in its configuration file, and those of former members
+ */
+public record GroupPast(boolean ancestorsKnown, Set<String> addresses) {
+  /** The past of a replica that is starting. */
+  public static final GroupPast UNKNOWN = new GroupPast(false, Set.of());
+}
