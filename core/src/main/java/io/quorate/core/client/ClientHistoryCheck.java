@@ -117,7 +117,7 @@ public final class ClientHistoryCheck {
       }
       return Refusal.of(
           RefusalCode.NOT_READY,
-          "node %s has not applied index %d yet, which this client has seen"
+          "node %s has not applied index %s yet, which this client has seen"
               .formatted(self, seenIndex));
     }
 
@@ -127,8 +127,8 @@ public final class ClientHistoryCheck {
         rolledBack =
             Refusal.of(
                 RefusalCode.ROLLED_BACK,
-                ("the group was rolled back: this client has seen index %d, but the log ended at"
-                        + " %d. Restore the newer data, or connect again to accept the loss")
+                ("the group was rolled back: this client has seen index %s, but the log ended at"
+                        + " %s. Restore the newer data, or connect again to accept the loss")
                     .formatted(seenIndex, index));
       }
       reading = false;

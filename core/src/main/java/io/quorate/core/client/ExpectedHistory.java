@@ -199,7 +199,7 @@ public final class ExpectedHistory {
   }
 
   private String describeDoubt(Response response) {
-    return ("cannot tell which group is meant, because no group has had a majority of the %d"
+    return ("cannot tell which group is meant, because no group has had a majority of the %s"
             + " configured addresses. Node %s at %s has group id %s. If that is the right group,"
             + " set group-id to it. Otherwise correct the addresses, or wait for the other members")
         .formatted(
