@@ -106,6 +106,11 @@ public final class Configuration {
     return voters;
   }
 
+  /** Returns the voters after the change in progress. Every quorum has a majority of them. */
+  public List<NodeId> nextVoters() {
+    return next;
+  }
+
   /** Returns true if the node votes and may become leader. */
   public boolean isVoter(NodeId node) {
     return voters.contains(node);

@@ -120,7 +120,7 @@ final class SharedState {
       implements ConsensusClock.Voters {
     @Override
     public @Nullable List<NodeId> replicas() {
-      return group == null ? null : group.latest().voters();
+      return group == null ? null : group.latest().nextVoters();
     }
 
     @Override

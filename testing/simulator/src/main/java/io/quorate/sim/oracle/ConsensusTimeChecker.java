@@ -60,7 +60,7 @@ public final class ConsensusTimeChecker {
       // Any two replicas outvote the store if they reach no others.
       fewestVoters = Math.min(fewestVoters, 3);
     } else if (!active.voters().isEmpty()) {
-      fewestVoters = Math.min(fewestVoters, active.voters().size());
+      fewestVoters = Math.min(fewestVoters, active.nextVoters().size());
     }
   }
 
