@@ -255,8 +255,12 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   /** Sends the ID of the expected history and the index seen in it, if the history has changed. */
   private RecordSender.OfferResult sendExpectedHistory() {
-    GroupHistory history = expected == null ? null : expected.current();
-    if (expected == null || history == null || history.equals(lastSentHistory)) {
+    // The handshake covers the calls that are queued before the client is ready.
+    if (expected == null || !expected.ready().isDone()) {
+      return RecordSender.OfferResult.ACCEPTED;
+    }
+    GroupHistory history = expected.current();
+    if (history.equals(lastSentHistory)) {
       return RecordSender.OfferResult.ACCEPTED;
     }
     RecordSender.OfferResult offer =

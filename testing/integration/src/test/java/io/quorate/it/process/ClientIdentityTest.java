@@ -61,6 +61,16 @@ final class ClientIdentityTest {
   }
 
   @Test
+  @Tag("essential")
+  void firstCallWaitsUntilTheClientHasLearnedTheId() {
+    start("raft", 1);
+    try (QuorateClient client = group.connect()) {
+      // The client does not retry this request.
+      assertThat(client.takeSnapshot(NodeId.of("n1"))).succeedsWithin(Await.TIMEOUT);
+    }
+  }
+
+  @Test
   void wrongGroupIdIsRefused() {
     start("raft", 1);
     String other = "4000000000000001";
