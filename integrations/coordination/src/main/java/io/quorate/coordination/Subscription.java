@@ -111,7 +111,7 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  /** Compares the contents too, because a recreated group reuses versions. */
+  /** Compares the contents too, because a group that was rolled back reuses versions. */
   private static boolean isSame(@Nullable Value one, @Nullable Value other) {
     return one == null || other == null
         ? one == null && other == null

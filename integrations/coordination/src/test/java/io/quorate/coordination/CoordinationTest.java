@@ -109,28 +109,19 @@ class CoordinationTest {
 
   @Test
   @Tag("full")
-  void subscriptionShowsTheStateOfARecreatedGroup() throws Exception {
+  void recreatedGroupContinuesAboveTheOldTokens() throws Exception {
     start("raft", "");
-    remote.map("map").put("a", "old");
-    CompletableFuture<Boolean> resume = new CompletableFuture<>();
-    remote
-        .map("map")
-        .watch((key, value) -> {
-          events.add(value.orElse("gone"));
-          resume.join();
-        });
-    expect("old");
-    group.kill("n1");
+    long old = remote.lock("lock").withLease(LONG).acquire().token();
     group.wipe("n1");
     group.start("n1");
-    // The same steps give the new value the version of the old one.
-    try (QuorateClient other = group.connect()) {
-      Coordination.of(other.log()).counter("calls").get();
-      Coordination.of(other.log()).map("map").put("a", "new");
+
+    try (QuorateClient other = group.connect();
+        Coordination fresh = Coordination.of(other.log())) {
+      assertThat(fresh.lock("lock").acquire().token()).isGreaterThan(old);
     }
-    assertThat(remote.map("map").get("a")).contains("new");
-    resume.complete(true);
-    expect("new");
+    assertThatThrownBy(() -> remote.map("map").get("a"))
+        .isInstanceOf(Closed.class)
+        .hasMessageContaining("unrelated group");
   }
 
   @Test

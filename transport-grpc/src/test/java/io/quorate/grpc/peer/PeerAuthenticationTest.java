@@ -162,6 +162,7 @@ final class PeerAuthenticationTest {
       TestReplica original = group.startReplica(A);
       TestReplica b = group.startReplica(B);
       original.awaitConnected(B);
+      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
       TestReplica clone = group.startReplica(A);
 
       Await.until(
@@ -169,7 +170,7 @@ final class PeerAuthenticationTest {
 
       assertThat(clone.transport.peerProblems().get(B).text())
           .contains("another process with the name a is already connected to b");
-      assertThat(b.handshakes).containsExactly(A);
+      assertThat(b.handshakes).isEqualTo(before);
     }
   }
 
@@ -181,6 +182,7 @@ final class PeerAuthenticationTest {
       b.awaitConnected(A);
       b.handshakeState =
           new Greeting(Starts.NONE, false, 0, new Met(new Start(0, 1, 7), 0), Admission.UNTOLD);
+      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
       TestReplica old = group.startReplica(A);
 
       Await.until("the old machine has an answer", () -> old.handshakes.contains(B));
@@ -189,7 +191,7 @@ final class PeerAuthenticationTest {
           () ->
               old.transport.peerProblems().values().stream()
                   .anyMatch(problem -> problem.text().contains("already connected")));
-      assertThat(b.handshakes).containsExactly(A);
+      assertThat(b.handshakes).isEqualTo(before);
     }
   }
 
@@ -202,6 +204,7 @@ final class PeerAuthenticationTest {
       b.awaitConnected(A);
       b.handshakeState =
           new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(100));
+      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
       TestReplica old = group.startReplica(A);
       old.handshakeState =
           new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(200));

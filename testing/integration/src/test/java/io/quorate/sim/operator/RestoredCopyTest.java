@@ -67,7 +67,7 @@ final class RestoredCopyTest extends OperatorFixture {
 
   private void assertReachesTheGroup(CompletableFuture<?> receipt) throws Exception {
     admin.sleep(5 * Fleet.SECOND);
-    assertThat(fleet.cluster().historyOfClient("c1").id())
+    assertThat(fleet.cluster().directoryOfClient("c1").history().id())
         .as("the client's history")
         .isEqualTo(Replicas.status(first).identity());
     assertThat(receipt).isCompleted();

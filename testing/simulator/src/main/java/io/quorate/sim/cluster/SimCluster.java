@@ -10,7 +10,6 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -483,9 +482,9 @@ public final class SimCluster {
     directories = factory;
   }
 
-  /** Returns the history that the client of this name expects of the replicas. */
-  public GroupHistory historyOfClient(String name) {
-    return Objects.requireNonNull(clientDirectories.get(name)).history();
+  /** Returns what the client of this name knows about its group. */
+  public GatewayDirectory directoryOfClient(String name) {
+    return Objects.requireNonNull(clientDirectories.get(name));
   }
 
   LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {

@@ -4,8 +4,10 @@ package io.quorate.sim.operator;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
@@ -13,6 +15,7 @@ import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -164,15 +167,21 @@ final class Applications {
   private boolean canFindGroup(String client) {
     Map<NodeId, String> configured = remoteFile.members();
     Map<NodeId, String> current = inventory.currentFile().members();
-    GroupHistory own = fleet.cluster().historyOfClient(client);
+    GatewayDirectory directory = fleet.cluster().directoryOfClient(client);
+    GroupHistory own = directory.history();
+    List<GroupHistory> running =
+        inventory.intact().stream()
+            .filter(SimNode::isUp)
+            .map(member -> SimProvisioner.lifecycleOf(member).gateway().history())
+            .toList();
     // The client has followed a group that was created by mistake, or a sibling history.
-    if (inventory.intact().stream()
-        .filter(SimNode::isUp)
-        .allMatch(member ->
-            own.relationTo(SimProvisioner.lifecycleOf(member).gateway().history())
-                == GroupHistory.Relation.UNRELATED)) {
-      return 2 * configured.entrySet().stream().filter(current.entrySet()::contains).count()
-          > configured.size();
+    if (running.stream().allMatch(each -> own.relationTo(each) == Relation.UNRELATED)) {
+      return false;
+    }
+    // Such a group may also have taken the place of its own for a while.
+    String lost = directory.lossReason();
+    if (lost != null && lost.contains("unrelated group")) {
+      return running.stream().anyMatch(each -> lost.contains("with id " + each.id()));
     }
     // It may have had no chance to learn any of the current addresses.
     return current.values().stream().anyMatch(configured::containsValue);
