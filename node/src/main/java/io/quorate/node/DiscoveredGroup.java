@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ExpectedHistory.Response;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
@@ -16,6 +17,7 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StartException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +47,15 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
     }
 
     List<Response> responses = new ArrayList<>();
-    reached.forEach((address, found) ->
+    reached.forEach((address, found) -> {
+      if (!isCopy(found, reached.values())) {
         responses.add(
             new Response(
                 introduction(found).node(),
                 address.toString(),
-                NetworkConnector.identityOf(found))));
+                NetworkConnector.identityOf(found)));
+      }
+    });
     var expected =
         ExpectedHistory.ofRemoteClient(
             endpoints.stream().map(Endpoint::toString).collect(Collectors.toSet()), given.id());
@@ -68,10 +73,8 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
     own.forEach(each -> members.putAll(introduction(each).members()));
     // Prefer the addresses at which replicas were just reached to those that they advertise.
     reached.forEach((address, found) -> {
-      if (own.contains(found)) {
+      if (own.contains(found) || own.isEmpty()) {
         members.put(introduction(found).node(), address);
-      } else {
-        members.putIfAbsent(introduction(found).node(), address);
       }
     });
     return new DiscoveredGroup(
@@ -85,6 +88,14 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
             "",
             given.transport()),
         expected);
+  }
+
+  /** Returns true for a restored replica beside an original that does not know its name. */
+  private static boolean isCopy(Location found, Collection<Location> all) {
+    GroupHistory history = found.identification().history();
+    return all.stream()
+        .filter(other -> history.ancestors().contains(other.identification().history().id()))
+        .anyMatch(other -> !introduction(other).members().containsKey(introduction(found).node()));
   }
 
   private static Introduction introduction(Location found) {

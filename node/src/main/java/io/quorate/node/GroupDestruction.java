@@ -61,7 +61,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         ids = probeRegistered(config, location, sender);
       }
       if (!ids.isEmpty()) {
-        GroupIdentity id = choose(ids, config, location != null, sender);
+        GroupIdentity id = choose(ids, config, location, sender);
         confirmation.require(id);
         GroupDestruction result = sender.destroy(GroupHistory.of(id));
         if (result.destroyed.isEmpty()) {
@@ -83,6 +83,12 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
                 + group.group()
                 + " is running. To delete a stopped replica, run this command on its machine with"
                 + " --node");
+      }
+      if (group.id().isKnown() && !group.id().equals(log.retiredBy())) {
+        throw new IOException(
+            "nothing was deleted, because no member is running that could confirm group id "
+                + group.id()
+                + ". Start one, or omit group-id to destroy the group in the configured bucket");
       }
       var switches = new PendingSwitches(config, plugins);
       List<LogSeal> seals = location.findSeals(log.id());
@@ -226,16 +232,19 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
   private static GroupIdentity choose(
       Set<GroupIdentity> running,
       QuorateConfig config,
-      boolean hasBucket,
+      @Nullable RemoteLogManager location,
       DestroyRequestSender sender)
       throws IOException {
     GroupIdentity given = config.groupConfig().id();
     GroupIdentity meant = given;
-    if (!meant.isKnown() && hasBucket) {
-      meant = sender.findUserOf(BackendSpecs.of(config));
-    }
-    if (!meant.isKnown()) {
+    String problem = "no running member has group id " + given;
+    if (!given.isKnown() && location == null) {
       meant = sender.findMajority();
+      problem = "no group has a majority of the configured members";
+    } else if (!given.isKnown() && location != null) {
+      meant = sender.findUserOf(BackendSpecs.of(config));
+      meant = meant.isKnown() ? meant : formerUserOf(location);
+      problem = "no running member confirms that it uses the configured bucket";
     }
     if (running.contains(meant)) {
       return meant;
@@ -244,10 +253,16 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
         ("nothing was deleted, because %s. The running members are %s. To destroy one of their"
                 + " groups, pass its id with --group-id. To destroy the group of a stopped replica,"
                 + " run this command on its machine with --node")
-            .formatted(
-                given.isKnown()
-                    ? "no running member has group id " + given
-                    : "no group has a majority of the configured members",
-                sender.describeRunning()));
+            .formatted(problem, sender.describeRunning()));
+  }
+
+  /** Returns the group that has switched away from a bucket, if the bucket still shows it. */
+  private static GroupIdentity formerUserOf(RemoteLogManager location) {
+    try {
+      LogState log = location.state();
+      return log == null ? GroupIdentity.UNKNOWN : log.retiredBy();
+    } catch (IOException e) {
+      return GroupIdentity.UNKNOWN; // The bucket may have been deleted since.
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.core.client.MemberLocator;
 import io.quorate.core.client.ReplicaConnector;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.Clock;
@@ -29,6 +30,7 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StartException;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -363,10 +365,16 @@ public final class QuorateClient implements AutoCloseable {
                                 ? first
                                 : remote(node).report(timeout.toNanos())))
             .whenComplete((report, failure) -> {
-              if (failure == null) {
-                response.setResult(report);
-              } else {
+              GroupIdentity expected = directory.history().id();
+              if (failure != null) {
                 response.setFailure(failure);
+              } else if (group.id().isKnown() && report.identity().conflictsWith(expected)) {
+                response.setFailure(
+                    new IOException(
+                        "node %s has group id %s, not %s. Correct the address or group-id"
+                            .formatted(node, report.identity(), expected)));
+              } else {
+                response.setResult(report);
               }
             });
     return response;

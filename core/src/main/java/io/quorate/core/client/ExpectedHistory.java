@@ -200,8 +200,9 @@ public final class ExpectedHistory {
 
   private String describeDoubt(Response response) {
     return ("cannot tell which group is meant, because no group has had a majority of the %s"
-            + " configured addresses. Node %s at %s has group id %s. If that is the right group,"
-            + " set group-id to it. Otherwise correct the addresses, or wait for the other members")
+            + " configured members. Node %s at %s has group id %s. If that is the right group,"
+            + " set group-id to it. Otherwise correct the names and addresses, or wait for the"
+            + " other members")
         .formatted(
             configured.size(), response.found.node(), response.address, response.history().id());
   }
@@ -238,6 +239,7 @@ public final class ExpectedHistory {
 
   /** The name of a single address is arbitrary, because it may be a load balancer. */
   private boolean hasExpectedName(Response response) {
-    return configured.size() == 1 || response.member.equals(response.found.node());
+    return configured.equals(Set.of(response.address))
+        || response.member.equals(response.found.node());
   }
 }

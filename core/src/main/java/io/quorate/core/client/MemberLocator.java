@@ -329,13 +329,15 @@ public final class MemberLocator implements GatewayDirectory {
    */
   private void pollMembers() {
     used = true;
-    for (MemberRoute route : table.routes()) {
-      if (nodes().contains(route.node)) {
-        if (route.poll.isUnanswered() && !route.candidates().isEmpty()) {
-          route.onFailure();
-        }
-        route.poll.send(route.connection().gateway());
+    List<MemberRoute> polled =
+        table.routes().stream().filter(route -> nodes().contains(route.node)).toList();
+    // If no member serves this client, the group may have been restored or replaced.
+    boolean unserved = polled.stream().allMatch(route -> route.poll.isUnanswered());
+    for (MemberRoute route : polled) {
+      if (unserved || (route.poll.isUnanswered() && !route.candidates().isEmpty())) {
+        route.onFailure();
       }
+      route.poll.send(route.connection().gateway());
     }
   }
 

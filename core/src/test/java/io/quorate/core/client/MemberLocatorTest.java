@@ -59,6 +59,7 @@ final class MemberLocatorTest {
   private final List<String> asked = new ArrayList<>();
   private final List<String> reconnected = new ArrayList<>();
   private MemberLocator locator = remote(GroupIdentity.UNKNOWN, /* pinned= */ false);
+  private boolean silentPolls;
   private long nowNanos = -5_000 * MILLI;
 
   MemberLocatorTest() {
@@ -227,6 +228,30 @@ final class MemberLocatorTest {
 
     assertThat(locator.history()).isEqualTo(OURS);
     assertThat(locator.lossReason()).contains(OURS.id().toString(), OTHER.id().toString());
+  }
+
+  @Test
+  void idleClientFollowsARestore() {
+    run(3_000);
+    GroupHistory restored = OURS.child(OTHER.id());
+    CONFIGURED.forEach((node, address) -> listen(address, node, restored));
+    silentPolls = true;
+
+    run(5_000);
+
+    assertThat(locator.history()).isEqualTo(restored);
+  }
+
+  @Test
+  void clientWithOneAddressIgnoresACopyAtTheAddressOfAnotherMember() {
+    var expected = ExpectedHistory.ofRemoteClient(Set.of("a"), GroupIdentity.UNKNOWN);
+    locator = MemberLocator.remote(GROUP, CONFIGURED, /* pinned= */ false, this::connect, expected);
+    run(3_000);
+    listen("c", NodeId.of("copy"), OURS.child(OTHER.id()));
+
+    fail(N3);
+
+    assertThat(locator.history()).isEqualTo(OURS);
   }
 
   @Test
@@ -581,7 +606,7 @@ final class MemberLocatorTest {
 
     @Override
     public void ask(Subject subject, byte[] request, ReplySink sink, long tag) {
-      if (listeners.containsKey(address)) {
+      if (listeners.containsKey(address) && !silentPolls) {
         List<Member> members = new ArrayList<>();
         logged.forEach((node, at) -> members.add(new Member(node, Part.VOTER, at)));
         sink.done(tag, 0, 0, new GroupView(1, new Configuration(members, 0)).encode());

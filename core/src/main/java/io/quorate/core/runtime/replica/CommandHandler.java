@@ -300,7 +300,6 @@ final class CommandHandler {
     }
   }
 
-  /** Returns true if this replica has applied the command with this index. */
   long appliedIndex() {
     return progress.appliedIndex();
   }

@@ -81,9 +81,51 @@ final class ClientIdentityTest {
     CliResult.on(group, "admin", "destroy", "--yes", "--group-id", other)
         .assertFails(1)
         .contains("no running member has group id " + other);
+    assertThat(CliResult.on(group, "status", "--group-id", other))
+        .matches(result -> result.code() == 1)
+        .asString()
+        .contains("not " + other);
     CliResult.on(group, "kv", "get", "k", "--group-id", "orders")
         .assertFails(2)
         .contains("16 hexadecimal digits");
+  }
+
+  @Test
+  void destroyNeedsTheBucketOfTheFileOrAConfirmedId() {
+    start("s3", 1);
+    var staging =
+        new LocalCluster(directory.resolve("staging"), "s3", 1)
+            .set("members.n1", group.node("n1").address());
+
+    CliResult.on(staging, "admin", "destroy", "--yes")
+        .assertFails(1)
+        .contains("no running member confirms that it uses the configured bucket");
+    group.killAll();
+    CliResult.on(group, "admin", "destroy", "--yes", "--group-id", "4000000000000001")
+        .assertFails(1)
+        .contains("nothing was deleted");
+
+    CliResult.on(group.startAll(), "kv", "get", "k").assertSucceeds().startsWith("v");
+  }
+
+  @Test
+  void connectIgnoresARestoredCopyAtOneOfItsAddresses() {
+    start("raft", 3);
+    Path backup = directory.resolve("backup");
+    CliResult.on(group, "admin", "backup", "--to", backup).assertSucceeds();
+    CliResult.on(group, "kv", "put", "k", "later").assertSucceeds();
+    List<String> addresses = group.nodes().stream().map(node -> node.address().toString()).toList();
+    group.stop("n3");
+    try (var copy = new LocalCluster(directory.resolve("copy"), "raft", 0, KvStateMachine::new)) {
+      copy.set("members.t1", addresses.getLast());
+      CliResult.on(copy, "admin", "restore", backup).assertSucceeds();
+      copy.start("t1");
+      copy.awaitReady();
+
+      CliResult.run("kv", "get", "k", "--connect", String.join(",", addresses))
+          .assertSucceeds()
+          .startsWith("later");
+    }
   }
 
   @Test
