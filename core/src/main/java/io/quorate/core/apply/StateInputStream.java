@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-import java.io.EOFException;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * and ignores interrupts. Closing it leaves the source open.
  */
 final class StateInputStream extends InputStream {
-  private final InputStream source;
+  private final DataInputStream source;
   private final long length;
   private final StreamFailure failure = new StreamFailure();
   private final AtomicLong position = new AtomicLong();
@@ -30,7 +30,7 @@ final class StateInputStream extends InputStream {
   private boolean refusedRead;
 
   StateInputStream(InputStream source, long length) {
-    this.source = source;
+    this.source = new DataInputStream(source);
     this.length = length;
   }
 
@@ -124,9 +124,7 @@ final class StateInputStream extends InputStream {
     try {
       source.skipNBytes(skipped);
       skipped = 0;
-      if (source.readNBytes(bytes, offset, count) < count) {
-        throw new EOFException("the snapshot is truncated");
-      }
+      source.readFully(bytes, offset, count); // In the lab, TeaVM's readNBytes never returns.
     } catch (IOException | RuntimeException | Error e) {
       failure.record(e);
       throw e;
