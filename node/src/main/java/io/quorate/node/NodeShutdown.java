@@ -44,7 +44,7 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
     }
   }
 
-  /** Stops the replica. Its files stay locked until the last write has returned. */
+  /** Stops the replica. Its files stay locked until all writes have ended or were abandoned. */
   void close(ReplicaLifecycle replica, NodeEnvironment environment, Runnable release) {
     Replica running = replica.replica();
     CompletableFuture<Boolean> closed =

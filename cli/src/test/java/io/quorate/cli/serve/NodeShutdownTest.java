@@ -34,6 +34,7 @@ final class NodeShutdownTest {
     final CompletableFuture<Boolean> mayFinish = new CompletableFuture<>();
     private final byte wording;
     private byte count;
+    private boolean trickles;
 
     Counter(int wording) {
       this.wording = (byte) wording;
@@ -56,14 +57,20 @@ final class NodeShutdownTest {
       byte captured = count;
       return out -> {
         writing.complete(true);
-        mayFinish.join();
         out.write(captured);
+        // Without progress, the replica would abandon the snapshot.
+        while (!mayFinish.copy().completeOnTimeout(false, 100, TimeUnit.MILLISECONDS).join()) {
+          if (trickles) {
+            out.write(0);
+          }
+        }
       };
     }
 
     @Override
     public void restore(InputStream in, int version) throws IOException {
       count = (byte) in.read();
+      var _ = in.skip(Long.MAX_VALUE);
     }
   }
 
@@ -100,8 +107,9 @@ final class NodeShutdownTest {
   }
 
   @Test
-  void closeGivesUpOnAHungWriteAndKeepsTheDirectoryLocked() {
+  void closeGivesUpOnAnEndlessWriteAndKeepsTheDirectoryLocked() {
     Counter hung = new Counter(7);
+    hung.trickles = true;
     try (var cluster = new LocalCluster(directory, "raft", 1)) {
       cluster
           .set("state-machine.apply-timeout", "5s")
