@@ -167,6 +167,14 @@ final class DestroyRequestSender implements AutoCloseable {
 
   /** Returns the group id of the healthy members that use an object store, if there are any. */
   GroupIdentity findUserOf(BackendSpec store) throws InterruptedIOException {
+    return findUserOf(store, GroupIdentity.UNKNOWN);
+  }
+
+  /**
+   * Like {@link #findUserOf(BackendSpec)}, but also accepts an unhealthy member of the given group.
+   * Any other may have halted because the store holds the log of another group.
+   */
+  GroupIdentity findUserOf(BackendSpec store, GroupIdentity likely) throws InterruptedIOException {
     byte[] request = new BackendSwitchRequest.Status().encode();
     return send(
             List.copyOf(running.keySet()),
@@ -176,8 +184,8 @@ final class DestroyRequestSender implements AutoCloseable {
         .values()
         .stream()
         .map(BackendSwitchStatus::decode)
-        .filter(status ->
-            status.problem().isEmpty() && BackendSpecs.isEquivalent(status.backend(), store))
+        .filter(status -> status.problem().isEmpty() || status.identity().equals(likely))
+        .filter(status -> BackendSpecs.isEquivalent(status.backend(), store))
         .map(BackendSwitchStatus::identity)
         .filter(GroupIdentity::isKnown)
         .findFirst()

@@ -242,7 +242,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
       meant = sender.findMajority();
       problem = "no group has a majority of the configured members";
     } else if (!given.isKnown() && location != null) {
-      meant = sender.findUserOf(BackendSpecs.of(config));
+      meant = sender.findUserOf(BackendSpecs.of(config), sender.findMajority());
       meant = meant.isKnown() ? meant : formerUserOf(location);
       problem = "no running member confirms that it uses the configured bucket";
     }

@@ -43,6 +43,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -60,6 +61,10 @@ import java.util.concurrent.TimeoutException;
 public final class QuorateClient implements AutoCloseable {
   private static final Duration DISCOVERY_TIMEOUT_MIN = Duration.ofSeconds(3);
   private static final Duration GROUP_CHECK_TIMEOUT = Duration.ofSeconds(1);
+  private static final int ID_LOOKUPS_MAX = 5;
+  private static final Executor ID_LOOKUP_PAUSE =
+      CompletableFuture.delayedExecutor(
+          50, TimeUnit.MILLISECONDS, ClientOptions.DEFAULT.callbacks());
 
   private final GroupConfig group;
   private final Network network;
@@ -329,7 +334,7 @@ public final class QuorateClient implements AutoCloseable {
    * future completes when the request is in the log.
    */
   public CompletableFuture<Void> changeMembers(NodeId leader, ChangeRequest request) {
-    return new AdminRequestSender(gateway(leader)).call(new AdminCommand.ChangeMembers(request));
+    return call(leader, new AdminCommand.ChangeMembers(request));
   }
 
   /**
@@ -413,13 +418,28 @@ public final class QuorateClient implements AutoCloseable {
    *     replica is not the leader or cannot transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(NodeId leader, Optional<NodeId> target) {
-    return new AdminRequestSender(gateway(leader))
-        .call(new AdminCommand.TransferLeadership(target.orElse(null)));
+    return call(leader, new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
   /** Triggers a snapshot on one replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
-    return new AdminRequestSender(gateway(node)).call(new AdminCommand.TakeSnapshot());
+    return call(node, new AdminCommand.TakeSnapshot());
+  }
+
+  private CompletableFuture<Void> call(NodeId node, AdminCommand command) {
+    var _ = remote(node);
+    return learnGroupId(ID_LOOKUPS_MAX)
+        .thenCompose(_ -> new AdminRequestSender(gateway(node)).call(command));
+  }
+
+  /** A new group gets its id just after its first election, and no call is served without it. */
+  private CompletableFuture<Void> learnGroupId(int lookupsLeft) {
+    if (directory.history().id().isKnown() || lookupsLeft == 0) {
+      return CompletableFuture.allOf();
+    }
+    return directory
+        .discoverMembers(GROUP_CHECK_TIMEOUT.toNanos())
+        .thenComposeAsync(_ -> learnGroupId(lookupsLeft - 1), ID_LOOKUP_PAUSE);
   }
 
   /** Returns a gateway whose calls no replica of another group serves. */
