@@ -140,7 +140,9 @@ class BackendSwitchClientErrorsTest {
 
   @Test
   void unregisteredMemberCountsAsUnreachable() throws IOException {
-    try (QuorateClient other = connect(Map.of("members.n2", FreePorts.address()))) {
+    // The group has only one of the two addresses, so the client needs its id.
+    String id = node.status().identity().toString();
+    try (QuorateClient other = connect(Map.of("members.n2", FreePorts.address(), "group-id", id))) {
       assertThatThrownBy(() -> other.switchBackend(RAFT))
           .hasMessageContaining("n2: the replica is not registered in the bucket");
       assertThatThrownBy(() -> other.switchBackend(RAFT.withForce(true)))
