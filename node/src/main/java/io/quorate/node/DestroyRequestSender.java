@@ -103,6 +103,14 @@ final class DestroyRequestSender implements AutoCloseable {
       }
       targets = List.copyOf(ask(membersOf(id), PROBE_TIMEOUT, new byte[0]));
     }
+    requireNoRefusal();
+    Set<Endpoint> deleted =
+        ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
+    return outcome(history, deleted.stream().map(names::get).sorted().toList());
+  }
+
+  /** Throws if a member has refused a request, as it does if the caller lacks a right. */
+  void requireNoRefusal() throws IOException {
     for (Map.Entry<Endpoint, Throwable> failure : failures.entrySet()) {
       if (isRefusal(failure.getValue())) {
         throw new IOException(
@@ -112,9 +120,6 @@ final class DestroyRequestSender implements AutoCloseable {
                 + failure.getValue().getMessage());
       }
     }
-    Set<Endpoint> deleted =
-        ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
-    return outcome(history, deleted.stream().map(names::get).sorted().toList());
   }
 
   /** Returns false for a lost connection, as when another caller has destroyed the member. */

@@ -249,6 +249,7 @@ public record GroupDestruction(List<NodeId> destroyed, SortedMap<NodeId, String>
     if (running.contains(meant)) {
       return meant;
     }
+    sender.requireNoRefusal();
     throw new IOException(
         ("nothing was deleted, because %s. The running members are %s. To destroy one of their"
                 + " groups, pass its id with --group-id. To destroy the group of a stopped replica,"

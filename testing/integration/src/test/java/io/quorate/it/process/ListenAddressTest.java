@@ -38,6 +38,7 @@ final class ListenAddressTest {
         quorate {
           group = orders
           backend = raft
+          bootstrap = auto
           members.n1 = "n1.test:%s"
           %s
         }
