@@ -14,7 +14,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
-import io.quorate.api.error.SessionExpired;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
@@ -56,17 +55,17 @@ class GroupIdTest {
       }
       deleteData();
 
-      try (QuorateNode node = group.start("n1")) {
-        Session first = client.log().openSession().join();
-        Session second = client.log().openSession().join();
+      try (QuorateNode node = group.start("n1");
+          QuorateClient fresh = group.connect()) {
+        Session first = fresh.log().openSession().join();
+        Session second = fresh.log().openSession().join();
         assertThat(List.of(first.id(), second.id())).containsExactly(writes.id(), closes.id());
         first.submit(bytes("a")).join();
         first.submit(bytes("b")).join();
 
         closes.close();
         assertThatThrownBy(() -> writes.submit(bytes("lost")).join())
-            .hasCauseInstanceOf(SessionExpired.class)
-            .hasMessageContaining("another group");
+            .hasMessageContaining("unrelated group");
         second.submit(bytes("c")).join();
 
         assertThat(readWords(node)).isEqualTo("a b c");

@@ -183,6 +183,11 @@ final class Applications {
     if (lost != null && lost.contains("unrelated group")) {
       return running.stream().anyMatch(each -> lost.contains("with id " + each.id()));
     }
+    // A restored group has no past, so a client that has not learned an id may stay in doubt.
+    if (!own.id().isKnown()) {
+      return 2 * configured.values().stream().filter(current::containsValue).count()
+          > configured.size();
+    }
     // It may have had no chance to learn any of the current addresses.
     return current.values().stream().anyMatch(configured::containsValue);
   }
