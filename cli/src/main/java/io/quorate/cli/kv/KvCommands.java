@@ -4,6 +4,7 @@ package io.quorate.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.error.Closed;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
@@ -389,11 +390,13 @@ public final class KvCommands extends CommandGroup {
         return store.changes(prefix, seen, pageSize, reads.consistency()).join();
       } catch (CompletionException e) {
         if (e.getCause() instanceof ConsensusException failure) {
+          // The client closes if its group was replaced or rolled back, which reuses revisions.
+          String advice =
+              failure instanceof Closed
+                  ? "Then read the state with 'kv scan', and start a new watch"
+                  : "Resume it with --since " + seen;
           throw CommandException.failed(
-              "the watch has stopped: "
-                  + failure.getMessage()
-                  + ". Resume it with --since "
-                  + seen);
+              "the watch has stopped: " + failure.getMessage() + ". " + advice);
         }
         throw e;
       }
@@ -402,7 +405,7 @@ public final class KvCommands extends CommandGroup {
     /**
      * Prints events until the watch times out or a gap in the events is detected.
      *
-     * @return false if the group was recreated, or a recovery has truncated its history
+     * @return false if a recovery has truncated the history
      */
     private boolean streamEvents(ReplicatedLog log) throws InterruptedException {
       if (!supportsWatch) {
@@ -426,7 +429,7 @@ public final class KvCommands extends CommandGroup {
         // If the events have only expired, poll the store, which keeps a longer change history.
         boolean replaced = seen > 0 && e.firstIndex() <= seen + 1;
         return !replaced && !RecoveryStartPosition.isRecoveryGap(seen, e.firstIndex());
-      } catch (ReadRefused e) {
+      } catch (ReadRefused | Closed e) {
         supportsWatch = false;
       }
       return true;

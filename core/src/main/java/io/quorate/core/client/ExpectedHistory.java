@@ -226,7 +226,7 @@ public final class ExpectedHistory {
     for (GroupIdentity other : others) {
       if (2 * others.stream().filter(other::equals).count() > current.size()) {
         lossReason =
-            ("this client belongs to group id %s, but its members now run an unrelated group with"
+            ("this client belongs to group id %s, but its members run an unrelated group with"
                     + " id %s. To use that group, connect again with no group-id or with its id")
                 .formatted(learned.id(), other);
       }

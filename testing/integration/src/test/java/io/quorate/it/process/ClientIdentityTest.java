@@ -85,6 +85,9 @@ final class ClientIdentityTest {
         .matches(result -> result.code() == 1)
         .asString()
         .contains("not " + other);
+    CliResult.on(group, "kv", "watch", "--since", "1", "--group-id", other)
+        .assertFails(1)
+        .contains("start a new watch");
     CliResult.on(group, "kv", "get", "k", "--group-id", "orders")
         .assertFails(2)
         .contains("16 hexadecimal digits");
