@@ -11,6 +11,7 @@ import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
@@ -172,8 +173,7 @@ final class EventWatch implements Watch {
    * this method again if no response arrives.
    */
   private long proceed(long now) {
-    followHistory();
-    if (acceptLateEvents()) {
+    if (!followHistory() || acceptLateEvents()) {
       return now;
     }
     PollRequest request = pending;
@@ -258,22 +258,35 @@ final class EventWatch implements Watch {
   }
 
   /**
-   * Notes if the client has moved to a descendant, in which the position means something else. The
-   * next response then ends the watch, and gives the index at which a new one can start.
+   * Ends the watch and returns false if the client has moved to a history in which the position
+   * means something else. In a descendant, the next response ends the watch and gives the index at
+   * which a new one can start.
    */
-  private void followHistory() {
+  private boolean followHistory() {
     GroupHistory current = directory.history();
     client.calls().positions().onSeen(current);
-    if (current.relationTo(history).differs() && !next.equals(new Origin(1, 0))) {
+    Relation relation = current.relationTo(history);
+    if (relation.differs() && relation != Relation.DESCENDANT) {
+      terminate(
+          new EventsGone(
+              "the group was restored from an older backup, and earlier events may have been"
+                  + " undone. Read the current state, then watch from the next index",
+              1));
+      return false;
+    }
+    if (relation == Relation.DESCENDANT && !next.equals(new Origin(1, 0))) {
       positionPredatesRecovery = true;
     }
     if (current.id().isKnown()) {
       history = current;
     }
+    return true;
   }
 
   private void accept(EventPage page) {
-    followHistory(); // It may have changed while the request was being sent.
+    if (!followHistory()) { // It may have changed while the request was being sent.
+      return;
+    }
     if (!page.events().isEmpty()) {
       if (positionPredatesRecovery) {
         // The histories can differ before the gap: a forced recovery keeps uncommitted entries,

@@ -7,6 +7,7 @@ import io.quorate.core.client.ReplicaConnector.Identity;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.group.GroupIdentity;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * of any other history reject them. Thread-safe.
  *
  * <p>A client in a replica's process expects that replica's history. A remote client is given the
- * group id, or learns it once. It then follows a descendant, but never moves to an ancestor or to
- * an unrelated history.
+ * group id, or learns it once. It then follows restores and forced recoveries, but never moves to
+ * an ancestor or to an unrelated history.
  */
 public final class ExpectedHistory {
   /**
@@ -146,7 +147,8 @@ public final class ExpectedHistory {
       boolean gone = complete && responses.stream().noneMatch(each -> has(each, Relation.SAME));
       for (Response response : responses) {
         // A descendant under another name may be a test system that was restored from a backup.
-        if (has(response, Relation.DESCENDANT) && (gone || hasExpectedName(response))) {
+        if ((has(response, Relation.DESCENDANT) && (gone || hasExpectedName(response)))
+            || (gone && isSibling(response) && hasMajority(response, responses, false))) {
           seenIndex = 0;
           learned = response.history();
         } else if (has(response, Relation.SAME) && !response.history().ancestors().isEmpty()) {
@@ -161,7 +163,7 @@ public final class ExpectedHistory {
 
   private void learn(List<Response> responses, boolean complete) {
     for (Response response : responses) {
-      if (2 * addressesOf(response.history(), responses, complete).size() > configured.size()) {
+      if (hasMajority(response, responses, complete)) {
         learned = response.history();
         return;
       }
@@ -171,12 +173,16 @@ public final class ExpectedHistory {
     }
   }
 
+  private boolean hasMajority(Response candidate, List<Response> responses, boolean countsListed) {
+    return 2 * addressesOf(candidate.history(), responses, countsListed).size() > configured.size();
+  }
+
   /**
    * Returns the configured addresses that speak for a history. Where nobody else responds, so do
    * those that its replicas list, because members may be down or the file may be outdated.
    */
   private Set<String> addressesOf(
-      GroupHistory history, List<Response> responses, boolean complete) {
+      GroupHistory history, List<Response> responses, boolean countsListed) {
     Set<String> addresses = new HashSet<>();
     Set<String> taken = new HashSet<>();
     for (Response response : responses) {
@@ -187,7 +193,7 @@ public final class ExpectedHistory {
       if (hasExpectedName(response)) {
         addresses.add(response.address);
       }
-      if (complete) {
+      if (countsListed) {
         addresses.addAll(response.found.members().values());
         addresses.addAll(response.found.announced().values());
         addresses.addAll(response.found.past().addresses());
@@ -220,6 +226,7 @@ public final class ExpectedHistory {
     List<GroupIdentity> others =
         responses.stream()
             .filter(each -> has(each, Relation.UNRELATED) && each.found.past().ancestorsKnown())
+            .filter(each -> !isSibling(each))
             .filter(each -> current.contains(each.address) && hasExpectedName(each))
             .map(each -> each.history().id())
             .toList();
@@ -231,6 +238,12 @@ public final class ExpectedHistory {
                 .formatted(learned.id(), other);
       }
     }
+  }
+
+  /** A backup from before an earlier restore gives a sibling of that restore. */
+  private boolean isSibling(Response response) {
+    return has(response, Relation.UNRELATED)
+        && !Collections.disjoint(response.history().ancestors(), learned.ancestors());
   }
 
   private boolean has(Response response, Relation relation) {

@@ -26,6 +26,8 @@ final class ExpectedHistoryTest {
           ORIGINAL,
           'C',
           new GroupHistory(GroupIdentity.of(8), List.of(ORIGINAL.id())),
+          'S',
+          ORIGINAL.child(GroupIdentity.of(16)),
           'X',
           GroupHistory.of(GroupIdentity.of(12)),
           '?',
@@ -35,10 +37,10 @@ final class ExpectedHistoryTest {
   private static final Set<String> ADDRESSES = Set.of("n1:1", "n2:1", "n3:1");
 
   /**
-   * Delivers one response per letter: A is the original history, C its child, X unrelated and ?
-   * unknown. Lower case is a replica with another name, and a dot is an unreachable member. With a
-   * plus sign at the end, the replicas have had all addresses. With a minus sign, they do not know
-   * their ancestors yet.
+   * Delivers one response per letter: A is the original history, C and S its children, X unrelated
+   * and ? unknown. Lower case is a replica with another name, and a dot is an unreachable member.
+   * With a plus sign at the end, the replicas have had all addresses. With a minus sign, they do
+   * not know their ancestors yet.
    */
   private static void query(ExpectedHistory expected, String letters) {
     var past = new GroupPast(!letters.endsWith("-"), letters.endsWith("+") ? ADDRESSES : Set.of());
@@ -77,6 +79,8 @@ final class ExpectedHistoryTest {
     "a new client sees both,                ?, CAA,         C, false",
     "a restored test system,                ?, AAA cAA,     A, false",
     "a restore with new names,              ?, AAA ccc,     C, false",
+    "a second restore of one backup,        ?, CCC SS.,     S, false",
+    "its first replica is not enough,       ?, CCC S..,     C, false",
     "a given id outweighs a majority,       A, XXA,         A, false",
     "a given id is wrong,                   A, XXX,         A, true",
     "a given id precedes a restore,         A, CCC,         C, false"

@@ -230,7 +230,7 @@ class ProgressMutantsTest implements MutantSuite {
                     ""),
             RecreatedGroupTest.class,
             "groupGetsItsIdBeforeItsFirstCommand",
-            "the index of the first command"),
+            "the index after the id"),
         MutantCase.story(
             SourceMutant.named("wait for a group that was replaced")
                 .replace(
