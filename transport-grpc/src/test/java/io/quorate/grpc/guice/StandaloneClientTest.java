@@ -70,7 +70,7 @@ final class StandaloneClientTest {
             new StubMessageCodec());
     try (Network.ReplicaEnd replica = network.open(place);
         QuorateClient client = QuorateClient.connect(group)) {
-      replica.serve(new EchoRequestHandler());
+      replica.serve(new EchoRequestHandler().withGroupId(4));
       client.requireGroup();
       assertThat(client.log().read(new byte[] {4, 2}, ReadConsistency.LINEARIZABLE).join())
           .containsExactly(4, 2);

@@ -95,9 +95,10 @@ final class HostResolutionTest {
 
   /** The first address passes to another member, or to a namesake in another installation. */
   @ParameterizedTest
-  @CsvSource({"a, 4", "b, 8"})
+  @CsvSource({"a, 4, 1", "b, 8, 0"})
   @EnabledOnOs(OS.LINUX)
-  void adminCallsLeaveAReusedAddress(String successor, long groupId) throws UnknownHostException {
+  void adminCallsLeaveAReusedAddress(String successor, long groupId, int served)
+      throws UnknownHostException {
     String host = "orders_reused_by_" + successor;
     TestHostResolver.put(host, "127.0.0.1");
     var moved = new EchoRequestHandler().withGroupId(4);
@@ -110,10 +111,10 @@ final class HostResolutionTest {
       first.close();
       try (GrpcServer reused = server("127.0.0.1", port, NodeId.of(successor), wrong);
           GrpcServer second = server("127.0.0.2", port, B, moved)) {
-        Await.value(client.transferLeadership(B, Optional.empty()));
+        Await.value(client.transferLeadership(B, Optional.empty()).handle((_, _) -> true));
         assertThat(wrong.admins())
             .as("calls to %s while DNS is late", reused.endpoint())
-            .hasSize(1);
+            .hasSize(served);
 
         TestHostResolver.put(host, "127.0.0.2");
         Await.value(client.transferLeadership(B, Optional.empty()));

@@ -155,9 +155,8 @@ final class SharedPortTest {
             Await.value(new GrpcStatusClient(null, ORDERS, null).fetchMembers(port, TIMEOUT))
                 .group())
         .isEqualTo(ORDERS);
-    assertThat(
-            Await.value(new GrpcStatusClient(null, null, null).fetchMembers(port, TIMEOUT)).group())
-        .isEqualTo(ORDERS);
+    assertThatThrownBy(new GrpcStatusClient(null, null, null).fetchMembers(port, TIMEOUT)::join)
+        .hasMessageContaining("several groups share this port");
   }
 
   @Test
