@@ -2,10 +2,11 @@
 
 package io.quorate.coordination;
 
+import static io.quorate.core.log.RecoveryStartPosition.PER_SECOND;
+
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -27,12 +29,15 @@ final class LockChecker {
     long firstNanos = Long.MAX_VALUE;
     long lastNanos;
 
+    boolean recovered;
+
     /** Whether the operator has run two groups with these indexes, which thus reuse tokens. */
     boolean forked;
   }
 
   private final World world;
   private final Map<Long, Era> eras = new HashMap<>();
+  private final Map<Long, Era> erasByToken = new HashMap<>();
   private final List<Job> jobs = new ArrayList<>();
   private long latestToken;
 
@@ -46,7 +51,8 @@ final class LockChecker {
 
   /** Applies a command, and checks that the cursor never goes back to an earlier holder. */
   byte[] apply(StateMachine machine, byte[] command, ApplyContext context) {
-    Era era = eraOf(context.index());
+    Era era = eras.computeIfAbsent(context.index() / PER_SECOND, _ -> new Era());
+    era.recovered = context.index() >= PER_SECOND;
     Long known = era.timesByIndex.putIfAbsent(context.index(), context.timeNanos());
     era.forked |=
         known == null ? context.index() < era.timesByIndex.lastKey() : known != context.timeNanos();
@@ -54,22 +60,22 @@ final class LockChecker {
       era.firstNanos = Math.min(era.firstNanos, world.now());
       era.lastNanos = world.now();
     }
-    if (!(Command.CODEC.decode(command) instanceof Command.Guarded)) {
-      return machine.apply(command, context);
-    }
     long before = cursorOf(machine);
     byte[] result = machine.apply(command, context);
     if (cursorOf(machine) < before) {
       world.fail("token " + cursorOf(machine) + " overwrote the value of token " + before);
     }
+    read(machine, Table.lock(LOCK))
+        .values()
+        .forEach(grant -> erasByToken.putIfAbsent(Grant.tokenOf(grant), era));
     return result;
   }
 
   Job enter(String worker, Lease lease, Duration duration, SimulatedRuntime runtime) {
     var job = new Job(worker, lease, duration, runtime);
     if (lease.isHeld()) {
-      boolean recovered = !eraOf(latestToken).equals(eraOf(lease.token()));
       if (latestToken != 0 && areExclusive(latestToken, lease.token())) {
+        boolean recovered = !eraOf(latestToken).equals(eraOf(lease.token()));
         world.coverage().hit(recovered ? "locks.handover after a recovery" : "locks.handover");
         if (!recovered && lease.token() <= latestToken) {
           world.fail("the lock passed on from token " + latestToken + " to " + lease.token());
@@ -88,22 +94,23 @@ final class LockChecker {
     Era later = eraOf(laterToken);
     return earlier.equals(later)
         ? !earlier.forked
-        : earlier.lastNanos <= later.firstNanos && laterToken >= RecoveryStartPosition.PER_SECOND;
+        : earlier.lastNanos <= later.firstNanos && later.recovered;
   }
 
-  private Era eraOf(long index) {
-    return eras.computeIfAbsent(index / RecoveryStartPosition.PER_SECOND, _ -> new Era());
+  private Era eraOf(long token) {
+    return Objects.requireNonNull(erasByToken.get(token), "no command has granted the token");
   }
 
   private static long cursorOf(StateMachine machine) {
-    byte[] query = CoordinationStateMachine.QUERIES.encode(new Query(PROGRESS, Optional.empty()));
-    Value cursor =
-        CoordinationStateMachine.RESULTS
-            .decode(
-                machine.query(query, Proxies.of(QueryContext.class, (proxy, index, none) -> 0L)))
-            .entries()
-            .get("cursor");
+    Value cursor = read(machine, PROGRESS).get("cursor");
     return cursor == null ? 0 : cursor.number();
+  }
+
+  private static Map<String, Value> read(StateMachine machine, Table table) {
+    byte[] query = CoordinationStateMachine.QUERIES.encode(new Query(table, Optional.empty()));
+    return CoordinationStateMachine.RESULTS
+        .decode(machine.query(query, Proxies.of(QueryContext.class, (proxy, index, none) -> 0L)))
+        .entries();
   }
 
   /** The time between the grant of a lease and its release. */
