@@ -21,6 +21,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.runtime.ProcessResources;
+import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.node.client.AdminRequestSender;
@@ -43,7 +44,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -62,9 +62,7 @@ public final class QuorateClient implements AutoCloseable {
   private static final Duration DISCOVERY_TIMEOUT_MIN = Duration.ofSeconds(3);
   private static final Duration GROUP_CHECK_TIMEOUT = Duration.ofSeconds(1);
   private static final int ID_LOOKUPS_MAX = 5;
-  private static final Executor ID_LOOKUP_PAUSE =
-      CompletableFuture.delayedExecutor(
-          50, TimeUnit.MILLISECONDS, ClientOptions.DEFAULT.callbacks());
+  private static final long ID_LOOKUP_PAUSE_NANOS = 50_000_000;
 
   private final GroupConfig group;
   private final Network network;
@@ -439,7 +437,17 @@ public final class QuorateClient implements AutoCloseable {
     }
     return directory
         .discoverMembers(GROUP_CHECK_TIMEOUT.toNanos())
-        .thenComposeAsync(_ -> learnGroupId(lookupsLeft - 1), ID_LOOKUP_PAUSE);
+        .thenCompose(_ -> pause())
+        .thenComposeAsync(_ -> learnGroupId(lookupsLeft - 1), ClientOptions.DEFAULT.callbacks());
+  }
+
+  private CompletableFuture<Boolean> pause() {
+    var ended = new CompletableFuture<Boolean>();
+    var _ =
+        resources
+            .call(SharedTimer::get)
+            .schedule(ID_LOOKUP_PAUSE_NANOS, () -> ended.complete(true));
+    return ended;
   }
 
   /** Returns a gateway whose calls no replica of another group serves. */

@@ -149,8 +149,7 @@ public final class ExpectedHistory {
         // A descendant under another name may be a test system that was restored from a backup.
         if ((has(response, Relation.DESCENDANT) && (gone || hasExpectedName(response)))
             || (gone && isSibling(response) && hasMajority(response, responses, false))) {
-          seenIndex = 0;
-          learned = response.history();
+          follow(response.history());
         } else if (has(response, Relation.SAME) && !response.history().ancestors().isEmpty()) {
           learned = response.history();
         }
@@ -159,6 +158,11 @@ public final class ExpectedHistory {
     if (complete || !isLearning()) {
       ready.complete(null);
     }
+  }
+
+  private void follow(GroupHistory recovered) {
+    seenIndex = 0; // Reset it first, so that no connection sends it with the new id.
+    learned = recovered;
   }
 
   private void learn(List<Response> responses, boolean complete) {

@@ -2,7 +2,7 @@
 
 package io.quorate.core.group;
 
-import java.util.Set;
+import java.util.List;
 
 /**
  * What a replica can show about its group's past, to a client that looks for its group.
@@ -11,7 +11,7 @@ import java.util.Set;
  *     replica reports no ancestors
  * @param addresses the addresses in its configuration file, and those of former members
  */
-public record GroupPast(boolean ancestorsKnown, Set<String> addresses) {
+public record GroupPast(boolean ancestorsKnown, List<String> addresses) {
   /** The past of a replica that is starting. */
-  public static final GroupPast UNKNOWN = new GroupPast(false, Set.of());
+  public static final GroupPast UNKNOWN = new GroupPast(false, List.of());
 }

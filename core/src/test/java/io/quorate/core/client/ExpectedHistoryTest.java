@@ -43,7 +43,9 @@ final class ExpectedHistoryTest {
    * not know their ancestors yet.
    */
   private static void query(ExpectedHistory expected, String letters) {
-    var past = new GroupPast(!letters.endsWith("-"), letters.endsWith("+") ? ADDRESSES : Set.of());
+    var past =
+        new GroupPast(
+            !letters.endsWith("-"), letters.endsWith("+") ? List.copyOf(ADDRESSES) : List.of());
     List<Response> responses = new ArrayList<>();
     for (int i = 0; i < MEMBERS.size(); i++) {
       char letter = letters.charAt(i);

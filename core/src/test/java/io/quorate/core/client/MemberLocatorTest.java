@@ -47,7 +47,7 @@ final class MemberLocatorTest {
   private static final NodeId N3 = NodeId.of("n3");
   private static final GroupHistory OURS = GroupHistory.of(GroupIdentity.of(4));
   private static final GroupHistory OTHER = GroupHistory.of(GroupIdentity.of(8));
-  private static final GroupPast PAST = new GroupPast(true, Set.of());
+  private static final GroupPast PAST = new GroupPast(true, List.of());
   private static final Map<NodeId, String> CONFIGURED = Map.of(N1, "a", N2, "b", N3, "c");
 
   private final Map<NodeId, String> logged = new TreeMap<>(CONFIGURED);

@@ -42,7 +42,6 @@ import io.quorate.grpc.proto.StatusRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -141,8 +140,7 @@ public final class GrpcStatusClient {
                     new GroupIdentity(future.getGroupId()),
                     future.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),
                 StatusReportCodec.decode(future.getAnnouncedList()),
-                new GroupPast(
-                    future.getAncestorsKnown(), Set.copyOf(future.getPastAddressesList()))));
+                new GroupPast(future.getAncestorsKnown(), future.getPastAddressesList())));
   }
 
   private <Q, R, T> CompletableFuture<T> call(

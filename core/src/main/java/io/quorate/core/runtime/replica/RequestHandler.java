@@ -35,7 +35,6 @@ import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -275,7 +274,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public GroupPast past() {
-    return new GroupPast(commands.hasAppliedGroupId(), Set.of());
+    return new GroupPast(commands.hasAppliedGroupId(), List.of());
   }
 
   @Override

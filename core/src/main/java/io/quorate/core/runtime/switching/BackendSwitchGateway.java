@@ -296,7 +296,8 @@ record BackendSwitchGateway(
     Set<String> addresses = new TreeSet<>(validator.environment().listedAddresses().values());
     addresses.addAll(owner.members().stored().formerAddresses());
     Replica replica = owner.replica();
-    return new GroupPast(replica != null && replica.gateway().past().ancestorsKnown(), addresses);
+    return new GroupPast(
+        replica != null && replica.gateway().past().ancestorsKnown(), List.copyOf(addresses));
   }
 
   @Override
