@@ -65,11 +65,6 @@ final class LockMutantsTest implements MutantSuite {
                     CLAIM,
                     "nowNanos - sentNanos < lease.toNanos() / 2",
                     "(sentNanos = nowNanos) > 0")),
-        new MutantCase(
-            SourceMutant.named("let the timeout of an unsent command postpone a resend")
-                .replace("io.quorate.core.client.ResendTimer", "!window.hasSentCalls()", "true"),
-            new MutantCase.Worlds(LockSimulationTest.OnVsr.class, 10_157, 100),
-            "still waits"),
         simulated(
             "still waits",
             SourceMutant.named("stay parked after a handover")

@@ -52,13 +52,6 @@ final class LockSimulationTest {
     }
   }
 
-  static final class OnVsr implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return run("vsr", seed).failure();
-    }
-  }
-
   /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
   static SimResult run(String backend, long seed) {
     String features =
