@@ -310,7 +310,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
                 .replace(StartupPolicy.class, "saved.isVoter(config.self())", "false"),
             BackendSwitchScenariosTest.class,
             "switchedGroupRestartsWithoutItsMembersFiles",
-            "although it lost no data"),
+            "the restored group elects a leader"),
         MutantCase.story(
             SourceMutant.named("wait for Raft's election timeout")
                 .replace("io.quorate.raft.protocol.RaftReplica", "elections.expedite(now);", ""),

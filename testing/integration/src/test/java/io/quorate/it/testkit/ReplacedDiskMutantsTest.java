@@ -79,14 +79,14 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
     return List.of(
         new MutantCase(
             likeNewMember, new MutantCase.Worlds(SkippedVoters.class, 1, 100), "two leaders"),
-        new MutantCase(
+        scenario(
             SourceMutant.named("hide the leader's objection while a follower is connected")
                 .replace(
                     "io.quorate.core.group.peers.AdmissionHandler",
                     "handshakes.isRecovering()",
                     "false"),
-            new MutantCase.Worlds(SkippedVoters.class, 1, 100),
-            "no recovery"),
+            "abandonedReplacementDoesNotTakeTheNameBack",
+            "the objection"),
         scenario(
             likeNewMember,
             "skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords",

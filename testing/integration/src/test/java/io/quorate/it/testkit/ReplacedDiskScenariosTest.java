@@ -179,6 +179,9 @@ final class ReplacedDiskScenariosTest {
 
       assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
       assertThat(node.membership().waitReason()).contains("the name is in use");
+      // A follower without records would accept it, which must not hide the objection.
+      node.membership().setConnected(s.follower(2).id(), true);
+      assertThat(node.membership().waitReason()).as("the objection").isNotNull();
       node.putBack(current);
       s.check();
     }

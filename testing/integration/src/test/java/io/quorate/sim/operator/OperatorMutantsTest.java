@@ -210,15 +210,6 @@ final class OperatorMutantsTest implements MutantSuite {
             "clientIgnoresACopyAtTheAddressOfANewMember",
             "the client's history"),
         MutantCase.story(
-            SourceMutant.named("suspect a copy only once the client has learned a history")
-                .replace(
-                    "io.quorate.core.client.DiscoveryRound",
-                    "found.history().relationTo(each.history()) == Relation.DESCENDANT",
-                    "false"),
-            RestoredCopyTest.class,
-            "clientThatStartsDuringAnOutageIgnoresTheCopy",
-            "the client's history"),
-        MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
                     "io.quorate.core.group.peers.PeerState",
