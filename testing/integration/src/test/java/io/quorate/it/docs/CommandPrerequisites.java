@@ -165,9 +165,7 @@ final class CommandPrerequisites implements AutoCloseable {
       pom =
           pom.substring(0, end)
               + DocumentationFiles.codeBlock(TESTING, "quorate-testkit")
-              + "</dependencies>"
-              + DocumentationFiles.codeBlock(TESTING, "<build>")
-              + "</project>";
+              + pom.substring(end);
       shell.write(
           "src/test/java/AccountsTest.java",
           DocumentationFiles.codeBlock(TESTING, "class AccountsTest"));
