@@ -81,6 +81,7 @@ final class DiscoveryRound {
   private boolean replacesMembers;
   private @Nullable MemberRoute wanted;
   private long graceEndNanos = Long.MAX_VALUE;
+  private boolean graceOver;
   private boolean ended;
 
   DiscoveryRound(RoutingTable table, ExpectedHistory expected, long timeoutNanos, Runnable wake) {
@@ -104,7 +105,12 @@ final class DiscoveryRound {
 
   /** Returns when {@link #advance} must run even if no response arrives. */
   long dueNanos() {
-    return expected.ready().isDone() ? Long.MAX_VALUE : graceEndNanos;
+    return expected.isLearning() && !graceOver ? graceEndNanos : Long.MAX_VALUE;
+  }
+
+  /** Returns true while the round waits for its first response. */
+  boolean isUnanswered() {
+    return !ended && graceEndNanos == Long.MAX_VALUE;
   }
 
   /** Sends the requests, or handles their responses. Returns true if the round has ended. */
@@ -116,7 +122,8 @@ final class DiscoveryRound {
       expected.update(votes(), /* complete= */ false);
     }
     // Dead machines may never respond, and an S3 group does not need a majority.
-    if (!expected.ready().isDone() && (nowNanos >= graceEndNanos || isComplete())) {
+    graceOver = nowNanos >= graceEndNanos;
+    if (expected.isLearning() && (graceOver || isComplete())) {
       expected.update(votes(), /* complete= */ true);
     }
     if (!expected.ready().isDone()) {

@@ -54,7 +54,7 @@ public final class ExpectedHistory {
     this.configured = Set.copyOf(configured);
     this.learned = GroupHistory.of(given);
     this.local = local;
-    if (!isLearning()) {
+    if (!lacksId()) {
       ready.complete(null);
     }
   }
@@ -110,12 +110,16 @@ public final class ExpectedHistory {
 
   /** Returns true if the client must still learn its group id from the members. */
   boolean isLearning() {
+    return !ready.isDone() || lacksId();
+  }
+
+  private boolean lacksId() {
     return !configured.isEmpty() && !current().id().isKnown();
   }
 
   /** Returns why the replicas that respond do not identify the group, or null. */
   public @Nullable String doubt() {
-    return isLearning() ? doubt : null;
+    return lacksId() ? doubt : null;
   }
 
   /** Returns why the client can never use its group again, or null. */
@@ -141,7 +145,7 @@ public final class ExpectedHistory {
   public void update(List<Response> all, boolean complete) {
     List<Response> responses = all.stream().filter(each -> each.history().id().isKnown()).toList();
     synchronized (this) {
-      if (isLearning()) {
+      if (lacksId()) {
         learn(responses, complete);
       }
       boolean gone = complete && responses.stream().noneMatch(each -> has(each, Relation.SAME));
@@ -155,7 +159,7 @@ public final class ExpectedHistory {
         }
       }
     }
-    if (complete || !isLearning()) {
+    if (complete || !lacksId()) {
       ready.complete(null);
     }
   }

@@ -32,6 +32,9 @@ public final class MemberLocator implements GatewayDirectory {
   /** The minimum time between rounds while calls wait for the group id. */
   private static final long LEARNING_INTERVAL_NANOS = 200_000_000;
 
+  /** No call works without the id, and the first request of a cold, busy JVM can take seconds. */
+  private static final long LEARNING_TIMEOUT_NANOS = 20_000_000_000L;
+
   private static final long UNSET = Long.MIN_VALUE;
 
   private record Local(NodeId node, ReplicaDoor gateway, MemberPoll poll) {}
@@ -290,7 +293,7 @@ public final class MemberLocator implements GatewayDirectory {
     if ((failing || (used && expected.isLearning())) && nowNanos >= nextRoundNanos(failing)) {
       lastRoundNanos = nowNanos;
       unknownLeader = false;
-      rounds.add(newRound(INTERVAL_NANOS));
+      rounds.add(newRound(expected.isLearning() ? LEARNING_TIMEOUT_NANOS : INTERVAL_NANOS));
     }
     readPolls();
     long next = local == null ? nextPollNanos : Long.MAX_VALUE;
@@ -305,7 +308,8 @@ public final class MemberLocator implements GatewayDirectory {
   }
 
   private long nextRoundNanos(boolean failing) {
-    boolean urgent = failing && expected.isLearning();
+    boolean urgent =
+        failing && expected.isLearning() && rounds.stream().noneMatch(DiscoveryRound::isUnanswered);
     return lastRoundNanos + (urgent ? LEARNING_INTERVAL_NANOS : INTERVAL_NANOS);
   }
 

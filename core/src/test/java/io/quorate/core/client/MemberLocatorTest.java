@@ -60,6 +60,7 @@ final class MemberLocatorTest {
   private final List<String> reconnected = new ArrayList<>();
   private MemberLocator locator = remote(GroupIdentity.UNKNOWN, /* pinned= */ false);
   private boolean silentPolls;
+  private long timeoutNanos;
   private long nowNanos = -5_000 * MILLI;
 
   MemberLocatorTest() {
@@ -82,6 +83,23 @@ final class MemberLocatorTest {
 
     locator.unreachable(N1);
     run(250);
+
+    assertThat(locator.history()).isEqualTo(OURS);
+  }
+
+  @Test
+  void slowClientLearnsTheIdWithoutFloodingItself() {
+    silent.addAll(CONFIGURED.values());
+    for (int i = 0; i < 50; i++) {
+      locator.unreachable(N1);
+      run(100);
+    }
+    assertThat(asked).hasSize(3 * CONFIGURED.size());
+    assertThat(timeoutNanos).isGreaterThan(5_000 * MILLI);
+
+    // The other machines stay silent, which must not delay the client until they time out.
+    silent.remove("a");
+    fail(N1);
 
     assertThat(locator.history()).isEqualTo(OURS);
   }
@@ -582,6 +600,7 @@ final class MemberLocatorTest {
     @Override
     public void identify(long timeoutNanos, Consumer<@Nullable Identity> callback) {
       asked.add(address);
+      MemberLocatorTest.this.timeoutNanos = timeoutNanos;
       if (!silent.contains(address)) {
         callback.accept(listeners.get(address));
       }
