@@ -481,6 +481,7 @@ final class ProcessProceduresTest {
         .contains("are deleted");
     count = 0;
     startAll();
+    restartClient();
   }
 
   private Path moveAside(String node) throws IOException {
