@@ -68,14 +68,15 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
       specification.stepDown(node);
     }
     mapBallotChange(node, state, log, after.commitSlot());
+    // A new leader may append an entry in the same step.
+    if (after.role() == Role.LEADER && !replica.isLeader) {
+      specification.lead(node);
+    }
     if (replica.isLeader && !log.equals(replica.log)) {
       specification.onSubmitted(node, log);
     }
     specification.accept(
         node, log, acceptedValues(state, log, after.commitSlot()), after.commitSlot());
-    if (after.role() == Role.LEADER && !replica.isLeader) {
-      specification.lead(node);
-    }
     if (after.commitSlot() > replica.commit) {
       mapCommit(node, log, after.commitSlot());
     }
