@@ -51,6 +51,7 @@ final class BackendSwitchPlanner {
   private final Configuration members;
   private final List<NodeId> reachable = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final List<String> unconfigured = new ArrayList<>();
 
   /**
    * Maps each problem to the affected replicas, or to an empty list if it affects the whole group.
@@ -244,7 +245,8 @@ final class BackendSwitchPlanner {
   LogSeal validate() throws BackendSwitchException, InterruptedException {
     var request = new BackendSwitchRequest.Check(options.target(), members);
     List<BackendSwitchCheckResponse> results = new ArrayList<>();
-    Map<NodeId, Long> starts = new TreeMap<>();
+    Map<NodeId, Long> directories = new TreeMap<>();
+    unconfigured.clear();
     BackendSwitchRequestSender.sendToAll(
             reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
         .forEach((node, response) -> {
@@ -252,7 +254,10 @@ final class BackendSwitchPlanner {
             BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response.body());
             result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
             results.add(result);
-            starts.put(node, result.startId());
+            directories.put(node, result.directory());
+            if (!result.configured()) {
+              unconfigured.add(node.value());
+            }
           } else {
             addProblem(node, response.error());
           }
@@ -286,7 +291,7 @@ final class BackendSwitchPlanner {
             members,
             current.backend(),
             results.getFirst().currentLog())
-        .withCheckedStarts(starts);
+        .withDirectories(directories);
   }
 
   private void checkSharedStore() throws InterruptedException {
@@ -309,6 +314,13 @@ final class BackendSwitchPlanner {
   BackendSwitchPlan plan() {
     String to = options.target().name();
     List<String> allWarnings = new ArrayList<>(warnings);
+    if (!unconfigured.isEmpty()) {
+      allWarnings.add(
+          "the configuration of "
+              + String.join(", ", unconfigured)
+              + " does not name the new bucket. After a restart, such a replica cannot use the"
+              + " bucket until its file has the s3 section");
+    }
     int voters = members.voters().size();
     if (voters < 3 && !to.equals(S3)) {
       allWarnings.add(

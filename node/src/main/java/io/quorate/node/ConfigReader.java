@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.lifecycle.Bootstrap;
@@ -216,8 +215,7 @@ final class ConfigReader {
     // Elsewhere, an empty directory more often means a missing volume than a new group.
     boolean local = members.values().stream().allMatch(Endpoint::isLoopback);
     Bootstrap bootstrap = root.choice("bootstrap", local ? Bootstrap.AUTO : Bootstrap.NEVER);
-    int featureLevelMax =
-        root.number("max-feature-level", ControlState.LEVEL_MAX, 0, ControlState.LEVEL_MAX);
+
     RocksDigest rocksDigest =
         root.section("state-machine").choice("rocks-digest", RocksDigest.AUTO);
     Duration shutdownHashTimeout =
@@ -270,7 +268,6 @@ final class ConfigReader {
         backup,
         serve,
         snapshotIntervalFactorMax,
-        featureLevelMax,
         rocksDigest,
         shutdownHashTimeout,
         root.has("access"),

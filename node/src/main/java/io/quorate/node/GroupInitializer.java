@@ -3,7 +3,8 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.port.SmallFile;
@@ -22,27 +23,29 @@ final class GroupInitializer {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
     Optional<SharedLog> log = Optional.ofNullable(plugins.log());
     List<NodeId> members = List.copyOf(config.members().keySet());
-    if (log.isEmpty()) {
-      checkNewMember(config, plugins.storage());
-    }
-    try {
-      new StartupPolicy(config.startup(), new PeerProbe(config, plugins))
-          .checkMayInitialize(log.isPresent());
-    } catch (StartRefusedException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    var probe = new PeerProbe(config, plugins);
     if (log.isPresent()) {
+      try {
+        new StartupPolicy(config.startup(), probe).checkMayInitializeLog();
+      } catch (StartRefusedException e) {
+        throw new StartException(String.valueOf(e.getMessage()), e);
+      }
       log.get().initialize(config.group(), members);
-    } else {
-      plugins
-          .storage()
-          .replaceLost(
-              config.dataDirectory(),
-              config.group(),
-              config.node(),
-              plugins.backend().name(),
-              files -> writeFiles(files, members));
+      return;
     }
+    checkNewMember(config, plugins.storage());
+    String objection = probe.survey().objectionToInitializing(config.node());
+    if (objection != null) {
+      throw new StartException(objection);
+    }
+    plugins
+        .storage()
+        .replaceLost(
+            config.dataDirectory(),
+            config.group(),
+            config.node(),
+            plugins.backend().name(),
+            files -> writeFiles(files, members, config.groupConfig().id()));
   }
 
   private static void checkNewMember(QuorateConfig config, StorageEngine storage) {
@@ -57,12 +60,13 @@ final class GroupInitializer {
     }
   }
 
-  private static void writeFiles(StorageEngine.Opened files, List<NodeId> members) {
+  private static void writeFiles(
+      StorageEngine.Opened files, List<NodeId> members, GroupIdentity id) {
     SmallFile file = files.members();
     if (file == null) {
       throw new StartException("this storage engine does not support creating a group explicitly");
     }
     var _ = files.log().recover(null, 1); // Creates the empty log.
-    Membership.initialize(file, members);
+    DirectoryTools.initialize(file, members, id);
   }
 }

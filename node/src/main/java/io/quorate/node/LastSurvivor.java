@@ -4,7 +4,7 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.node.config.ConfigurationException;

@@ -10,8 +10,8 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.core.group.peers.Membership;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.lifecycle.StartupProbe;
@@ -179,7 +179,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   /** The next directory here would otherwise stop a destroyed group that was brought back. */
   private void forgetOwnTombstone() {
     SmallFile file = plugins.storage().tombstoneFile(config.dataDirectory());
-    Tombstone others = Tombstone.of(members().membership());
+    Tombstone others = members().membership().tombstone();
     if (file != null && !others.equals(Tombstone.read(file))) {
       file.replace(others.encode());
     }
@@ -206,7 +206,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         members().membership().configuration().members().stream().map(Member::node).toList();
     List<NodeId> configured = List.copyOf(config.members().keySet());
     if (!config.joins() && !group.isEmpty() && !group.equals(configured)) {
-      LOG.warn(Membership.mismatchMessage("its own log", group, configured));
+      LOG.warn(MembershipChangeRules.mismatchMessage("its own log", group, configured));
     }
   }
 
@@ -340,7 +340,6 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         config.stateMachine(),
         config.leader().preference(network()::sharesAddress),
         config.snapshotIntervalFactorMax(),
-        config.featureLevelMax(),
         config.rocksDigest(),
         config.hasAccessControl());
   }

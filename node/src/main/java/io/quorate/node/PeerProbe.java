@@ -5,17 +5,17 @@ package io.quorate.node;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupView;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.PeerSurvey;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
-import io.quorate.core.recovery.LostDiskRecovery.Reply;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,39 +70,35 @@ final class PeerProbe implements StartupProbe {
 
   @Override
   public PeerAnswers queryPeers() {
-    Tombstone destroyed = Tombstone.read(plugins.storage().tombstoneFile(config.dataDirectory()));
+    Tombstone destroyed = tombstone();
     // Send both queries concurrently, so that an unreachable peer causes only one timeout.
     CompletableFuture<Optional<BackendSwitchStatus>> switched =
         CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS.get())
             .exceptionally(failure -> Optional.empty());
-    SortedMap<NodeId, List<NodeId>> members =
+    SortedMap<NodeId, Network.Identification> running =
         queryAll(
             config,
             network::connect,
             config.startup().peers(),
-            replica ->
-                replica
-                    .identify(BOOTSTRAP_TIMEOUT.toNanos())
-                    .thenCompose(answer ->
-                        destroyed.contains(answer.history().id())
-                            ? CompletableFuture.failedFuture(
-                                new IOException("its group was destroyed"))
-                            : CompletableFuture.completedFuture(
-                                List.copyOf(answer.introduction().members().keySet()))));
-    return new PeerAnswers(members, switched.join().map(BackendSwitchStatus::seal).orElse(null));
+            replica -> replica.identify(BOOTSTRAP_TIMEOUT.toNanos()));
+    running.values().removeIf(peer -> destroyed.contains(peer.history().id()));
+    return new PeerAnswers(
+        List.copyOf(running.keySet()), switched.join().map(BackendSwitchStatus::seal).orElse(null));
   }
 
-  @Override
-  public SortedMap<NodeId, GroupView> queryViews(List<NodeId> peers) {
-    return queryAll(
-        config,
-        network::connect,
-        peers,
-        replica ->
-            replica
-                .introduction(PROBE_TIMEOUT.toNanos())
-                .thenCompose(_ -> new AdminRequestSender(replica.gateway()).members()));
+  private Tombstone tombstone() {
+    return Tombstone.read(plugins.storage().tombstoneFile(config.dataDirectory()));
+  }
+
+  /** Returns the reports of the other configured members. */
+  PeerSurvey survey() {
+    return BackendSwitchStatus.survey(
+        config.startup(), listedAddresses(), queryStatuses(), tombstone());
+  }
+
+  SortedMap<NodeId, String> listedAddresses() {
+    return new TreeMap<>(NetworkConnector.toText(config.members()));
   }
 
   @Override
@@ -141,6 +136,23 @@ final class PeerProbe implements StartupProbe {
     return BackendSpecs.of(backend, config.document().config());
   }
 
+  @Override
+  public boolean namesStoreOf(BackendSpec backend) {
+    try {
+      RemoteLogManager named = logOf(settingsOf(backend.name()));
+      RemoteLogManager needed = logOf(backend);
+      return named != null && needed != null && named.hasSameLocation(needed);
+    } catch (IllegalArgumentException e) {
+      return false; // The file has no usable settings for that backend.
+    }
+  }
+
+  private @Nullable RemoteLogManager logOf(BackendSpec backend) {
+    QuorateConfig effective = BackendSpecs.overlay(config, backend);
+    return (effective.equals(config) ? plugins : plugins.afterSwitch(effective))
+        .remoteLog(effective);
+  }
+
   /** Returns a running member, or null if none responds. */
   static @Nullable NodeId findRunningMember(QuorateConfig config) {
     Network network = QuorateClient.network(config.groupConfig().transport());
@@ -167,34 +179,26 @@ final class PeerProbe implements StartupProbe {
 
   /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
   private @Nullable BackendSwitchStatus findLatestSwitch(Tombstone destroyed) {
-    return Reply.latestSwitch(
-        queryStatuses(config, network).stream()
-            .filter(reply -> !destroyed.contains(reply.status().identity()))
+    return BackendSwitchStatus.latestSwitch(
+        queryStatuses().values().stream()
+            .filter(peer -> !destroyed.contains(peer.identity()))
             .toList());
   }
 
   /** Returns the statuses of the other configured members that respond. */
-  static List<Reply> queryStatuses(QuorateConfig config, Network network) {
-    List<NodeId> others =
-        config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
+  SortedMap<NodeId, BackendSwitchStatus> queryStatuses() {
     byte[] request = new BackendSwitchRequest.Status().encode();
-    NavigableMap<NodeId, Map.Entry<NodeId, BackendSwitchStatus>> responses =
-        queryAll(
-            config,
-            network::connectAsReplica,
-            others,
-            replica ->
-                replica
-                    .introduction(BOOTSTRAP_TIMEOUT.toNanos())
-                    .thenCompose(sender ->
-                        new AdminRequestSender(replica.gateway())
-                            .query(Gateway.Subject.SWITCH, request)
-                            .thenApply(BackendSwitchStatus::decode)
-                            .thenApply(status -> Map.entry(sender.node(), status))));
-    List<Reply> replies = new ArrayList<>();
-    responses.forEach((expected, response) ->
-        replies.add(new Reply(expected, response.getKey(), response.getValue())));
-    return replies;
+    return queryAll(
+        config,
+        network::connectAsReplica,
+        config.startup().peers(),
+        replica ->
+            replica
+                .introduction(BOOTSTRAP_TIMEOUT.toNanos())
+                .thenCompose(_ ->
+                    new AdminRequestSender(replica.gateway())
+                        .query(Gateway.Subject.SWITCH, request))
+                .thenApply(BackendSwitchStatus::decode));
   }
 
   private static <T> NavigableMap<NodeId, T> queryAll(

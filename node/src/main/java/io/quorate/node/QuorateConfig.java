@@ -49,7 +49,7 @@ public final class QuorateConfig {
   private final Optional<BackupSchedule> backup;
   private final ServeSettings serve;
   private final ApplyOptions stateMachine;
-  private final int featureLevelMax;
+
   private final RocksDigest rocksDigest;
   private final Duration shutdownHashTimeout;
   private final boolean accessControl;
@@ -72,13 +72,12 @@ public final class QuorateConfig {
       Optional<BackupSchedule> backup,
       ServeSettings serve,
       int snapshotIntervalFactorMax,
-      int featureLevelMax,
       RocksDigest rocksDigest,
       Duration shutdownHashTimeout,
       boolean accessControl,
       ApplyOptions stateMachine) {
     this.stateMachine = stateMachine;
-    this.featureLevelMax = featureLevelMax;
+
     this.accessControl = accessControl;
     this.rocksDigest = rocksDigest;
     this.shutdownHashTimeout = shutdownHashTimeout;
@@ -254,11 +253,6 @@ public final class QuorateConfig {
     return accessControl;
   }
 
-  /** Returns {@code quorate.max-feature-level}. */
-  int featureLevelMax() {
-    return featureLevelMax;
-  }
-
   /** Returns {@code quorate.state-machine.rocks-digest}. */
   RocksDigest rocksDigest() {
     return rocksDigest;
@@ -311,11 +305,13 @@ public final class QuorateConfig {
     return new StartupConfig(
         group(),
         node,
-        dataDirectory.toString(),
+        dataDirectory.toAbsolutePath().toString(),
         List.copyOf(members().keySet()),
         joins,
         BackendSpecs.of(this),
-        bootstrap);
+        bootstrap,
+        groupConfig().id(),
+        members().values().stream().allMatch(Endpoint::isLoopback));
   }
 
   /** Returns the modules of the selected backend, transport and storage engine. */
@@ -360,7 +356,6 @@ public final class QuorateConfig {
         settings.config().hasPath("quorate.s3.snapshot-every-slots")
             ? 1
             : snapshotIntervalFactorMax,
-        featureLevelMax,
         rocksDigest,
         shutdownHashTimeout,
         accessControl,

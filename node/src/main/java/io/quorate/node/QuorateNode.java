@@ -15,7 +15,7 @@ import io.quorate.core.client.LogClient;
 import io.quorate.core.client.MemberLocator;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;

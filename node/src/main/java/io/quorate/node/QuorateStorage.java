@@ -8,30 +8,41 @@ import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.api.NodeId;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.Exclusion;
+import io.quorate.core.identity.Membership;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
+import io.quorate.node.backup.Waits;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.settings.ConfigSource;
 import io.quorate.node.wiring.ExplicitBindingsModule;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /** Creates, inspects and recovers the files of stopped replicas, and shared logs. */
 public final class QuorateStorage {
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
   private QuorateStorage() {}
 
   /**
@@ -39,11 +50,12 @@ public final class QuorateStorage {
    * once for each initial member to create its data directory. With S3, call it once for the group
    * to create its log. This call blocks.
    *
-   * <p>Do not call this at every start, because it could create a second group after a disk was
-   * lost.
+   * <p>The group begins once all members have started. If the configuration has a {@code group-id},
+   * a majority is enough. Never call this again for a member that has lost its disk, because it
+   * could then vote without its data.
    *
    * @throws StartException if the directory or log already exists or cannot be created, or a peer
-   *     reports other members or a backend switch
+   *     reports that the group exists
    * @throws ConfigurationException if the backend uses disks and the replica is not an initial
    *     member
    */
@@ -159,31 +171,18 @@ public final class QuorateStorage {
 
   /**
    * Creates the data directory for a replica that lost its disk, so that it starts in recovery
-   * instead of as a new replica. If the running peers confirm a backend switch, the directory is
-   * created for the new backend. This call blocks.
+   * instead of as a new replica. This call asks the other configured members for the group id and
+   * the current backend, and waits up to 10 seconds for them to have a leader.
    *
    * @return the data directory
    * @throws ConfigurationException if the backend does not support this recovery or the group is
    *     too small; the message suggests an alternative
-   * @throws StartException if the directory already contains replica files or cannot be created
+   * @throws StartException if the directory already contains replica files or cannot be created, or
+   *     the group does not respond
    */
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    List<LostDiskRecovery.Reply> peers = PeerProbe.queryStatuses(config, plugins.network());
-    LostDiskRecovery recovery;
-    try {
-      recovery =
-          new LostDiskRecovery(
-              config.node(),
-              List.copyOf(config.members().keySet()),
-              plugins.backend(),
-              spec -> ReplicaPlugins.backendOf(config, spec),
-              peers);
-    } catch (Backend.CannotRecover e) {
-      throw new ConfigurationException(String.valueOf(e.getMessage()));
-    } catch (IllegalStateException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
+    LostDiskRecovery recovery = planRecovery(config, plugins);
     Path directory = config.dataDirectory();
     plugins
         .storage()
@@ -194,6 +193,57 @@ public final class QuorateStorage {
             recovery.backend().name(),
             files -> prepare(files, recovery));
     return directory;
+  }
+
+  private static LostDiskRecovery planRecovery(QuorateConfig config, ReplicaPlugins plugins) {
+    var probe = new PeerProbe(config, plugins);
+    StartupConfig startup = config.startup();
+    long startNanos = System.nanoTime();
+    while (true) {
+      SortedMap<NodeId, BackendSwitchStatus> peers = probe.queryStatuses();
+      try {
+        return new LostDiskRecovery(
+            startup,
+            probe.listedAddresses(),
+            peers,
+            spec -> ReplicaPlugins.backendOf(config, spec));
+      } catch (Backend.CannotRecover e) {
+        throw new ConfigurationException(String.valueOf(e.getMessage()));
+      } catch (LostDiskRecovery.GroupUnavailable e) {
+        // The lost replica may have been the leader.
+        if (peers.isEmpty() || System.nanoTime() - startNanos > ELECTION_TIMEOUT.toNanos()) {
+          throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+      }
+      try {
+        Waits.pause(RETRY_DELAY);
+      } catch (IOException e) {
+        throw new StartException("interrupted while waiting for the group's leader", e);
+      }
+    }
+  }
+
+  /**
+   * Records that the whole group has moved to the addresses in the configuration. Call this for
+   * each stopped member, and never start the group at its old addresses again. This call blocks.
+   *
+   * @return the group id, which stays the same
+   * @throws StartException if the replica is running, or a member keeps its recorded address
+   */
+  public static String declareMoved(QuorateConfig config) {
+    return GroupRelocation.declare(config, /* copy= */ false).toString();
+  }
+
+  /**
+   * Makes a copied data directory a member of an unrelated group, at the addresses in the
+   * configuration. Call this for each stopped member of the copy, with the same {@code members}.
+   * This call blocks.
+   *
+   * @return the id of the new group
+   * @throws StartException if the replica is running, or a member keeps its recorded address
+   */
+  public static String declareCopy(QuorateConfig config) {
+    return GroupRelocation.declare(config, /* copy= */ true).toString();
   }
 
   /**
@@ -210,8 +260,8 @@ public final class QuorateStorage {
     StoppedReplica.requireExists(config, plugins);
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       Membership membership = replica.membership();
-      String reason = membership.exclusionReason();
-      if (reason == null) {
+      Exclusion exclusion = membership.exclusion();
+      if (exclusion == null) {
         throw new StartException(config.node() + " is not excluded. Start it with 'quorate serve'");
       }
       if (membership.isRemoved()) {
@@ -226,8 +276,8 @@ public final class QuorateStorage {
                 + " has never stored a group id, so it lacks the group's data. See 'Lost or damaged"
                 + " files' in docs/operating/recovery.md");
       }
-      if (confirm.test(reason)) {
-        membership.readmit();
+      if (confirm.test(exclusion.message())) {
+        DirectoryTools.readmit(membership);
       }
     } catch (StorageFault e) {
       throw StoppedReplica.unusable(config, e);
@@ -238,9 +288,8 @@ public final class QuorateStorage {
     recovery.execute(
         files.members(),
         files.backendFile(),
-        !recovery.followsSwitch() || files.backendFile() == null || files.members() == null
+        !recovery.followsSwitch() || files.backendFile() == null
             ? writer -> writer.accept(files.log())
-            : writer -> files.replaceLog(recovery.backend().name(), writer),
-        TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos()));
+            : writer -> files.replaceLog(recovery.backend().name(), writer));
   }
 }

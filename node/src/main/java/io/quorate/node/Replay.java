@@ -8,7 +8,7 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.session.SessionLimits;

@@ -8,7 +8,7 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
@@ -111,7 +111,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   private void eraseObjects(GroupIdentity group) throws IOException {
     try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
       SmallFile file = tombstoneFile();
-      file.replace(Tombstone.read(file).with(group, replica.membership()).encode());
+      file.replace(Tombstone.read(file).with(group).encode());
       StoredLog current = currentLog(replica);
       switches().destroyTargets(pendingSeals(replica, current), group);
       for (StoredLog log : allLogs(replica, current, group)) {

@@ -374,8 +374,7 @@ public final class RestorePlan {
       RestoredGroupState.writeLog(files.log(), saved, hardState);
       SmallFile record = files.members();
       if (record != null) {
-        start.writeMembers(
-            record, member.getKey(), List.copyOf(group.members().keySet()), manifest.sha256());
+        start.writeMembers(record, List.copyOf(group.members().keySet()), manifest.sha256());
       }
       // Copy the local snapshot instead of downloading the backup again.
       state =

@@ -2,7 +2,7 @@
 
 package io.quorate.node;
 
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.node.files.DirectoryLockedException;

@@ -5,13 +5,12 @@ package io.quorate.bench.jmh;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
@@ -87,7 +86,6 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                   ApplyOptions.DEFAULT,
                   LeaderPreference.NONE,
                   /* snapshotIntervalFactorMax= */ 1,
-                  ControlState.LEVEL_MAX,
                   RocksDigest.AUTO,
                   /* accessControl= */ false)));
     }

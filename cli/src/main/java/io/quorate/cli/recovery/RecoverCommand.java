@@ -33,15 +33,19 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Use --lost-disk if a replica has lost its data directory. Its peers reject such a replica,"
-          + " because it no longer has the writes that it acknowledged. This command prepares the"
-          + " replica to start in recovery mode. It is then excluded from the quorum until enough"
-          + " healthy replicas have responded and it has copied their log. Never recover more"
-          + " replicas than the number of failures that the group tolerates.",
+          + " because it no longer has the writes that it acknowledged. This command asks the"
+          + " running group for its id, and prepares the replica to start in recovery mode. It is"
+          + " then excluded from the quorum until enough healthy replicas have responded and it has"
+          + " copied their log. Never recover more replicas than the number of failures that the"
+          + " group tolerates.",
       "Use --force-members if a majority of the replicas is permanently lost. It"
           + " makes one surviving replica the only member of the group. Writes that this"
           + " replica did not receive are lost. If a backup is more recent, use"
           + " 'quorate admin restore' instead.",
       RecoverCommand.HOW_TO_CHOOSE,
+      "Use --moved or --copy on each stopped member if all addresses in the configuration have"
+          + " changed. A moved group keeps its id. A copy gets an unrelated one, so that it can run"
+          + " beside its original.",
       "Use --readmit to lift the exclusion of a stopped replica whose data you want to keep.",
       "Groups that use the s3 backend do not need recovery, because their state is"
           + " stored in the bucket."
@@ -62,12 +66,22 @@ public final class RecoverCommand extends Subcommand {
   @Option(names = "--readmit", description = "Lift the exclusion of this replica.")
   private boolean readmit;
 
+  @Option(
+      names = "--moved",
+      description = "Declare that the whole group has moved to new addresses.")
+  private boolean moved;
+
+  @Option(
+      names = "--copy",
+      description = "Declare that this directory belongs to a copy of the group.")
+  private boolean copy;
+
   @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
       paramLabel = "<name>",
-      description = "The member that lost its disk or is excluded.")
+      description = "The member to recover, readmit or declare.")
   private @Nullable String node;
 
   @Option(
@@ -93,6 +107,9 @@ public final class RecoverCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    if (moved || copy) {
+      return declare();
+    }
     if (survivor != null && (lostDisk || node != null)) {
       throw CommandException.usageError(
           "--force-members cannot be combined with --lost-disk or --node");
@@ -214,6 +231,25 @@ public final class RecoverCommand extends Subcommand {
       throw CommandException.usageError("Missing required option: '--node=<name>'");
     }
     return config.load(ArgumentUtils.parseNodeId("--node", node));
+  }
+
+  private int declare() {
+    if ((moved && copy) || lostDisk || readmit || survivor != null || dryRun || json) {
+      throw CommandException.usageError(
+          "--moved and --copy can be combined only with --config, --set and --node");
+    }
+    QuorateConfig effective = loadNode();
+    String id =
+        copy ? QuorateStorage.declareCopy(effective) : QuorateStorage.declareMoved(effective);
+    PrintWriter out = out();
+    out.println(
+        effective.node()
+            + (copy ? " now belongs to a copy with group id " : " has moved with group id ")
+            + id);
+    out.println(
+        "run this command for every member, and start each with: "
+            + serveCommandLine(effective.node()));
+    return 0;
   }
 
   private int readmit() throws IOException {

@@ -19,7 +19,7 @@ import java.util.List;
  *        the records, each:
  *     4    type
  *          type 1: the feature level (4)
- *          type 2: the member's name (1+n), the directory's id (8) and its creation stamp (8)
+ *          type 2: the member's name (1+n), the directory's id (8) and an unused number (8)
  * </pre>
  *
  * <p>A replica that skipped a record would diverge, so a new type requires a new feature level.
@@ -40,7 +40,7 @@ public record ControlCommand(long baseSlot, byte[] baseConfiguration, List<Contr
             out.putInt(ACTIVATE_LEVEL).putInt(activate.level());
         case ControlRecord.AssignDirectory assign -> {
           out.putInt(ASSIGN_DIRECTORY).putName(assign.member().value());
-          out.putLong(assign.id()).putLong(assign.creationStamp());
+          out.putLong(assign.id()).putLong(0);
         }
       }
     }
@@ -71,8 +71,11 @@ public record ControlCommand(long baseSlot, byte[] baseConfiguration, List<Contr
         }
         yield new ControlRecord.ActivateLevel(level);
       }
-      case ASSIGN_DIRECTORY ->
-          new ControlRecord.AssignDirectory(NodeId.of(in.getName()), in.getLong(), in.getLong());
+      case ASSIGN_DIRECTORY -> {
+        var assign = new ControlRecord.AssignDirectory(NodeId.of(in.getName()), in.getLong());
+        in.skip(Long.BYTES);
+        yield assign;
+      }
       default -> throw new IllegalArgumentException("unknown control record type " + type);
     };
   }

@@ -10,5 +10,5 @@ public sealed interface ControlRecord {
   record ActivateLevel(int level) implements ControlRecord {}
 
   /** Records the data directory that holds a member's name. */
-  record AssignDirectory(NodeId member, long id, long creationStamp) implements ControlRecord {}
+  record AssignDirectory(NodeId member, long id) implements ControlRecord {}
 }

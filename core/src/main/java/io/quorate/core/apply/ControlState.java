@@ -5,7 +5,7 @@ package io.quorate.core.apply;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.identity.MemberDirectory;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * The replicated state that {@linkplain ControlCommand control commands} maintain. Snapshots omit
- * it at feature level 0, so it must equal {@link #INITIAL} until a level is activated.
+ * it until the first record activates a level, so it must equal {@link #INITIAL} until then.
  *
  * @param level the active feature level
  * @param changedSlot the slot at which this state or the membership last changed
@@ -48,8 +48,7 @@ public record ControlState(
         case ControlRecord.ActivateLevel activate ->
             nextLevel = Math.max(nextLevel, activate.level());
         case ControlRecord.AssignDirectory assign ->
-            next.put(
-                assign.member(), new MemberDirectory(assign.id(), assign.creationStamp(), slot));
+            next.put(assign.member(), new MemberDirectory(assign.id(), slot));
       }
     }
     return nextLevel == 0 ? this : new ControlState(nextLevel, slot, next);
@@ -62,9 +61,15 @@ public record ControlState(
 
   /**
    * Returns the state after a backend switch. While the log is in an object store, directories are
-   * replaced without a record, so a switch from such a log frees all names.
+   * replaced without a record, so a switch from such a log records them anew.
    */
   ControlState afterSeal(LogSeal seal, long slot) {
+    if (!seal.directories().isEmpty()) {
+      SortedMap<NodeId, MemberDirectory> recorded = new TreeMap<>();
+      seal.directories()
+          .forEach((member, id) -> recorded.put(member, new MemberDirectory(id, slot)));
+      return new ControlState(Math.max(1, level), slot, recorded);
+    }
     Configuration kept = seal.predecessorLog() == null ? seal.members() : Configuration.UNKNOWN;
     return level == 0 ? this : retain(kept, slot);
   }

@@ -3,7 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.identity.MemberDirectory;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.snapshot.CorruptSnapshot;
@@ -25,8 +25,8 @@ import java.util.TreeMap;
  *   4+n    content
  *     4  0
  *
- * tag 1: {@link ControlState#changedSlot} (8), then for each member its name (1+n) and the id,
- *        creation stamp and slot of its directory (8 each)
+ * tag 1: {@link ControlState#changedSlot} (8), then for each member its name (1+n) and the id of its
+ *        directory, an unused number and the slot of the record (8 each)
  * </pre>
  *
  * <p>A reader skips unknown tags, and rejects an unknown feature level. A section that readers must
@@ -52,7 +52,7 @@ final class TaggedSections {
         .directories()
         .forEach((member, directory) -> {
           directories.putName(member.value()).putLong(directory.id());
-          directories.putLong(directory.creationStamp()).putLong(directory.slot());
+          directories.putLong(0).putLong(directory.slot());
         });
     ByteWriter sections = new ByteWriter().putInt(control.level());
     sections.putInt(DIRECTORIES).putBytes(directories.toBytes());
@@ -88,8 +88,10 @@ final class TaggedSections {
     long changedSlot = in.getLong();
     SortedMap<NodeId, MemberDirectory> directories = new TreeMap<>();
     while (in.remaining() > 0) {
-      directories.put(
-          NodeId.of(in.getName()), new MemberDirectory(in.getLong(), in.getLong(), in.getLong()));
+      NodeId member = NodeId.of(in.getName());
+      long id = in.getLong();
+      in.skip(Long.BYTES);
+      directories.put(member, new MemberDirectory(id, in.getLong()));
     }
     return new ControlState(level, changedSlot, directories);
   }

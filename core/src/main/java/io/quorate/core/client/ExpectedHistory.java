@@ -7,9 +7,10 @@ import io.quorate.core.client.ReplicaConnector.Identity;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.AddressVote;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -182,34 +183,19 @@ public final class ExpectedHistory {
   }
 
   private boolean hasMajority(Response candidate, List<Response> responses, boolean countsListed) {
-    return 2 * addressesOf(candidate.history(), responses, countsListed).size() > configured.size();
+    List<AddressVote> votes = responses.stream().map(each -> voteOf(each, countsListed)).toList();
+    return AddressVote.hasMajority(candidate.history().id(), configured, votes);
   }
 
-  /**
-   * Returns the configured addresses that speak for a history. Where nobody else responds, so do
-   * those that its replicas list, because members may be down or the file may be outdated.
-   */
-  private Set<String> addressesOf(
-      GroupHistory history, List<Response> responses, boolean countsListed) {
-    Set<String> addresses = new HashSet<>();
-    Set<String> taken = new HashSet<>();
-    for (Response response : responses) {
-      if (!response.history().id().equals(history.id())) {
-        taken.add(response.address);
-        continue;
-      }
-      if (hasExpectedName(response)) {
-        addresses.add(response.address);
-      }
-      if (countsListed) {
-        addresses.addAll(response.found.members().values());
-        addresses.addAll(response.found.announced().values());
-        addresses.addAll(response.found.past().addresses());
-      }
+  private AddressVote voteOf(Response response, boolean countsListed) {
+    List<String> listed = new ArrayList<>();
+    if (countsListed) {
+      listed.addAll(response.found.members().values());
+      listed.addAll(response.found.announced().values());
+      listed.addAll(response.found.past().addresses());
     }
-    addresses.removeAll(taken);
-    addresses.retainAll(configured);
-    return addresses;
+    return new AddressVote(
+        response.address, hasExpectedName(response), response.history().id(), listed);
   }
 
   private String describeDoubt(Response response) {

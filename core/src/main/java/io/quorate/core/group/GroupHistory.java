@@ -2,6 +2,8 @@
 
 package io.quorate.core.group;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -62,5 +64,26 @@ public record GroupHistory(GroupIdentity id, List<GroupIdentity> ancestors) {
       return Relation.ANCESTOR;
     }
     return ancestors.contains(other.id) ? Relation.DESCENDANT : Relation.UNRELATED;
+  }
+
+  /** Returns true if this history has the given id, or continues the one that had it. */
+  public boolean includes(GroupIdentity other) {
+    return id.equals(other) || ancestors.contains(other);
+  }
+
+  /** Appends this history. */
+  public void writeTo(ByteWriter out) {
+    out.putLong(id.value()).putInt(ancestors.size());
+    ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
+  }
+
+  /** Reads the result of {@link #writeTo}. */
+  public static GroupHistory readFrom(ByteReader<IllegalArgumentException> in) {
+    var id = new GroupIdentity(in.getLong());
+    List<GroupIdentity> ancestors = new ArrayList<>();
+    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
+      ancestors.add(new GroupIdentity(in.getLong()));
+    }
+    return new GroupHistory(id, ancestors);
   }
 }

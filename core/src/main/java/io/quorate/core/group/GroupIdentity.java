@@ -5,8 +5,8 @@ package io.quorate.core.group;
 import java.util.HexFormat;
 
 /**
- * The group id: a random number that distinguishes groups with the same name. A group gets it from
- * its first leader and keeps it until it is restored from a backup or recovered by force.
+ * The group id: a random number that distinguishes groups with the same name. A group gets it when
+ * it is created, and keeps it until it is restored, recovered by force or copied.
  *
  * @param value 0 if the id is not known; otherwise at least {@link #MIN}
  */

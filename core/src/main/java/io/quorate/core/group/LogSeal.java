@@ -2,17 +2,13 @@
 
 package io.quorate.core.group;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.api.NodeId;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param slot the last slot of the old log, or 0 if the seal has not been applied yet
  * @param epochFloor the exclusive lower bound of the new backend's epochs, or 0 if the seal has not
  *     been applied yet
- * @param lineage the id of the group's latest forced recovery, or 0 if there was none. It prevents
- *     the members that the recovery removed from connecting after the switch
- * @param knownStarts for each member, the id of a startup that preceded this seal, if one is known.
- *     A member uses it to prove that its disk has not been replaced since
- * @param checked the members that reported their own startup id during the checks for this switch.
- *     The ids of the other members may belong to a disk that was replaced long before
+ * @param directories if the old log is in an object store, the id of each member's data directory,
+ *     or 0 if the switch skipped that member. Otherwise it is empty, as in every seal of format 1
  */
 public record LogSeal(
     int generation,
@@ -44,9 +36,7 @@ public record LogSeal(
     @Nullable UUID predecessorLog,
     long slot,
     long epochFloor,
-    long lineage,
-    SortedMap<NodeId, Long> knownStarts,
-    SortedSet<NodeId> checked) {
+    SortedMap<NodeId, Long> directories) {
 
   /** The format number of an encoded configuration that starts with a seal. */
   private static final byte CONFIGURATION_FORMAT = 3;
@@ -54,13 +44,7 @@ public record LogSeal(
   /** The number of epochs that VSR reserves for each set of voters. */
   private static final long EPOCH_RANGE = 1_000_000;
 
-  /**
-   * The maximum number of epoch ranges that the old backend can use for membership changes after
-   * its log is sealed.
-   */
-  private static final int LATE_RANGES_MAX = 8;
-
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the backend switch record", IllegalArgumentException::new);
 
@@ -72,61 +56,22 @@ public record LogSeal(
       Configuration members,
       BackendSpec predecessor,
       @Nullable UUID predecessorLog) {
-    this(
-        generation,
-        id,
-        successor,
-        members,
-        predecessor,
-        predecessorLog,
-        0,
-        0,
-        0,
-        new TreeMap<>(),
-        new TreeSet<>());
+    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0, new TreeMap<>());
   }
 
-  /** Returns a copy of this seal with the given startup ids. Those of non-members are dropped. */
-  public LogSeal withKnownStarts(Map<NodeId, Long> starts) {
-    return withStarts(starts, checked);
-  }
-
-  /** Returns a copy of this seal with the startup ids that the members reported in their checks. */
-  public LogSeal withCheckedStarts(Map<NodeId, Long> starts) {
-    return withStarts(starts, new TreeSet<>(starts.keySet()));
-  }
-
-  private LogSeal withStarts(Map<NodeId, Long> starts, SortedSet<NodeId> checkedMembers) {
-    SortedMap<NodeId, Long> kept = new TreeMap<>(starts);
-    kept.keySet().removeIf(node -> !members.has(node));
+  /**
+   * Returns a copy with the directories that the members reported in their checks, if it needs
+   * them.
+   */
+  public LogSeal withDirectories(Map<NodeId, Long> checked) {
+    SortedMap<NodeId, Long> all = new TreeMap<>();
+    if (predecessorLog != null) {
+      members
+          .members()
+          .forEach(member -> all.put(member.node(), checked.getOrDefault(member.node(), 0L)));
+    }
     return new LogSeal(
-        generation,
-        id,
-        successor,
-        members,
-        predecessor,
-        predecessorLog,
-        slot,
-        epochFloor,
-        lineage,
-        kept,
-        checkedMembers);
-  }
-
-  /** Returns a copy of this seal with the given lineage. */
-  public LogSeal withLineage(long current) {
-    return new LogSeal(
-        generation,
-        id,
-        successor,
-        members,
-        predecessor,
-        predecessorLog,
-        slot,
-        epochFloor,
-        current,
-        knownStarts,
-        checked);
+        generation, id, successor, members, predecessor, predecessorLog, slot, epochFloor, all);
   }
 
   /**
@@ -145,17 +90,7 @@ public record LogSeal(
         predecessorLog,
         atSlot,
         floor,
-        lineage,
-        knownStarts,
-        checked);
-  }
-
-  /**
-   * Returns true if the epoch is low enough to belong to the sealed log or an earlier one. A much
-   * higher epoch comes from a restore or a forced recovery, which starts a separate history.
-   */
-  public boolean canFollowEpoch(long epoch) {
-    return epoch < epochFloor + LATE_RANGES_MAX * EPOCH_RANGE;
+        directories);
   }
 
   /**
@@ -206,12 +141,8 @@ public record LogSeal(
     if (predecessorLog != null) {
       out.putUuid(predecessorLog);
     }
-    out.putLong(slot).putLong(epochFloor).putLong(lineage);
-    knownStarts.forEach((node, start) -> out.putBytes(node.value().getBytes(UTF_8)).putLong(start));
-    if (!checked.isEmpty()) {
-      out.putBytes(new byte[0]); // An empty name ends the startup ids.
-      checked.forEach(node -> out.putBytes(node.value().getBytes(UTF_8)));
-    }
+    out.putLong(slot).putLong(epochFloor);
+    directories.forEach((node, directory) -> out.putText(node.value()).putLong(directory));
     return out.toBytes();
   }
 
@@ -223,11 +154,11 @@ public record LogSeal(
   public static LogSeal decode(byte[] bytes) {
     var in = new ByteReader<>(bytes, MALFORMED);
     int format = in.getByte();
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT) {
       throw new IllegalArgumentException(
           "the backend switch record has format "
               + format
-              + ", but this release reads format "
+              + ", but this release reads up to format "
               + FORMAT);
     }
     return new LogSeal(
@@ -239,28 +170,15 @@ public record LogSeal(
         in.getFlag() ? in.getUuid() : null,
         in.getLong(),
         in.getLong(),
-        in.remaining() == 0 ? 0 : in.getLong(), // Older seals end after the epoch floor.
-        readStarts(in),
-        readChecked(in));
+        // The rest of format 1 describes starts of the members, which nothing uses any more.
+        format == 1 ? new TreeMap<>() : readDirectories(in));
   }
 
-  private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
-    SortedMap<NodeId, Long> starts = new TreeMap<>();
+  private static SortedMap<NodeId, Long> readDirectories(ByteReader<IllegalArgumentException> in) {
+    SortedMap<NodeId, Long> directories = new TreeMap<>();
     while (in.remaining() > 0) {
-      String name = new String(in.getBytes(), UTF_8);
-      if (name.isEmpty()) {
-        break;
-      }
-      starts.put(NodeId.of(name), in.getLong());
+      directories.put(NodeId.of(in.getText()), in.getLong());
     }
-    return starts;
-  }
-
-  private static SortedSet<NodeId> readChecked(ByteReader<IllegalArgumentException> in) {
-    SortedSet<NodeId> checked = new TreeSet<>();
-    while (in.remaining() > 0) {
-      checked.add(NodeId.of(new String(in.getBytes(), UTF_8)));
-    }
-    return checked;
+    return directories;
   }
 }

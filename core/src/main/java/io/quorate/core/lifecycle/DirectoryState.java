@@ -13,7 +13,7 @@ import io.quorate.core.group.GroupView;
 public record DirectoryState(Kind kind, int generation, GroupView members) {
   /** The role that the directory's files give to the replica. */
   public enum Kind {
-    /** The backend uses disks, and there is no members file. */
+    /** The backend uses disks, and the directory has no data. */
     EMPTY,
     /** The replica has not been added yet, or was removed. */
     NON_MEMBER,

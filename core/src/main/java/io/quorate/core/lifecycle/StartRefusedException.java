@@ -16,9 +16,9 @@ public final class StartRefusedException extends RuntimeException {
     MISSING_SETTINGS,
     /** The directory was switched, and the configuration leads to a log that is not its own. */
     OTHER_HISTORY,
-    /** The directory is empty, and the group already exists with other members. */
-    OTHER_MEMBERS,
-    /** Configured peers have created a separate group with the same name. */
+    /** All addresses have changed, and no operator has declared a move or a copy. */
+    UNDECLARED_MOVE,
+    /** The group that should be created exists already. */
     DUPLICATE_GROUP,
     /** There is no data, and the configuration does not allow creating a group. */
     UNINITIALIZED,

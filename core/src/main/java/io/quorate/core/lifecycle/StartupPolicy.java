@@ -6,13 +6,11 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
 import io.quorate.core.lifecycle.StartupProbe.RemoteLog;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -163,18 +161,19 @@ public final class StartupPolicy {
         + " replicas of the old group and move their data directories aside";
   }
 
-  /** Returns the refusal for a directory that may be a copy, and would join its original's log. */
-  public StartRefusedException unnamedStore(BackendSpec target) {
+  /** Returns the refusal for a directory that could be a moved group as well as a copy. */
+  public StartRefusedException undeclaredMove() {
     return new StartRefusedException(
-        Reason.OTHER_HISTORY,
-        config.directory()
-            + " was moved or copied, and its backend switch involves an object store. A copy would"
-            + " change the log of its original, so restore a backup elsewhere instead. If the group"
-            + " itself has moved, add these settings to the quorate section of its file: "
-            + describe(target));
+        Reason.UNDECLARED_MOVE,
+        ("quorate.members lists no member at the address that %s has recorded for it. If the whole"
+             + " group has moved, run 'quorate recover --moved' for each member. If this is a copy"
+             + " and the original still exists, run 'quorate recover --copy' for each member."
+             + " Otherwise correct quorate.members")
+            .formatted(config.directory()));
   }
 
-  private static String describe(BackendSpec backend) {
+  /** Returns the settings of a backend as they appear in a configuration file. */
+  public static String describe(BackendSpec backend) {
     String settings = backend.settings().trim().replace("\n", ", ");
     return settings.isEmpty() ? backend.name() : backend.name() + " { " + settings + " }";
   }
@@ -182,21 +181,20 @@ public final class StartupPolicy {
   /**
    * Decides how the directory's backend starts.
    *
-   * @throws StartRefusedException if starting it could create a second group with the same name
+   * @throws StartRefusedException if there is no data, and the configuration allows no creation
    */
   public Decision decide(DirectoryState directory) {
     boolean switched = directory.generation() > 0;
     return switch (directory.kind()) {
-      case EMPTY -> switched || config.joins() ? Decision.JOIN : bootstrapOnDisks();
+      case EMPTY -> {
+        if (!switched) {
+          checkMayStartEmpty();
+        }
+        yield switched || config.joins() ? Decision.JOIN : Decision.BOOTSTRAP;
+      }
       case EMPTY_CACHE -> switched ? Decision.RESUME : bootstrapInObjectStore();
       case NON_MEMBER -> Decision.JOIN;
-      case MEMBER -> {
-        if (!switched && directory.members().slot() == 0) {
-          checkNoDuplicateGroup(directory.members().configuration());
-        }
-        yield Decision.RESUME;
-      }
-      case CACHE, UNTRACKED -> Decision.RESUME;
+      case MEMBER, CACHE, UNTRACKED -> Decision.RESUME;
     };
   }
 
@@ -232,27 +230,6 @@ public final class StartupPolicy {
     }
   }
 
-  private Decision bootstrapOnDisks() {
-    checkMayStartEmpty();
-    StartupProbe.PeerAnswers answers = probe.queryPeers();
-    if (answers.latestSeal() != null) {
-      return Decision.FOLLOW_SWITCH;
-    }
-    answers
-        .members()
-        .forEach((peer, members) -> {
-          if (!members.isEmpty() && !members.equals(config.members())) {
-            throw new StartRefusedException(
-                Reason.OTHER_MEMBERS,
-                config.self()
-                    + " has no data and cannot create the group: "
-                    + MembershipChangeRules.mismatchMessage(
-                        peer.value(), members, config.members()));
-          }
-        });
-    return Decision.BOOTSTRAP;
-  }
-
   private Decision bootstrapInObjectStore() {
     boolean mayCreate = config.bootstrap() == Bootstrap.AUTO;
     if (mayCreate && config.peers().isEmpty()) {
@@ -282,45 +259,14 @@ public final class StartupPolicy {
             + " init' once");
   }
 
-  /** Checks the configured nodes that have never been members of this replica's group. */
-  private void checkNoDuplicateGroup(Configuration initialMembers) {
-    List<NodeId> unknown =
-        config.peers().stream().filter(node -> !initialMembers.has(node)).toList();
-    probe
-        .queryViews(unknown)
-        .forEach((peer, view) -> {
-          if (view.slot() == 0
-              && view.configuration().has(config.self())
-              && !view.configuration().equals(initialMembers)) {
-            throw new StartRefusedException(
-                Reason.DUPLICATE_GROUP,
-                ("%s belongs to group %s with members %s, but %s belongs to another group with the"
-                     + " same name, created separately by %s. If the addresses are wrong, correct"
-                     + " quorate.members. To keep the data of %s, stop the other replicas and move"
-                     + " their data directories aside. To keep the other replicas' data instead,"
-                     + " move %s aside")
-                    .formatted(
-                        config.self(),
-                        config.group(),
-                        initialMembers,
-                        peer,
-                        view.configuration(),
-                        config.self(),
-                        config.directory()));
-          }
-        });
-  }
-
   /**
-   * Checks that an operator may create the group, which must not exist in another form.
+   * Checks that an operator may create the group's log in an object store.
    *
-   * @throws StartRefusedException if a peer reports other members or a backend switch, or uses
-   *     another store
+   * @throws StartRefusedException if a peer reports a backend switch, or uses another store
    */
-  public void checkMayInitialize(boolean usesObjectStore) {
+  public void checkMayInitializeLog() {
     var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO), probe);
-    Decision decision =
-        usesObjectStore ? explicit.bootstrapInObjectStore() : explicit.bootstrapOnDisks();
+    Decision decision = explicit.bootstrapInObjectStore();
     if (decision == Decision.FOLLOW_SWITCH) {
       throw new StartRefusedException(
           Reason.DUPLICATE_GROUP,
@@ -330,15 +276,15 @@ public final class StartupPolicy {
               + " run 'quorate recover --lost-disk'. To start a new member, pass --join to 'quorate"
               + " serve'");
     }
-    if (usesObjectStore && decision == Decision.BOOTSTRAP) {
-      Set<NodeId> running = probe.queryPeers().members().keySet();
+    if (decision == Decision.BOOTSTRAP) {
+      List<NodeId> running = probe.queryPeers().running();
       if (!running.isEmpty()) {
         throw new StartRefusedException(
             Reason.DUPLICATE_GROUP,
             "group "
                 + config.group()
                 + " is already running on "
-                + joinNames(List.copyOf(running))
+                + joinNames(running)
                 + ", but its log is not in the configured store. Use the same bucket and prefix on"
                 + " all members");
       }

@@ -4,10 +4,8 @@ package io.quorate.core.lifecycle;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +17,10 @@ public interface StartupProbe {
   /**
    * The answers of the configured peers.
    *
-   * @param members the members that each peer advertises to clients, in ascending order
+   * @param running the peers that respond
    * @param latestSeal the latest backend switch that a peer reports, or null if there is none
    */
-  record PeerAnswers(SortedMap<NodeId, List<NodeId>> members, @Nullable LogSeal latestSeal) {}
+  record PeerAnswers(List<NodeId> running, @Nullable LogSeal latestSeal) {}
 
   /**
    * The result of looking for a log in an object store.
@@ -48,12 +46,12 @@ public interface StartupProbe {
   /** Queries all configured peers. */
   PeerAnswers queryPeers();
 
-  /** Returns the committed membership of each of the given configured peers. */
-  SortedMap<NodeId, GroupView> queryViews(List<NodeId> peers);
-
   /** Looks for a log in the configured object store. Finds none if the backend uses disks. */
   RemoteLog findConfiguredLog();
 
   /** Returns the configured settings of a backend, which need not be the selected one. */
   BackendSpec settingsOf(String backend);
+
+  /** Returns true if the configuration has the object store of a backend, selected or not. */
+  boolean namesStoreOf(BackendSpec backend);
 }

@@ -3,8 +3,6 @@
 package io.quorate.core.port;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Member;
 import io.quorate.core.protocol.ProtocolMessage;
 import java.util.List;
@@ -33,8 +31,8 @@ public interface Transport extends AutoCloseable {
     default void flush() {}
 
     /** Returns the handshake to send on a new connection to a peer. */
-    default Handshake handshake(NodeId to) {
-      return new Handshake(Greeting.NOTHING);
+    default byte[] handshake(NodeId to) {
+      return new byte[0];
     }
 
     /**
@@ -44,11 +42,11 @@ public interface Transport extends AutoCloseable {
      * @param dialed whether this replica opened the connection. Otherwise the peer's name is
      *     unverified, because the connection need not come from that member's address
      * @param compatible false if the transport rejects the peer in any case, because it runs
-     *     another backend or has other settings. The replica then only compares their histories
+     *     another backend or has other settings, or because its name is connected already
      * @return the replica's reason for rejecting the peer, or null if it has none
      */
-    default @Nullable String admit(
-        NodeId from, Handshake theirs, boolean dialed, boolean compatible) {
+    default @Nullable Rejection admit(
+        NodeId from, byte[] theirs, boolean dialed, boolean compatible) {
       return null;
     }
 
@@ -73,7 +71,17 @@ public interface Transport extends AutoCloseable {
     default void resumed(NodeId from) {}
   }
 
-  /** Starts accepting and opening connections. Called once. */
+  /**
+   * Why a replica rejects a peer.
+   *
+   * @param temporary whether the cause is expected to end soon, as when a member is being added
+   */
+  record Rejection(String reason, boolean temporary) {}
+
+  /**
+   * Starts accepting and opening connections. It is called at most once, when the replica has its
+   * group id. The other methods may be called earlier.
+   */
   void start(Listener listener);
 
   /**

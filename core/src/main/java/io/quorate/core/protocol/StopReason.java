@@ -29,7 +29,7 @@ public enum StopReason {
   DATA_LOST(Action.EXCLUDE),
   /** A restore or a forced recovery has replaced this replica's group. */
   SUPERSEDED(Action.EXCLUDE),
-  /** This replica created a group although one already existed. */
+  /** An earlier release found that this replica had created a second group. */
   DUPLICATE_GROUP(Action.EXCLUDE),
   /** The leader's log contradicts an entry that this replica knows to be committed. */
   LOG_CONFLICT(Action.EXCLUDE),
@@ -40,7 +40,9 @@ public enum StopReason {
   /** The replicas' results differ, and no majority agrees. */
   RESULTS_DISPUTED(Action.SUSPEND),
   /** The group was destroyed. */
-  DESTROYED(Action.EXCLUDE);
+  DESTROYED(Action.EXCLUDE),
+  /** The data directory or the bucket belongs to another group than {@code group-id} names. */
+  WRONG_GROUP(Action.HALT);
 
   /** The key of the status detail that holds the {@link #label} of the reason. */
   public static final String DETAIL = "stop_reason";

@@ -7,7 +7,9 @@ import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.apply.SealedLogScanner;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.Exclusion;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
@@ -125,12 +127,13 @@ public final class ForcedRecovery {
       long nowSecond,
       Predicate<LogSeal> cancelSwitch)
       throws Backend.CannotRecover {
-    String exclusionReason = membership.exclusionReason();
-    if (exclusionReason != null || !membership.isMember()) {
+    Exclusion exclusion = membership.exclusion();
+    // The directory of a voter may have been replaced during a switch, and still have the state.
+    if (exclusion != null || !(membership.isMember() || membership.configuration().isVoter(self))) {
       throw new Backend.CannotRecover(
           self
               + " is excluded from its group"
-              + (exclusionReason == null ? "" : ": " + exclusionReason)
+              + (exclusion == null ? "" : ": " + exclusion.message())
               + ". Choose another surviving replica, or restore a backup"
               + (membership.isMember()
                   ? ". If this is the best copy, run 'quorate recover --readmit' first"
@@ -139,7 +142,7 @@ public final class ForcedRecovery {
     List<SnapshotRef> saved = snapshots.list();
     DurableState recovered = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
     if (isOnlyVoter(self, membership, recovered)
-        && !membership.isEarlierHolderOnlyVoter(
+        && !membership.isOtherHolderOnlyVoter(
             membership.configuration(), recovered.head().slot())) {
       throw new Backend.CannotRecover(
           self + " is already the only member. Start it with 'quorate serve'");
@@ -281,13 +284,13 @@ public final class ForcedRecovery {
    * Makes the surviving replica the only member of its group. An interrupted recovery can safely be
    * planned and executed again.
    *
-   * @param lineage a random non-zero id of the recovered group, used to fence former members
+   * @param random a random number that is not 0, from which the group gets its new id
    */
-  public void execute(long lineage) {
+  public void execute(long random) {
     Entry configuration = alone.configuration();
     // Update the members file before the log. If the process crashes between the two writes, the
     // replica cannot reach a majority, which is safe.
-    membership.forceSingleMember(configuration, lineage, !completesSwitch);
+    DirectoryTools.forceSingleMember(membership, configuration, random, !completesSwitch);
     log.write(
         List.of(
             new DurableWrite(

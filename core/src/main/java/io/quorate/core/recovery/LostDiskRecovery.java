@@ -4,72 +4,97 @@ package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.MembersFileConverter;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.PeerSurvey;
+import io.quorate.core.identity.Tombstone;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares an empty directory to take the place of a member's lost disk. */
+/**
+ * Prepares an empty directory to take the place of a member's lost disk. It gets the group id, and
+ * the id of the directory that it replaces. The leader records it only in place of that one.
+ */
 public final class LostDiskRecovery {
   private final NodeId self;
-  private final List<NodeId> configured;
+  private final IdentityReport group;
   private final Backend backend;
   private final @Nullable BackendMetadata switched;
-  private final GroupHistory history;
   private final byte[] hardState;
 
-  /** The status of the replica that answered at the configured address of {@code expected}. */
-  public record Reply(NodeId expected, NodeId sender, BackendSwitchStatus status) {
-    /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
-    public static @Nullable BackendSwitchStatus latestSwitch(Collection<Reply> replies) {
-      return BackendSwitchStatus.latestSwitch(replies.stream().map(Reply::status).toList());
+  /** Thrown if the members cannot identify the group now. The recovery can be planned again. */
+  public static final class GroupUnavailable extends Exception {
+    private static final long serialVersionUID = 1;
+
+    GroupUnavailable(String message) {
+      super(message);
     }
   }
 
   /**
    * Plans the recovery without writing anything.
    *
-   * @param initial the backend in the configuration file
-   * @param backends creates the backend that a peer reports
-   * @param replies the replies from the addresses of the other configured members
-   * @throws Backend.CannotRecover if the backend cannot recover a disk in a group of this size
-   * @throws IllegalStateException if the group is switching its backend
+   * @param listed the addresses in the configuration file
+   * @param statuses the responses from those addresses, by the name that was expected there
+   * @param backends creates the backend of the configuration file, or the one that a peer reports
+   * @throws Backend.CannotRecover if the replica is no member, or the backend cannot recover a disk
+   *     in a group of this size
    */
   public LostDiskRecovery(
-      NodeId self,
-      List<NodeId> configured,
-      Backend initial,
-      Function<BackendSpec, Backend> backends,
-      Collection<Reply> replies)
-      throws Backend.CannotRecover {
-    this.self = self;
-    this.configured = configured;
-    BackendSwitchStatus latest = Reply.latestSwitch(replies);
-    GroupHistory confirmed =
-        unanimousHistory(replies, latest == null ? initial.name() : latest.backend().name());
-    // An old machine may report the switch. If possible, the replica decides that after it starts.
-    BackendSwitchStatus peer = confirmed.id().isKnown() || !canRecover(initial) ? latest : null;
-    backend = peer == null ? initial : backends.apply(peer.backend());
-    switched = peer == null ? null : recordOf(peer);
-    // A seal belongs to one history, and the members that it lists may all have left since.
-    history = peer == null ? confirmed : peer.history();
-    hardState =
-        backend.afterLostDisk(peer == null ? configured.size() : peer.members().voters().size());
+      StartupConfig config,
+      SortedMap<NodeId, String> listed,
+      SortedMap<NodeId, BackendSwitchStatus> statuses,
+      Function<BackendSpec, Backend> backends)
+      throws Backend.CannotRecover, GroupUnavailable {
+    self = config.self();
+    PeerSurvey survey = BackendSwitchStatus.survey(config, listed, statuses, Tombstone.NONE);
+    IdentityReport found = survey.findGroup(/* needsLeader= */ true);
+    if (found == null) {
+      if (statuses.isEmpty()) {
+        var _ = backends.apply(config.backend()).afterLostDisk(config.members().size());
+      }
+      throw new GroupUnavailable(
+          "cannot ask the group to replace the disk: " + survey.describeDoubt());
+    }
+    group = found;
+    BackendSwitchStatus peer =
+        statuses.values().stream()
+            .filter(each -> each.report().equals(found))
+            .findAny()
+            .orElseThrow();
+    backend = backends.apply(peer.backend());
+    switched = peer.seal() == null ? null : recordOf(peer);
+    Configuration members = found.roster().members();
+    hardState = backend.afterLostDisk(members.voters().size());
+    if (!members.has(self)) {
+      throw new Backend.CannotRecover(
+          ("%s is not a member of group %s (members: %s). Start it with --join, and run 'quorate"
+                  + " admin add'")
+              .formatted(self, found.history().id(), members));
+    }
+  }
+
+  private static BackendMetadata recordOf(BackendSwitchStatus peer) throws GroupUnavailable {
+    LogSeal seal = peer.seal();
+    if (seal == null
+        || seal.generation() != peer.generation()
+        || peer.members().voters().isEmpty()) {
+      throw new GroupUnavailable(
+          "the group is switching its backend. Wait for the switch to complete, and try again");
+    }
+    return new BackendMetadata(seal, peer.backend(), null, seal.predecessorLog() == null);
   }
 
   /** Returns the backend for which the directory is prepared. */
@@ -82,85 +107,24 @@ public final class LostDiskRecovery {
     return switched != null;
   }
 
-  private boolean canRecover(Backend candidate) {
-    try {
-      var _ = candidate.afterLostDisk(configured.size());
-      return true;
-    } catch (Backend.CannotRecover e) {
-      return false;
-    }
-  }
-
-  /**
-   * Returns the history if every peer confirms it, and they can elect a leader. Otherwise the first
-   * handshakes decide.
-   */
-  private GroupHistory unanimousHistory(Collection<Reply> replies, String backendName) {
-    Map<NodeId, BackendSwitchStatus> peers = new HashMap<>();
-    for (Reply reply : replies) {
-      BackendSwitchStatus peer = reply.status();
-      if (reply.sender().equals(reply.expected())
-          && peer.backend().name().equals(backendName)
-          && configured.stream().allMatch(peer.members()::has)) {
-        peers.put(reply.sender(), peer);
-      }
-    }
-    List<GroupHistory> reported =
-        peers.values().stream().map(BackendSwitchStatus::history).toList();
-    boolean hasQuorum =
-        peers.values().stream()
-            .allMatch(peer -> peer.members().quorumHolds(voter -> canVote(peers.get(voter))));
-    return hasQuorum && reported.size() == configured.size() - 1 && Set.copyOf(reported).size() == 1
-        ? reported.getFirst()
-        : GroupHistory.UNKNOWN;
-  }
-
-  private static boolean canVote(@Nullable BackendSwitchStatus peer) {
-    return peer != null && peer.problem().isEmpty() && peer.lastSlot() != Long.MAX_VALUE;
-  }
-
-  private static BackendMetadata recordOf(BackendSwitchStatus peer) {
-    LogSeal seal = peer.seal();
-    if (seal == null
-        || seal.generation() != peer.generation()
-        || peer.members().voters().isEmpty()) {
-      throw new IllegalStateException(
-          "the group is switching its backend. Wait for the switch to complete, and try again");
-    }
-    return new BackendMetadata(seal, peer.backend(), null, seal.predecessorLog() == null);
-  }
-
   /**
    * Writes the directory. A file is null if the storage engine has none.
    *
    * @param withLog passes the backend's empty log to its argument
-   * @param wallSeconds the current time, which becomes the directory's creation stamp
    */
   public void execute(
       @Nullable SmallFile members,
       @Nullable SmallFile backendFile,
-      Consumer<Consumer<LogStore>> withLog,
-      long wallSeconds) {
+      Consumer<Consumer<LogStore>> withLog) {
     if (members != null) {
-      Membership.writeAfterLostDisk(members, configured, wallSeconds, history);
+      DirectoryTools.replaceLostDisk(members, self, group);
     }
-    if (switched == null || backendFile == null || members == null) {
-      withLog.accept(this::writeHardState);
-      return;
+    if (switched != null && backendFile != null) {
+      backendFile.replace(switched.encode());
     }
-    backendFile.replace(switched.encode());
-    withLog.accept(this::writeHardState);
-    members.replace(
-        new MembersFileConverter(self, members.read())
-            .convert(
-                switched.seal(),
-                new GroupView(0, switched.seal().members()),
-                /* lostDisk= */ true,
-                /* keepPeers= */ false));
-  }
-
-  private void writeHardState(LogStore log) {
-    long token = log.recover(null, 1).head().slot() + 1;
-    log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
+    withLog.accept(log -> {
+      long token = log.recover(null, 1).head().slot() + 1;
+      log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
+    });
   }
 }

@@ -5,7 +5,11 @@ package io.quorate.core.recovery;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.BackupSnapshotConverter;
-import io.quorate.core.group.peers.RestoredMembershipWriter;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.RecoveryStartPosition;
@@ -19,7 +23,6 @@ import io.quorate.core.snapshot.SnapshotInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -92,18 +95,15 @@ public record RestoredGroupState(GroupId group, long restore, long floor) {
   }
 
   /**
-   * Writes the members file of one replica. The file's content is derived from the new group's
-   * starting index. If two releases compute different starting indexes, their replicas therefore
-   * reject each other instead of diverging.
+   * Writes the members file of one replica. All members derive the same group id, which depends on
+   * the new group's starting index. If two releases compute different starting indexes, their
+   * replicas therefore reject each other instead of diverging.
    *
    * @param backupSha256 checksum of the backup's content
    */
-  public void writeMembers(SmallFile file, NodeId self, List<NodeId> members, byte[] backupSha256) {
-    byte[] origin =
-        ByteBuffer.allocate(backupSha256.length + Long.BYTES)
-            .put(backupSha256)
-            .putLong(floor)
-            .array();
-    RestoredMembershipWriter.write(file, self, members, restore, origin);
+  public void writeMembers(SmallFile file, List<NodeId> members, byte[] backupSha256) {
+    byte[] origin = new ByteWriter().putLong(restore).putRaw(backupSha256).putLong(floor).toBytes();
+    long id = Bytes.getLong(Checksums.sha256().digest(origin), 0);
+    DirectoryTools.initialize(file, members, GroupIdentity.of(id));
   }
 }

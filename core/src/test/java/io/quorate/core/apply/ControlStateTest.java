@@ -10,7 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.identity.MemberDirectory;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.session.SessionLimits;

@@ -5,7 +5,7 @@ package io.quorate.sim;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.verify.ResultHashCheckpoint;

@@ -3,11 +3,10 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.core.port.Transport;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.ConnectionFailureReason;
@@ -45,9 +44,9 @@ final class InboundMessageHandler {
   }
 
   /** Returns the replica state to send to a peer in the handshake. */
-  Handshake handshakeState(NodeId to) {
+  byte[] handshakeState(NodeId to) {
     Listener known = listener;
-    return known == null ? new Handshake(Greeting.NOTHING) : known.handshake(to);
+    return known == null ? new byte[0] : known.handshake(to);
   }
 
   /**
@@ -61,24 +60,28 @@ final class InboundMessageHandler {
    */
   void verifyPeer(
       NodeId from,
-      Handshake theirs,
+      byte[] theirs,
       boolean dialed,
       @Nullable ConnectionFailureReason mismatch,
       Executor loop,
       Consumer<@Nullable ConnectionFailureReason> callback) {
     handshakes.execute(() -> {
       Listener known = listener;
-      String refused =
+      Transport.Rejection refused =
           known == null
-              ? "the replica is closing"
+              ? new Transport.Rejection("the replica is closing", /* temporary= */ true)
               : known.admit(from, theirs, dialed, mismatch == null);
-      var kind =
-          known == null
-              ? ConnectionFailureReason.Kind.NOT_READY
-              : ConnectionFailureReason.Kind.STATE_LOST;
-      loop.execute(() ->
-          callback.accept(refused == null ? mismatch : new ConnectionFailureReason(kind, refused)));
+      ConnectionFailureReason reason = refused == null ? mismatch : reasonOf(refused);
+      loop.execute(() -> callback.accept(reason));
     });
+  }
+
+  private static ConnectionFailureReason reasonOf(Transport.Rejection rejection) {
+    return new ConnectionFailureReason(
+        rejection.temporary()
+            ? ConnectionFailureReason.Kind.NOT_READY
+            : ConnectionFailureReason.Kind.STATE_LOST,
+        rejection.reason());
   }
 
   /** Notifies the replica that an established connection has ended. */

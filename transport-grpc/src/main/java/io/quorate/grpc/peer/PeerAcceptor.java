@@ -9,8 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Handshake;
-import io.quorate.core.greeting.HandshakeSequence;
+import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.ConnectionFailureReason;
@@ -171,7 +170,9 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       } else if (mismatch == null || mismatch.isPersistent()) {
         logRefusal(text);
       }
-      if (mismatch != null && mismatch.kind() != ConnectionFailureReason.Kind.OTHER_NODE) {
+      if (mismatch != null
+          && mismatch.kind() != ConnectionFailureReason.Kind.OTHER_NODE
+          && mismatch.kind() != ConnectionFailureReason.Kind.TLS) {
         stream.sendHandshake(
             // Reply anyway, so that the peer can report the mismatch too.
             PeerHandshaker.createHello(config));
@@ -203,7 +204,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
 
       @Override
-      public Handshake handshake() {
+      public byte[] handshake() {
         return inbox.handshakeState(peer);
       }
 
@@ -226,7 +227,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
 
       @Override
       public void admit(
-          Handshake theirs,
+          byte[] theirs,
           boolean dialed,
           @Nullable ConnectionFailureReason mismatch,
           Consumer<@Nullable ConnectionFailureReason> then) {
@@ -254,7 +255,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
 
       @Override
-      public void reply(Handshake ours) {
+      public void reply(byte[] ours) {
         stream.sendHandshake(PeerHandshaker.createHello(config, ours));
       }
 

@@ -7,8 +7,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Handshake;
-import io.quorate.core.greeting.HandshakeSequence;
+import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
@@ -322,7 +321,7 @@ final class PeerDialer {
 
     @Override
     public void admit(
-        Handshake theirs,
+        byte[] theirs,
         boolean dialed,
         @Nullable ConnectionFailureReason mismatch,
         Consumer<@Nullable ConnectionFailureReason> then) {

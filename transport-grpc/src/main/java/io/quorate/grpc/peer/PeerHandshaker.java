@@ -4,20 +4,11 @@ package io.quorate.grpc.peer;
 
 import com.google.protobuf.ByteString;
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Admission;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Handshake;
-import io.quorate.core.greeting.Met;
-import io.quorate.core.greeting.Start;
-import io.quorate.core.greeting.Starts;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.StateMachineInfo;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
-import io.quorate.grpc.proto.MetReplica;
 import io.quorate.grpc.proto.PeerHello;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -32,11 +23,10 @@ final class PeerHandshaker {
    * the peer can report the mismatch too.
    */
   static PeerFrame.Hello createHello(PeerConfig config) {
-    return createHello(config, new Handshake(Greeting.NOTHING));
+    return createHello(config, new byte[0]);
   }
 
-  static PeerFrame.Hello createHello(PeerConfig config, Handshake handshake) {
-    Greeting replicaState = handshake.greeting();
+  static PeerFrame.Hello createHello(PeerConfig config, byte[] replicaState) {
     PeerHello.Builder hello =
         PeerHello.newBuilder()
             .setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION)
@@ -46,88 +36,18 @@ final class PeerHandshaker {
             .setIncarnationLow(config.runId().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
             .setBackendGeneration(config.generation())
-            .setExtension(ByteString.copyFrom(handshake.extension()))
-            .setGroupId(replicaState.identity().value())
-            .setStateMachineVersion(replicaState.stateMachine().version())
-            .setVerifiesResults(replicaState.stateMachine().verifiesResults());
-    Starts starts = replicaState.starts();
-    if (!starts.isEmpty()) {
-      hello
-          .setStarts(
-              io.quorate.grpc.proto.Starts.newBuilder()
-                  .setGeneration(starts.generation())
-                  .setFirst(starts.first())
-                  .addAllIds(starts.ids()))
-          .setRecovering(replicaState.recovering())
-          .setLastSlot(replicaState.lastSlot());
-    }
-    Met receiver = replicaState.receiver();
-    if (receiver != null) {
-      hello.setReceiver(
-          MetReplica.newBuilder()
-              .setGeneration(receiver.last().generation())
-              .setNumber(receiver.last().number())
-              .setId(receiver.last().id())
-              .setAcknowledgedSlot(receiver.acknowledgedSlot()));
-    }
-    Admission admission = replicaState.admission();
-    if (admission.word() != Admission.Word.UNTOLD) {
-      hello.setAdmission(
-          io.quorate.grpc.proto.Admission.newBuilder()
-              .setWord(io.quorate.grpc.proto.Admission.Word.valueOf(admission.word().name()))
-              .setSlot(admission.slot())
-              .setLine(admission.line()));
-    }
+            .setReplicaState(ByteString.copyFrom(replicaState));
     return new PeerFrame.Hello(hello.build());
   }
 
   /** Extracts the replica state that a peer reported in its handshake. */
-  static Handshake replicaState(PeerHello theirs) {
-    return new Handshake(greeting(theirs), theirs.getExtension().toByteArray());
-  }
-
-  private static Greeting greeting(PeerHello theirs) {
-    MetReplica peerRecord = theirs.getReceiver();
-    return new Greeting(
-        theirs.hasStarts()
-            ? new Starts(
-                theirs.getStarts().getGeneration(),
-                theirs.getStarts().getFirst(),
-                theirs.getStarts().getIdsList())
-            : Starts.NONE,
-        theirs.getRecovering(),
-        theirs.getLastSlot(),
-        theirs.hasReceiver()
-            ? new Met(
-                new Start(peerRecord.getGeneration(), peerRecord.getNumber(), peerRecord.getId()),
-                peerRecord.getAcknowledgedSlot())
-            : null,
-        admission(theirs),
-        new GroupIdentity(theirs.getGroupId()),
-        new StateMachineInfo(theirs.getStateMachineVersion(), theirs.getVerifiesResults()));
+  static byte[] replicaState(PeerHello theirs) {
+    return theirs.getReplicaState().toByteArray();
   }
 
   /** Returns the random id of the process that sent the handshake. */
   static UUID runId(PeerHello theirs) {
     return new UUID(theirs.getIncarnationHigh(), theirs.getIncarnationLow());
-  }
-
-  private static Admission admission(PeerHello theirs) {
-    io.quorate.grpc.proto.Admission.Word admissionStatus = theirs.getAdmission().getWord();
-    return admissionStatus == io.quorate.grpc.proto.Admission.Word.UNRECOGNIZED
-        ? Admission.UNTOLD
-        : new Admission(
-            theirs.getAdmission().getSlot(),
-            Admission.Word.valueOf(admissionStatus.name()),
-            theirs.getAdmission().getLine());
-  }
-
-  /**
-   * Returns true if the handshake includes membership information. If so, the transport leaves the
-   * membership check to the replica. See {@link Greeting}.
-   */
-  private static boolean hasMembership(PeerHello theirs) {
-    return admission(theirs).word() != Admission.Word.UNTOLD;
   }
 
   /** Returns the sender's name, or null if it is invalid or is this replica's own name. */
@@ -193,7 +113,8 @@ final class PeerHandshaker {
           Kind.NOT_READY, behind + " has not completed the backend switch yet");
     }
     NodeId sender = sender(config, theirs);
-    if (sender == null || !(members.containsKey(sender) || hasMembership(theirs))) {
+    // A replica that sends its state is checked against the membership in the log instead.
+    if (sender == null || (!members.containsKey(sender) && theirs.getReplicaState().isEmpty())) {
       return new ConnectionFailureReason(
           Kind.OTHER_NODE,
           "node %s is not among the peers of %s (members: %s). Correct quorate.members"

@@ -3,9 +3,9 @@
 package io.quorate.grpc.peer;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.HandshakeSequence;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
+import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.mux.ChannelPool;

@@ -7,14 +7,10 @@ import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Admission;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Met;
-import io.quorate.core.greeting.Start;
-import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
+import io.quorate.core.identity.Starts;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;

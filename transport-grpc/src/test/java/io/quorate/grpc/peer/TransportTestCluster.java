@@ -4,8 +4,6 @@ package io.quorate.grpc.peer;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.Endpoint;

@@ -3,7 +3,7 @@
 package io.quorate.s3.protocol.store;
 
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;

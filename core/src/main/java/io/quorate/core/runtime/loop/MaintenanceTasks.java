@@ -107,7 +107,14 @@ public final class MaintenanceTasks {
 
   long beforeProposals(Now now, RoleChange role, LogView log) {
     long nowNanos = now.monotonicNanos();
-    long due = disk.isExhausted() ? Long.MAX_VALUE : control.turn(nowNanos, role, log);
+    long due = Long.MAX_VALUE;
+    if (!disk.isExhausted()) {
+      // A new group's id and first record share one entry.
+      if (needsIdentity(role) && progress.appliedEpoch() == role.epoch()) {
+        due = identity.turn(nowNanos);
+      }
+      due = Math.min(due, control.turn(nowNanos, role, log));
+    }
     due = Math.min(due, shrinker.turn(log, nowNanos));
     return Math.min(due, versions.turn(nowNanos, role, log));
   }
@@ -117,15 +124,13 @@ public final class MaintenanceTasks {
     return role.role() == Role.LEADER && identity.isMissing();
   }
 
-  long afterProposals(Now now, long lateNanos, RoleChange role) {
+  void afterProposals(Now now, long lateNanos, RoleChange role) {
     if (disk.isExhausted()) {
       sessions.pause();
-      return Long.MAX_VALUE;
+      return;
     }
     sessions.turn(now, lateNanos, role);
     proposeCheckpoint(role.role() == Role.LEADER);
-    boolean identityDue = needsIdentity(role) && progress.appliedEpoch() == role.epoch();
-    return identityDue ? identity.turn(now.monotonicNanos()) : Long.MAX_VALUE;
   }
 
   /**

@@ -223,7 +223,7 @@ public final class ReplicaLoop implements Actor {
       core.step(Event.Tick.INSTANCE, now, out);
     }
     boolean needsIdentity = maintenance.needsIdentity(out.role());
-    due = Math.min(due, maintenance.afterProposals(now, lateNanos, out.role()));
+    maintenance.afterProposals(now, lateNanos, out.role());
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());

@@ -3,10 +3,10 @@
 package io.quorate.core.runtime.replica;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Greeting;
-import io.quorate.core.greeting.Handshake;
-import io.quorate.core.group.StateMachineInfo;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.port.Clock;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -16,6 +16,7 @@ import io.quorate.core.runtime.loop.StateMachineVersionManager;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.sleep.PeerSignal;
 import io.quorate.core.time.ClockReading;
+import io.quorate.core.time.ConsensusClock;
 import io.quorate.core.verify.VerificationMessage;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,8 @@ final class PeerListener implements Transport.Listener {
   private final StateMachineVersionManager versions;
   private final ResultVerifier verifier;
   private final ReplicaEventQueue queue;
-  private final ClockExchange clocks;
+  private final ConsensusClock time;
+  private final Clock clock;
   private final Consumer<PeerSignal> sleep;
   private final Runnable onHandshake;
   private final Runnable onPeerChange;
@@ -42,17 +44,19 @@ final class PeerListener implements Transport.Listener {
       StateMachineVersionManager versions,
       ResultVerifier verifier,
       ReplicaEventQueue queue,
-      ClockExchange clocks,
+      ConsensusClock time,
+      Clock clock,
       Consumer<PeerSignal> sleep,
       Runnable onHandshake,
       Runnable onPeerChange) {
     this.self = seat.self();
-    members.setAddress(seat.address());
+
     this.members = members;
     this.versions = versions;
     this.verifier = verifier;
     this.queue = queue;
-    this.clocks = clocks;
+    this.time = time;
+    this.clock = clock;
     this.sleep = sleep;
     this.onHandshake = onHandshake;
     this.onPeerChange = onPeerChange;
@@ -78,7 +82,7 @@ final class PeerListener implements Transport.Listener {
     if (message instanceof VerificationMessage verification) {
       verifier.receive(from, verification);
     } else if (message instanceof ClockReading reading) {
-      clocks.receive(from, reading);
+      time.onReading(from, reading, clock.monotonicNanos());
     } else {
       queue.receive(new Event.Received(from, message));
     }
@@ -89,38 +93,59 @@ final class PeerListener implements Transport.Listener {
     queue.wakeHere();
   }
 
+  /** With the clock reading, a candidate knows the clock of every replica that votes for it. */
   @Override
-  public Handshake handshake(NodeId to) {
-    Handshake own = members.handshake(to);
-    var stateMachine = new StateMachineInfo(versions.version(), verifier.isEnabled());
-    return new Handshake(own.greeting().with(stateMachine), clocks.prependReading(own.extension()));
+  public byte[] handshake(NodeId to) {
+    ClockReading own = time.readingForPeer(clock.now(), false);
+    var out = new ByteWriter().putLong(own.wallNanos()).putLong(own.consensusNanos());
+    out.putInt(versions.version()).putFlag(verifier.isEnabled());
+    return out.putBytes(members.handshake(to)).toBytes();
   }
 
   @Override
-  public @Nullable String admit(
-      NodeId from, Handshake handshake, boolean dialed, boolean compatible) {
-    Greeting theirs = handshake.greeting();
-    long receivedNanos = clocks.clock().monotonicNanos(); // Admission may wait for the disk.
-    String rejectionReason =
-        members.admit(from, ClockExchange.withoutReading(handshake), dialed, compatible);
+  public Transport.@Nullable Rejection admit(
+      NodeId from, byte[] handshake, boolean dialed, boolean compatible) {
+    long receivedNanos = clock.monotonicNanos(); // Admission may wait for the disk.
+    Hello theirs;
+    try {
+      theirs = Hello.decode(handshake);
+    } catch (IllegalArgumentException e) {
+      return new Transport.Rejection(from + " sent an invalid handshake: " + e.getMessage(), false);
+    }
+    Transport.Rejection rejection = members.admit(from, theirs.membership, dialed, compatible);
     onHandshake.run();
-    if (!compatible && rejectionReason == null) {
+    if (!compatible && rejection == null) {
       sawIncompatiblePeer = true;
       onPeerChange.run();
     }
     // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
     // the store still names it as the leader.
-    if (compatible && rejectionReason == null && !from.equals(self)) {
-      clocks.receive(from, handshake, receivedNanos);
+    if (compatible && rejection == null && !from.equals(self)) {
+      time.onReading(from, theirs.reading, receivedNanos);
       connected.put(from, true);
       sleep.accept(new PeerSignal.Connected(from));
-      versions.peers().onConnected(from, theirs.stateMachine().version());
-      verifier.onConnected(from, theirs.stateMachine().verifiesResults());
+      versions.peers().onConnected(from, theirs.version);
+      verifier.onConnected(from, theirs.verifiesResults);
       if (versions.canUpgrade()) {
         queue.wake();
       }
     }
-    return rejectionReason;
+    return rejection;
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+  private record Hello(
+      ClockReading reading, int version, boolean verifiesResults, byte[] membership) {
+    static Hello decode(byte[] bytes) {
+      var in =
+          new ByteReader<>(
+              bytes, ByteReader.Errors.of("the handshake", IllegalArgumentException::new));
+      return new Hello(
+          new ClockReading(in.getLong(), in.getLong(), false),
+          in.getInt(),
+          in.getFlag(),
+          in.getBytes());
+    }
   }
 
   @Override

@@ -13,7 +13,7 @@ import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
-import io.quorate.core.group.peers.Exclusion;
+import io.quorate.core.identity.Exclusion;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -58,7 +58,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -77,7 +76,6 @@ public final class Replica implements AutoCloseable {
    * @param effects the side effect handlers, or {@link EffectHost#NONE} if there are none
    * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerMessageCodec}
-   * @param featureLevelMax the highest feature level that this replica allows a leader to activate
    * @param accessControl whether a session belongs to the caller that opened it
    */
   public record Components(
@@ -97,7 +95,6 @@ public final class Replica implements AutoCloseable {
       ApplyOptions applyOptions,
       LeaderPreference leaderPreference,
       int snapshotIntervalFactorMax,
-      int featureLevelMax,
       RocksDigest rocksDigest,
       boolean accessControl) {}
 
@@ -132,6 +129,8 @@ public final class Replica implements AutoCloseable {
 
   private final ReplicaActors actors;
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private final Object transportLock = new Object();
+  private boolean mayStartTransport = true; // Guarded by transportLock.
 
   private Replica(
       Components components,
@@ -189,8 +188,18 @@ public final class Replica implements AutoCloseable {
     io.start(actors);
     shared.queue.waker.attach(actors.start("loop", loop));
     startBackgroundActors();
+    onGroupIdResolved();
+  }
+
+  /** Connects to the peers if the directory has its group id, or stops if it was excluded. */
+  public void onGroupIdResolved() {
     excludeIfRequired();
-    components.transport().start(peers);
+    synchronized (transportLock) {
+      if (mayStartTransport && !components.storage().members().awaitsGroupId()) {
+        mayStartTransport = false;
+        components.transport().start(peers);
+      }
+    }
   }
 
   private HaltController newHaltController() {
@@ -356,7 +365,8 @@ public final class Replica implements AutoCloseable {
         shared.versions,
         apply.verifier,
         shared.queue,
-        new ClockExchange(shared.time, components.clock()),
+        shared.time,
+        components.clock(),
         loop.sleep()::signal,
         this::onHandshake,
         generation.onChange());
@@ -380,15 +390,15 @@ public final class Replica implements AutoCloseable {
               + " state-machine.skip: {}",
           components.applyOptions().skipped());
     }
-    components.storage().members().announceFeatureLevel(components.featureLevelMax());
+
     shared.group.restore(durable);
     loop.restore(durable, components.storage().members().view(), components.clock().now());
     if (generation.wasLeader()) {
       loop.startEarlyElection(components.clock().now());
     }
     shared.control.onRestored(shared.applier);
-    components.storage().members().setClock(() -> components.clock().now().monotonicNanos());
-    components.storage().members().recordStartup(loop::status);
+
+    components.storage().members().recordStartup(components.seat().address(), loop::status);
     shared.identity.onApplied(shared.applier);
   }
 
@@ -415,7 +425,7 @@ public final class Replica implements AutoCloseable {
   private void onHandshake() {
     excludeIfRequired();
     shared.group.onHandshake();
-    shared.control.disconnectDisplacedPeers();
+    shared.group.reconnectChangedPeers();
     shared.control.wakeIfDue();
   }
 
@@ -508,16 +518,8 @@ public final class Replica implements AutoCloseable {
   private void excludeIfRequired() {
     Exclusion exclusion = components.storage().members().exclusion();
     if (exclusion != null && !halt.isHalted()) {
-      StopReason reason =
-          switch (exclusion.kind()) {
-            case REMOVED -> StopReason.REMOVED;
-            case DATA_LOST -> StopReason.DATA_LOST;
-            case DESTROYED -> StopReason.DESTROYED;
-            case SUPERSEDED -> StopReason.SUPERSEDED;
-            case DUPLICATE_GROUP -> StopReason.DUPLICATE_GROUP;
-          };
-      halt(reason, exclusion.message());
-      if (reason == StopReason.DATA_LOST) {
+      halt(exclusion.reason(), exclusion.message());
+      if (exclusion.reason() == StopReason.DATA_LOST) {
         // Open connections would lock out the machine that now holds this replica's name.
         shared.group.reconnect(peer -> true);
       }
@@ -580,6 +582,11 @@ public final class Replica implements AutoCloseable {
     return loop.status().lastSlot();
   }
 
+  /** Returns the last slot that is known to be committed. */
+  public long commitSlot() {
+    return loop.status().commitSlot();
+  }
+
   /** Returns the last applied slot. */
   public long appliedSlot() {
     return shared.progress.appliedSlot();
@@ -624,16 +631,11 @@ public final class Replica implements AutoCloseable {
    * @throws FatalApplyException if the state machine cannot restore the snapshot
    */
   public static Replica start(Components components) {
-    return start(components, new Generation(0, null, false, () -> {}), recovered -> {});
+    return start(components, new Generation(0, null, false, () -> {}));
   }
 
-  /**
-   * Starts a replica like {@link #start(Components)}, in a group that can switch its backend.
-   *
-   * @param check receives the recovered log, and can refuse the start with an exception
-   */
-  public static Replica start(
-      Components components, Generation generation, Consumer<DurableState> check) {
+  /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
+  public static Replica start(Components components, Generation generation) {
     ReplicaStorage storage = components.storage();
     Applier inherited = generation.state();
     Applier applier = inherited != null ? inherited : newApplier(components);
@@ -648,7 +650,6 @@ public final class Replica implements AutoCloseable {
             : new ReplicaStorage.Restored(storage.snapshots().list().getLast(), null);
     DurableState durable =
         storage.recoverLog(components.backend(), restored, components.limits().tailBytesMax());
-    check.accept(durable);
 
     var replica =
         new Replica(components, generation, applier, watchdog, restored.snapshot(), durable);
@@ -691,6 +692,9 @@ public final class Replica implements AutoCloseable {
    * @return the replicated state, or null if a call to the state machine is still running
    */
   public @Nullable Applier stop() {
+    synchronized (transportLock) {
+      mayStartTransport = false;
+    }
     components.transport().close();
     halt.close();
     boolean applyStopped =

@@ -9,6 +9,7 @@ import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -27,6 +28,7 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -144,10 +146,11 @@ final class ReplicaHealthReporter {
       health = "lost contact with a peer while asleep; the group will wake shortly";
     } else if (!healthy) {
       String waitReason = storage.members().waitReason();
+      String goal = storage.members().awaitsGroupId() ? "for the group id: " : "to join: ";
       health =
           waitReason == null
               ? "no leader known: " + status.roleReason()
-              : "waiting to join: " + waitReason;
+              : "waiting " + goal + waitReason;
     } else if (status.details().containsKey(ReplicaStatus.LEADER_UNREACHABLE)) {
       healthy = false;
       health = status.details().getOrDefault(ReplicaStatus.LEADER_UNREACHABLE, "");
@@ -207,6 +210,10 @@ final class ReplicaHealthReporter {
     GroupIdentity identity = storage.members().identity();
     if (identity.isKnown()) {
       details.put(GroupIdentity.DETAIL, identity.toString());
+    }
+    long directory = storage.members().directoryId();
+    if (directory != 0) {
+      details.put(Membership.DIRECTORY_DETAIL, HexFormat.of().toHexDigits(directory));
     }
     StopReason stopReason = halt.stopReason();
     if (suspension != null) {

@@ -4,7 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.FatalApplyException;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;

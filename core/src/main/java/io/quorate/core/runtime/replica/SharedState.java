@@ -78,7 +78,7 @@ final class SharedState {
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
     var replay = StartupReplay.of(applier, head);
-    identity = new GroupIdentityTracker(storage.members(), replay, batcher);
+    identity = new GroupIdentityTracker(storage.members(), replay, batcher, halt);
     control =
         new ControlStateTracker(
             storage.members(),

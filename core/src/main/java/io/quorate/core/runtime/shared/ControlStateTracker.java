@@ -2,7 +2,6 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ControlCommand;
@@ -11,8 +10,8 @@ import io.quorate.core.apply.ControlState;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
-import io.quorate.core.group.peers.MemberDirectory;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.MemberDirectory;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the applied {@link ControlState} to the {@link Membership}. On the leader, it also
- * activates feature levels and records the members' directories. The replica loop is woken only if
- * there is something to propose, so an idle group stays idle.
+ * records the members' directories. The replica loop is woken only if there is something to
+ * propose, so an idle group stays idle.
  */
 public final class ControlStateTracker {
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -44,6 +43,7 @@ public final class ControlStateTracker {
   private final Runnable onDirectories;
 
   private volatile @Nullable Base applied;
+  private volatile long epoch;
   private volatile boolean leader;
   private volatile boolean inFlight;
   private boolean replayed; // Confined to the apply loop.
@@ -100,14 +100,11 @@ public final class ControlStateTracker {
   private void publish(Applier applier, boolean reportDirectories) {
     ControlState state = applier.control();
     replayed |= replay.isComplete(applier);
-    if (reportDirectories && state.level() > 0) {
-      membership.requireFeatureLevel(state.level());
-      if (replayed) {
-        membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
-        disconnectDisplacedPeers();
-        onDirectories.run();
-      }
+    if (reportDirectories && replayed) {
+      membership.onDirectoriesApplied(applier.appliedSlot(), state.directories());
+      onDirectories.run();
     }
+    group.reconnectChangedPeers();
     byte[] configuration = applier.configuration();
     Configuration members =
         configuration.length == 0 ? initialMembers : Configuration.decode(configuration);
@@ -116,18 +113,10 @@ public final class ControlStateTracker {
     wakeIfDue();
   }
 
-  /** Closes the connections of the peers whose name has passed to another directory. */
-  public void disconnectDisplacedPeers() {
-    List<NodeId> displaced = membership.dropDisplacedPeers();
-    if (!displaced.isEmpty()) {
-      group.reconnect(displaced::contains);
-    }
-  }
-
   /** Wakes the leader's loop if it has something to propose. Call this after each handshake. */
   public void wakeIfDue() {
     Base base = applied;
-    if (leader && base != null && !missingRecords(base).isEmpty()) {
+    if (leader && base != null && !missingRecords(base, epoch).isEmpty()) {
       wakeLoop.run();
     }
   }
@@ -140,13 +129,15 @@ public final class ControlStateTracker {
   public long turn(long nowNanos, RoleChange role, LogView log) {
     // The loop writes the role and then reads the state; other threads do the reverse. At least one
     // of them sees the other's write.
+    epoch = role.epoch();
     leader = role.role() == Role.LEADER && !onObjectStore;
     Base base = applied;
-    // A new group has nothing to replay, so its activation can precede all client commands.
-    if (!leader || base == null || (base.epoch != role.epoch() && !hasNoCommands(log))) {
+    // A new group has nothing to replay, so its first record can precede all other commands.
+    boolean isFirstBatch = leader && batcher.pendingCommands() > 0 && hasNoCommands(log);
+    if (!leader || base == null || (base.epoch != role.epoch() && !isFirstBatch)) {
       return Long.MAX_VALUE;
     }
-    List<ControlRecord> records = missingRecords(base);
+    List<ControlRecord> records = missingRecords(base, role.epoch());
     if (records.isEmpty()) {
       return Long.MAX_VALUE;
     }
@@ -162,44 +153,19 @@ public final class ControlStateTracker {
     return nowNanos < retryNanos ? retryNanos : nowNanos + RETRY_NANOS;
   }
 
-  private List<ControlRecord> missingRecords(Base base) {
+  private List<ControlRecord> missingRecords(Base base, long leaderEpoch) {
     List<ControlRecord> records = new ArrayList<>();
-    int level = base.state.level();
-    if (level < ControlState.LEVEL_MAX) {
-      // A member whose addition is not applied yet must be able to read the command too.
-      int allowed = Math.min(levelOfAll(base.members), levelOfAll(group.latest()));
-      if (allowed > level) {
-        records.add(new ControlRecord.ActivateLevel(allowed));
-      } else if (level == 0) {
-        return records;
+    for (Member member : base.members.members()) {
+      long directory = membership.directoryToRecord(member.node(), leaderEpoch);
+      MemberDirectory recorded = base.state.directories().get(member.node());
+      if (directory != 0 && (recorded == null || recorded.id() != directory)) {
+        records.add(new ControlRecord.AssignDirectory(member.node(), directory));
       }
     }
-    for (Member member : base.members.members()) {
-      MemberDirectory admitted = membership.admittedDirectory(member.node());
-      MemberDirectory recorded = base.state.directories().get(member.node());
-      if (admitted != null && !isRecorded(admitted, recorded)) {
-        records.add(
-            new ControlRecord.AssignDirectory(
-                member.node(), admitted.id(), admitted.creationStamp()));
-      }
+    if (!records.isEmpty() && base.state.level() < ControlState.LEVEL_MAX) {
+      records.addFirst(new ControlRecord.ActivateLevel(ControlState.LEVEL_MAX));
     }
     return records;
-  }
-
-  private static boolean isRecorded(MemberDirectory admitted, @Nullable MemberDirectory recorded) {
-    // A raised stamp is logged too, because peers without a connection know only the log's stamp.
-    return recorded != null
-        && recorded.id() == admitted.id()
-        && recorded.creationStamp() >= admitted.creationStamp();
-  }
-
-  /** Returns the highest level that all members allow, or 0 if one of them is not connected. */
-  private int levelOfAll(Configuration members) {
-    int level = members.members().isEmpty() ? 0 : ControlState.LEVEL_MAX;
-    for (Member member : members.members()) {
-      level = Math.min(level, membership.featureLevelOf(member.node()));
-    }
-    return level;
   }
 
   private static boolean hasNoCommands(LogView log) {

@@ -4,38 +4,44 @@ package io.quorate.core.runtime.shared;
 
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.StopReason;
+import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.GroupMetadata;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Tracks the group id on one replica. The tracker proposes an id if the group has none, and stores
- * the id in the data directory once it is applied. It also rejects sessions that were opened in
- * other groups. Thread-safe.
+ * Keeps the group id in the log equal to that of the data directory. A replica without a members
+ * file, and the only voter of a new group, take it from the log instead. It also rejects sessions
+ * that were opened in other groups. Thread-safe.
  */
 public final class GroupIdentityTracker implements ReplySink {
+  private static final Logger LOG = ReplicaLogger.of(GroupIdentityTracker.class);
   private static final long RETRY_NANOS = 1_000_000_000;
 
   private final Membership members;
   private final StartupReplay replay;
   private final Batcher batcher;
-  private final GroupIdentity candidate;
+  private final HaltController halt;
   private volatile GroupIdRecords rows = GroupIdRecords.NONE;
   private volatile boolean inFlight;
   private long retryNanos = Long.MIN_VALUE; // Confined to the replica's loop.
 
-  public GroupIdentityTracker(Membership members, StartupReplay replay, Batcher batcher) {
+  public GroupIdentityTracker(
+      Membership members, StartupReplay replay, Batcher batcher, HaltController halt) {
     this.members = members;
     this.replay = replay;
     this.batcher = batcher;
-    this.candidate = members.proposedIdentity();
+    this.halt = halt;
   }
 
   /**
@@ -59,17 +65,37 @@ public final class GroupIdentityTracker implements ReplySink {
     if (latest != rows) {
       // Store the ancestors before isMissing() reports that they are known.
       if (latest.current().isKnown()) {
-        members.storeHistory(latest.history());
+        store(latest.history());
       }
       rows = latest;
       inFlight = false;
     }
   }
 
-  /** Returns true if no group id has been applied yet, or none since a forced recovery. */
+  private void store(GroupHistory logged) {
+    boolean created =
+        inFlight && !members.identity().isKnown() && logged.equals(GroupHistory.of(proposal()));
+    members.storeHistory(logged);
+    if (created) {
+      LOG.warn("{}", members.describeCreation());
+    }
+    String wrongGroup =
+        logged.id().equals(members.identity()) ? members.describeWrongGroup() : null;
+    if (wrongGroup != null) {
+      halt.stop(StopReason.WRONG_GROUP, wrongGroup);
+    }
+  }
+
+  private GroupIdentity proposal() {
+    return members.proposedIdentity(/* restored= */ !rows.ids().isEmpty());
+  }
+
+  /**
+   * Returns true if no group id has been applied yet, or none since a forced recovery or a copy.
+   */
   public boolean isMissing() {
     GroupIdentity applied = rows.current();
-    return !applied.isKnown() || members.history().ancestors().contains(applied);
+    return !applied.isKnown() || !applied.equals(members.identity());
   }
 
   /**
@@ -114,32 +140,45 @@ public final class GroupIdentityTracker implements ReplySink {
   private synchronized void propose() {
     // Propose the locally stored id if there is one. The id is replicated as a reserved session,
     // and the group must keep the same id even if a client has closed that session.
-    byte[] payload = GroupMetadata.groupIdProposal(members.proposedIdentity());
+    byte[] payload = GroupMetadata.groupIdProposal(proposal());
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.
       inFlight = true;
-      if (!retireAncestor() || !batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
+      if (!retireLoggedId() || !batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
         inFlight = false;
       }
     }
   }
 
   /**
-   * Frees the row of the current id after a forced recovery, with commands that every release can
-   * apply any number of times. Returns false if the batcher is full.
+   * Frees the row of the logged id, which a forced recovery keeps as an ancestor and a copy drops
+   * with all ancestors. The commands may be applied repeatedly. Returns false if the batcher is
+   * full.
    */
-  private boolean retireAncestor() {
+  private boolean retireLoggedId() {
     GroupIdRecords known = rows;
-    if (!members.history().ancestors().contains(known.current())) {
+    if (!known.current().isKnown() || known.current().equals(members.identity())) {
       return true;
     }
-    if (!batcher.tryAppend(CommandKind.OPEN_SESSION, known.ancestorProposal(), this)
-        || !batcher.admission().tryAdmit(Slab.RECORD_HEADER_BYTES)) {
-      return false;
+    if (members.history().ancestors().contains(known.current())) {
+      return batcher.tryAppend(CommandKind.OPEN_SESSION, known.ancestorProposal(), this)
+          && tryClose(known.currentSession());
     }
-    batcher.append(
-        CommandKind.CLOSE_SESSION, known.currentSession(), 0, 0, new byte[0], 0, 0, this, 0);
+    // The current id goes last, so that an interrupted attempt is repeated.
+    for (long session : known.sessions().reversed()) {
+      if (!tryClose(session)) {
+        return false;
+      }
+    }
     return true;
+  }
+
+  private boolean tryClose(long session) {
+    boolean admitted = batcher.admission().tryAdmit(Slab.RECORD_HEADER_BYTES);
+    if (admitted) {
+      batcher.append(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0, this, 0);
+    }
+    return admitted;
   }
 
   /**
@@ -154,7 +193,7 @@ public final class GroupIdentityTracker implements ReplySink {
     // Also accept the group id that this replica proposed, because a client may start using its
     // session before the apply loop has reported that id to this tracker.
     boolean ours =
-        !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);
+        !openedIn.isKnown() || openedIn.equals(proposal()) || known.ids().contains(openedIn);
     if (!ours && !known.current().isKnown()) {
       return Refusal.of(RefusalCode.NOT_READY, "this replica does not know its group id yet");
     }

@@ -8,7 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -74,9 +74,6 @@ public final class MembershipTracker {
   public synchronized void restore(DurableState state) {
     long slot = members.configurationSlot();
     SnapshotRef snapshot = state.snapshot();
-    members.onLogOpened(
-        state.configurations().stream().map(entry -> Configuration.decode(entry.body())).toList(),
-        state.head().slot());
     if (slot > (snapshot == null ? 0 : snapshot.slot())) {
       upToDate.add(members.configuration().members());
       for (Entry entry : state.configurations()) {
@@ -113,7 +110,7 @@ public final class MembershipTracker {
    */
   public void onApplied(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
-      members.onChangeApplied(entry.slot(), Configuration.decode(entry.body()));
+
       onCommitted(entry.slot(), entry.body());
     }
   }
@@ -141,12 +138,20 @@ public final class MembershipTracker {
     connect();
   }
 
+  /** Dials the peers again whose names may have passed to another directory. */
+  public void reconnectChangedPeers() {
+    List<NodeId> changed = members.takeReconnects();
+    if (!changed.isEmpty()) {
+      reconnect(changed::contains);
+    }
+  }
+
   /** Connects to the members of both the latest and the last committed configuration. */
   private void connect() {
     connectExcept(peer -> false);
   }
 
-  /** Updates the transport if a handshake has retired or reinstated an address. */
+  /** Updates the transport if a handshake has reinstated an address. */
   public synchronized void onHandshake() {
     if (!wantedMembers().equals(dialed)) {
       connect();
@@ -183,7 +188,7 @@ public final class MembershipTracker {
    * joined.
    */
   public boolean mustNotTimeOut(long lastSlot) {
-    return members.isEarlierHolderOnlyVoter(latest, lastSlot);
+    return members.isOtherHolderOnlyVoter(latest, lastSlot);
   }
 
   /** Answers a membership query. */

@@ -8,9 +8,8 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.Member;
-import io.quorate.core.group.peers.MembersFileConverter;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
@@ -25,7 +24,6 @@ import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -66,10 +64,7 @@ final class BackendDirectoryManager {
         current == null
             ? usableOriginalBackend(policy, saved)
             : policy.switchedBackend(current.history(), saved);
-    initialHardState =
-        current == null && environment.usesObjectStore(initial)
-            ? environment.storedHardState()
-            : null;
+    initialHardState = current == null ? environment.storedHardState() : null;
     if (current != null && !initial.equals(current.backend())) {
       // Record the new endpoint, so that the replica never falls back to the old one.
       BackendMetadata moved = current.withSettings(initial, initial);
@@ -151,14 +146,6 @@ final class BackendDirectoryManager {
     return LogSeal.generationOf(LogSeal.of(snapshot)) > generation();
   }
 
-  /** Returns true if this directory is known to be older than the seal of a later generation. */
-  boolean predates(LogSeal seal) {
-    long start = lastStartId();
-    return generation() > 0
-        || newestSnapshot() != null
-        || (start != 0 && start == seal.knownStarts().getOrDefault(self, 0L));
-  }
-
   /** Returns the remote log that the directory belongs to, or null if that is unknown. */
   RemoteLogManager.@Nullable LogState storedLog() {
     RemoteLogManager log = environment.remoteLog(backend());
@@ -169,184 +156,58 @@ final class BackendDirectoryManager {
     return log == null || initialHardState == null ? null : log.lastSeen(initialHardState);
   }
 
-  /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
-  boolean mayHaveLostDiskSince(LogSeal seal) {
-    return membersFile().mayHaveLostDiskSince(seal);
+  /** Returns true if the directory had votes or other protocol state when it was loaded. */
+  boolean hadHardState() {
+    return initialHardState != null;
   }
 
-  /**
-   * Returns true if this replica is a voter whose directory was replaced after it was checked for a
-   * switch to disks. The old directory may have acknowledged entries of the new backend, even if
-   * the old log is still in its bucket.
-   *
-   * @param members the membership at or after the seal
-   */
-  boolean isReplacedVoter(LogSeal seal, Configuration members) {
-    return members.isVoter(self)
-        && environment.remoteLog(seal.successor()) == null
-        && membersFile().wasReplacedSinceCheck(seal);
-  }
-
-  /**
-   * Returns true if an empty directory must copy this snapshot and recover, instead of waiting for
-   * admission. The snapshot must lead {@link #plan} to the same result, or the copy would make the
-   * directory a member that nobody has admitted.
-   *
-   * @param current the membership that the snapshot's owner reports
-   */
-  boolean mustRecoverFrom(LogSeal seal, SnapshotRef snapshot, Configuration current) {
-    return needsRecoveryIfWiped(seal, current)
-        && mayHaveVoted(seal, Configuration.decode(snapshot.configuration()), true);
-  }
-
-  /**
-   * Returns true if an earlier directory of this voter may have voted since the seal. The replica
-   * must detect this itself, because a peer that missed the switch may have no record of its
-   * startups. In a group of one or two voters, no such peer can exist.
-   */
-  private boolean mayHaveVoted(LogSeal seal, Configuration members, boolean hasOnlyCopiedState) {
-    return needsRecoveryIfWiped(seal, members)
-        && (isReplacedVoter(seal, members) || (hasOnlyCopiedState && isEmptySkippedVoter(seal)));
-  }
-
-  /**
-   * Returns true if a switch from an object store skipped this voter, and the directory shows no
-   * trace of the group. It recovers from the checked voters, which a switch requires to be a
-   * quorum.
-   */
-  private boolean isEmptySkippedVoter(LogSeal seal) {
-    return wasSkippedAfterStore(seal)
-        && seal.members().quorumHolds(voter -> seal.checked().contains(voter))
-        && record == null
-        && storedLog() == null
-        && !membersFile().hasGroupId()
-        && environment.snapshots().found().stream().allMatch(this::isOfSuccessor);
-  }
-
-  private boolean wasSkippedAfterStore(LogSeal seal) {
-    // The store may also lie further back, if this member has missed every switch since.
-    boolean fromStore =
-        seal.predecessorLog() != null
-            || (seal.generation() > 1 && !seal.knownStarts().containsKey(self));
-    return fromStore && !seal.checked().contains(self);
-  }
-
-  private boolean needsRecoveryIfWiped(LogSeal seal, Configuration members) {
-    return members.isVoter(self)
-        && members.voters().size() >= 3
-        && environment.remoteLog(seal.successor()) == null;
-  }
-
-  /** Returns true if a peer has recorded a startup for which it would exclude this directory. */
-  boolean isExcludedBy(BackendSwitchStatus peer) {
-    return membersFile().isExcludedByStart(peer.knownStarts().getOrDefault(self, 0L));
-  }
-
-  /** Records the startup of an S3 replica. The other backends do this themselves. */
-  void recordStart(Replica running) {
-    long startId = running.components().storage().members().startId();
-    SmallFile file = environment.membersFile();
-    if (file != null && usesObjectStore() && lastStartId() != startId) {
-      Membership.read(file, self, running.components().seat().members(), startId)
-          .recordStartup(() -> running.gateway().report().protocol());
+  /** Gives the directory of an S3 replica an id that survives a restart. */
+  void recordCache(Replica running) {
+    if (usesObjectStore()) {
+      membersFile().recordCache(running.components().storage().members().history());
     }
-  }
-
-  /**
-   * Adds the lineage to a proposed seal, as well as the startups of the members that the client
-   * could not check. The previous seal fills any gaps, because S3 replicas do not record either.
-   */
-  LogSeal addHistory(LogSeal proposed) {
-    MembersFileConverter members = membersFile();
-    Map<NodeId, Long> starts = members.knownStarts();
-    starts.putAll(proposed.knownStarts());
-    long lineage = members.lineage();
-    BackendMetadata current = record;
-    if (current != null) {
-      current.seal().knownStarts().forEach(starts::putIfAbsent);
-      lineage = lineage == 0 ? current.seal().lineage() : lineage;
-    }
-    return proposed.withKnownStarts(starts).withLineage(lineage);
-  }
-
-  /** Returns the id of this replica's last recorded startup, or 0 if there is none. */
-  long lastStartId() {
-    return membersFile().knownStarts().getOrDefault(self, 0L);
   }
 
   /**
    * Computes the initial state of the next backend without changing anything.
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
-   * @param source the history of the peer that sent the snapshot, if known
-   * @param mayBeDownloaded false if this replica has written the snapshot itself
-   * @param hasApplied whether the running replica has applied entries of the old log
+   * @param history the group's history. If it is unknown, the replica finds it in the snapshot
    */
   BackendMetadata plan(
-      LogSeal seal,
-      BackendSpec target,
-      @Nullable SnapshotRef snapshot,
-      @Nullable GroupHistory source,
-      boolean mayBeDownloaded,
-      boolean hasApplied)
+      LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot, GroupHistory history)
       throws IOException {
-    boolean lostDisk = mayHaveLostDiskSince(seal);
+    Membership old = membersFile();
+    boolean lostDisk = old.replacesHolderAt(seal.slot());
     GroupView members =
         snapshot == null
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)
             : new GroupView(snapshot.slot(), Configuration.decode(snapshot.configuration()));
-    lostDisk |= mayHaveVoted(seal, members.configuration(), mayBeDownloaded && !hasApplied);
     byte[] hardState =
         hardState(environment.backend(target), snapshot, members.configuration(), lostDisk);
-    boolean keepPeers = seal.generation() == generation() + 1 && !usesObjectStore();
-    MembersFileConverter converter = membersFile();
-    if (!lostDisk
-        && members.configuration().isVoter(self)
-        && members.configuration().members().equals(seal.members().members())
-        && !converter.wasReplacedSinceCheck(seal)) {
-      // With the snapshot's slot, the peers that switched in time would seem to have missed a
-      // change.
-      members = new GroupView(seal.slot(), members.configuration());
-    }
-    if (source != null) {
-      converter.adopt(source);
-    }
-    if (!lostDisk && isReplacedVoter(seal, members.configuration())) {
-      converter.markDisplaced(members.configuration().voters().size() == 1);
-    }
-    if (!lostDisk
-        && !keepPeers
-        && !environment.usesObjectStore(target)
-        && (wasSkippedAfterStore(seal) || converter.wasReplacedWhileSkipped(seal))
-        && hasDifferentAddress(members.configuration())) {
-      // It may have been replaced, and a switch from an object store discards the records.
-      converter.requireAdmission();
-    }
+    boolean isNext = seal.generation() == generation() + 1 && !usesObjectStore();
     var pending =
         new BackendMetadata.Pending(
             snapshot == null ? LogBase.EMPTY : snapshot.base(),
             hardState,
-            converter.convert(seal, members, lostDisk, keepPeers));
+            DirectoryTools.convert(old, history, members, isNext, mayVoteWithoutRecord(old, seal)));
     BackendMetadata previous = record;
     List<BackendSpec> earlier =
         previous == null ? List.of() : previous.history().after(seal).earlier();
     return new BackendMetadata(seal, target, pending, seal.predecessorLog() == null, null, earlier);
   }
 
-  /** Returns true if the process that was checked under this name may still run elsewhere. */
-  boolean isSecondProcess(LogSeal seal) {
-    Member checked = seal.members().member(self);
-    return usesObjectStore()
-        && checked != null
-        && !checked.address().equals(environment.address())
-        && membersFile().wasReplacedSinceCheck(seal);
+  /** A stored seal of format 1 lists no directories, so those that predate it are the voters. */
+  private boolean mayVoteWithoutRecord(Membership old, LogSeal seal) {
+    RemoteLogManager.LogState log = storedLog();
+    return seal.directories().isEmpty()
+        && (old.heldNameBy(seal.slot()) || (log != null && log.id().equals(seal.predecessorLog())));
   }
 
-  private boolean hasDifferentAddress(Configuration members) {
-    Member listed = members.member(self);
-    return listed != null
-        && !listed.address().isEmpty()
-        && !listed.address().equals(environment.address());
+  /** Returns true if a seal lists another directory under this replica's name. */
+  boolean differsFromChecked(LogSeal seal) {
+    long checked = seal.directories().getOrDefault(self, 0L);
+    return checked != 0 && checked != membersFile().directoryId();
   }
 
   private static byte[] hardState(
@@ -412,8 +273,12 @@ final class BackendDirectoryManager {
     file.replace(changed.encode());
   }
 
-  MembersFileConverter membersFile() {
+  /** Reads the members file. A directory without one has held no name. */
+  Membership membersFile() {
     SmallFile file = environment.membersFile();
-    return new MembersFileConverter(self, file == null ? null : file.read());
+    long startId = environment.newStartId(generation());
+    return file == null
+        ? Membership.unknown(self, startId)
+        : Membership.read(file, self, List.of(), startId);
   }
 }

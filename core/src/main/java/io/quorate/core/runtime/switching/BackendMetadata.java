@@ -56,6 +56,11 @@ public record BackendMetadata(
     return new BackendMetadata(seal, active, pending, oldLogDeleted, inConfiguration, earlier);
   }
 
+  /** Returns a copy that never deletes the previous backend's log. */
+  public BackendMetadata withoutOldLog() {
+    return new BackendMetadata(seal, backend, pending, true, configured, earlier);
+  }
+
   /** Returns a copy without pending changes. */
   BackendMetadata completed(boolean deleted) {
     return new BackendMetadata(seal, backend, null, deleted, configured, earlier);

@@ -13,18 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reasons why the replica cannot switch, one per line, or an empty string
  * @param currentLog the id of the current log if it is in an object store, otherwise null
  * @param votersNeeded the number of voters that the new backend needs to run, or 0 if unknown
- * @param startId the id of the replica's last recorded startup, or 0 if there is none. The client
- *     must include it in {@link io.quorate.core.group.LogSeal#knownStarts}, because the leader may
- *     not know it
+ * @param directory the id of the replica's data directory, for {@link
+ *     io.quorate.core.group.LogSeal#directories}
+ * @param configured whether the replica could start the new backend from its configuration file
  */
 public record BackendSwitchCheckResponse(
-    String problem, @Nullable UUID currentLog, int votersNeeded, long startId) {
+    String problem,
+    @Nullable UUID currentLog,
+    int votersNeeded,
+    long directory,
+    boolean configured) {
   /** Encodes this result. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter().putText(problem).putFlag(currentLog != null);
     return (currentLog == null ? out : out.putUuid(currentLog))
         .putInt(votersNeeded)
-        .putLong(startId)
+        .putLong(directory)
+        .putFlag(configured)
         .toBytes();
   }
 
@@ -38,6 +43,6 @@ public record BackendSwitchCheckResponse(
         new ByteReader<>(
             bytes, ByteReader.Errors.of("the check result", IllegalArgumentException::new));
     return new BackendSwitchCheckResponse(
-        in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt(), in.getLong());
+        in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt(), in.getLong(), in.getFlag());
   }
 }

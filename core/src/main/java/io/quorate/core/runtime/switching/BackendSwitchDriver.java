@@ -5,24 +5,19 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.RemoteLogManager;
-import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
-import io.quorate.core.runtime.switching.MissedSwitchPolicy.Bucket;
-import io.quorate.core.runtime.switching.MissedSwitchPolicy.Decision;
-import io.quorate.core.runtime.switching.MissedSwitchPolicy.Evidence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -62,10 +57,12 @@ final class BackendSwitchDriver implements Actor {
   private static final long CREATE_NANOS_PER_BYTE = 100;
   private static final long NOT_SET = Long.MAX_VALUE;
 
+  private final StartupConfig config;
   private final NodeId self;
   private final ReplicaLifecycle owner;
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
+  private final StoreGuard stores;
   private final BackendSwitchWorker worker;
   private final Runnable wake;
   private final SwitchStatusPoller peers;
@@ -73,9 +70,6 @@ final class BackendSwitchDriver implements Actor {
 
   private long sealedAtNanos = NOT_SET;
   private boolean wasLeader;
-
-  /** The history of the peer that was last asked for a snapshot, or null if there is none. */
-  private @Nullable GroupHistory source;
 
   /** The ids of the seals that may be followed. A retry must not wait for the bucket again. */
   private final Set<UUID> accepted = new TreeSet<>();
@@ -93,22 +87,23 @@ final class BackendSwitchDriver implements Actor {
   private volatile String problem = "";
 
   BackendSwitchDriver(
-      NodeId self,
+      StartupConfig config,
       ReplicaLifecycle owner,
       ReplicaEnvironment environment,
       BackendDirectoryManager directory,
+      StoreGuard stores,
       BackendSwitchWorker worker,
       Runnable wake) {
-    this.self = self;
+    this.config = config;
+    this.self = config.self();
+    this.stores = stores;
     this.owner = owner;
     this.environment = environment;
     this.directory = directory;
     this.worker = worker;
     this.wake = wake;
-    this.peers =
-        new SwitchStatusPoller(
-            environment, id -> Tombstone.of(owner.members().membership()).contains(id), wake);
-    this.cleaner = new OldLogCleaner(environment, worker, wake);
+    this.peers = new SwitchStatusPoller(environment, wake);
+    this.cleaner = new OldLogCleaner(environment, stores, worker, wake);
   }
 
   boolean isDownloading() {
@@ -124,7 +119,7 @@ final class BackendSwitchDriver implements Actor {
   public long turn(Now now) {
     long nowNanos = now.monotonicNanos();
     Replica replica = owner.replica();
-    if (owner.isStopped() || (replica != null && needsOperator(replica))) {
+    if (owner.isStopped() || (replica != null && cannotSwitch(replica))) {
       return Long.MAX_VALUE;
     }
     if (nowNanos < retryNanos) {
@@ -144,9 +139,10 @@ final class BackendSwitchDriver implements Actor {
     }
   }
 
-  private static boolean needsOperator(Replica replica) {
-    return replica.hasFailed()
-        || replica.components().storage().members().exclusionReason() != null;
+  /** Returns true if only an operator, or the {@link GroupIdResolver}, can help the replica. */
+  private static boolean cannotSwitch(Replica replica) {
+    Membership members = replica.components().storage().members();
+    return replica.hasFailed() || members.exclusion() != null || members.awaitsGroupId();
   }
 
   private long step(@Nullable Replica replica, long nowNanos) throws IOException {
@@ -252,18 +248,9 @@ final class BackendSwitchDriver implements Actor {
     return peers.statuses().values().stream()
         .filter(peer -> peer.generation() == seal.generation())
         .map(BackendSwitchStatus::backend)
-        .filter(other -> hasSameLog(target, other))
+        .filter(other -> stores.hasSameLog(target, other))
         .findFirst()
         .orElse(target);
-  }
-
-  private boolean hasSameLog(BackendSpec first, BackendSpec second) {
-    if (!first.name().equals(second.name())) {
-      return false;
-    }
-    RemoteLogManager log = environment.remoteLog(first);
-    RemoteLogManager other = environment.remoteLog(second);
-    return log == null || (other != null && log.hasSameLocation(other));
   }
 
   /** Returns true if a peer may have to download the whole state if the old backend stops now. */
@@ -292,6 +279,7 @@ final class BackendSwitchDriver implements Actor {
     }
     RemoteLogManager named = environment.remoteLog(seal.successor());
     boolean isCopy = named != null && !log.hasSameLocation(named);
+    stores.require(current);
     return (isCopy || seal.generation() == 1) && seal.id().equals(log.id())
         ? current
         : seal.successor();
@@ -312,6 +300,7 @@ final class BackendSwitchDriver implements Actor {
             .anyMatch(peer -> peer.generation() >= seal.generation())) {
       return true;
     }
+    stores.require(target);
     // An outdated configuration may list a former member, at whose address another replica answers.
     long preferred =
         peers.statuses().headMap(self).entrySet().stream()
@@ -358,60 +347,30 @@ final class BackendSwitchDriver implements Actor {
     }
   }
 
-  /** Follows one of the peers that the {@link MissedSwitchPolicy} accepts, or else the bucket. */
+  /** Follows a peer of this group that is ahead, or else returns to the bucket. */
   private void chooseSource(@Nullable Replica replica) throws IOException {
     List<Map.Entry<NodeId, BackendSwitchStatus>> ahead =
         peers.statuses().entrySet().stream()
-            .filter(peer -> isAhead(peer.getValue()) && !mayRepeatVotesWith(peer.getValue()))
+            .filter(peer -> isAhead(peer.getValue()))
             .sorted(Comparator.comparingInt(peer -> -peer.getValue().generation()))
             .toList();
-    Bucket bucket = new Bucket.NotRead();
-    Map.Entry<NodeId, BackendSwitchStatus> rejected = null;
-    Map.Entry<NodeId, BackendSwitchStatus> unproven = null;
+    var check = new MissedSwitchCheck(config, owner, environment, directory, stores, peers);
     for (int i = 0; i < ahead.size(); i++) {
       Map.Entry<NodeId, BackendSwitchStatus> peer = ahead.get((failures + i) % ahead.size());
-      Decision decision = decide(replica, bucket, peer.getKey(), peer.getValue());
-      if (decision == Decision.READ_BUCKET) {
-        bucket = readBucket();
-        decision = decide(replica, bucket, peer.getKey(), peer.getValue());
-      }
-      if (decision == Decision.FOLLOW_PEER) {
-        accepted.add(offeredSeal(peer.getValue()).id());
+      LogSeal seal = offeredSeal(peer.getValue());
+      if (accepted.contains(seal.id()) || check.allowsFollowing(peer.getValue().report(), seal)) {
+        accepted.add(seal.id());
         // A busy peer has already deleted the snapshot that it reported before a pause.
         if (failures == 0 || peers.wasPolledSince(peer.getKey(), retryNanos)) {
           follow(replica, peer.getKey(), peer.getValue());
         }
         return;
       }
-      if (decision == Decision.WAIT_FOR_QUORUM) {
-        unproven = peer;
-      } else {
-        rejected = peer;
-      }
     }
-    boolean isWaiting = owner.state() == LifecycleState.SWITCHING;
-    if (isWaiting && bucket instanceof Bucket.NotRead) {
-      bucket = readBucket();
-    }
-    if (bucket instanceof Bucket.Holds holds && !holds.log().retired()) {
+    if (owner.state() == LifecycleState.SWITCHING && check.hasLiveLog()) {
       owner.resumeStoredBackend(); // If the log was sealed since, the replica will find the seal.
-    } else if (unproven != null && isJoiningWithoutGroupId(replica)) {
-      if (peers.hasPolledAll()) {
-        throw new IOException(
-            unproven.getKey()
-                + " reports a switch, but another peer has a leader in a different group."
-                + " Correct the addresses in quorate.members");
-      }
-    } else if (unproven != null) {
-      throw new IOException(
-          ("this replica's data directory is empty or outdated, and no quorum has confirmed the"
-                  + " switch to %s that %s reports. Check that the right disk is mounted, start the"
-                  + " other members, and list them in quorate.members")
-              .formatted(unproven.getValue().backend().name(), unproven.getKey()));
-    } else if (rejected != null && !(bucket instanceof Bucket.NotRead)) {
-      throw cannotConfirm(rejected.getKey(), rejected.getValue(), bucket);
-    } else if (bucket instanceof Bucket.Unreadable unreadable) {
-      throw new IOException(unreadable.reason());
+    } else {
+      check.throwIfUndecided();
     }
   }
 
@@ -420,16 +379,10 @@ final class BackendSwitchDriver implements Actor {
     SnapshotRef snapshot = peer.snapshot();
     return peer.generation() > directory.generation()
         && peer.identity().isKnown()
+        && !peer.members().members().isEmpty()
         && !peer.isSupersededBy(peers.statuses().values())
         && snapshot != null
         && LogSeal.generationOf(LogSeal.of(snapshot)) == peer.generation();
-  }
-
-  /** Returns true if this directory is empty, and the group may have left the peer's backend. */
-  private boolean mayRepeatVotesWith(BackendSwitchStatus peer) {
-    return !owner.identity().isKnown()
-        && !environment.usesObjectStore(peer.backend())
-        && peers.mayBeOutdated(peer);
   }
 
   /** Differs from {@link BackendSwitchStatus#seal} if the peer has applied a further seal. */
@@ -437,99 +390,16 @@ final class BackendSwitchDriver implements Actor {
     return Objects.requireNonNull(LogSeal.of(Objects.requireNonNull(peer.snapshot())));
   }
 
-  private Decision decide(
-      @Nullable Replica replica, Bucket bucket, NodeId name, BackendSwitchStatus peer) {
-    LogSeal seal = offeredSeal(peer);
-    LogState stored = directory.storedLog();
-    boolean settled = !directory.usesObjectStore() || accepted.contains(seal.id());
-    var local =
-        new MissedSwitchPolicy.Local(
-            directory.generation(),
-            settled || directory.predates(seal) || (replica != null && replica.appliedSlot() > 0),
-            stored,
-            Math.max(stored == null ? 0 : stored.epoch(), replica == null ? 0 : replica.epoch()),
-            replica != null && replica.haltReason() != null,
-            settled || owner.identity().equals(peer.identity()));
-    return MissedSwitchPolicy.decide(
-        local, bucket, seal, peer.history(), evidence(replica, name, peer));
-  }
-
-  private Bucket readBucket() {
-    RemoteLogManager log = environment.remoteLog(directory.backend());
-    try {
-      LogState state = log == null ? null : log.state();
-      return state == null ? new Bucket.Empty() : new Bucket.Holds(state);
-    } catch (IOException e) {
-      return new Bucket.Unreadable(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static IOException cannotConfirm(NodeId peer, BackendSwitchStatus status, Bucket bucket) {
-    String reason =
-        bucket instanceof Bucket.Unreadable unreadable
-            ? unreadable.reason()
-            : "its log was deleted in another switch";
-    return new IOException(
-        ("this replica has no snapshot, and its bucket cannot confirm the switch to %s that %s"
-                + " reports: %s. Start the other members. If the bucket is gone, you can also"
-                + " configure the current backend and restart with an empty directory")
-            .formatted(status.backend().name(), peer, reason));
-  }
-
-  private Evidence evidence(@Nullable Replica replica, NodeId name, BackendSwitchStatus status) {
-    boolean remote = environment.remoteLog(status.backend()) != null;
-    boolean unsealed =
-        !status.members().quorumHolds(voter -> !peers.isUnsealed(voter, status.generation()));
-    boolean voteSafe = remote || !status.members().isVoter(self) || unsealed;
-    Membership members = replica == null ? null : replica.components().storage().members();
-    if (members != null && members.isChoosingHistory()) {
-      return new Evidence(true, members.isWitnessed(status.history(), !remote), voteSafe);
-    }
-    if (isJoiningWithoutGroupId(replica) && peers.mayOtherHistoryHaveLeader(status, self)) {
-      return new Evidence(true, false, voteSafe); // A wrong switch cannot be undone.
-    }
-    // A joining replica is never excluded. Later generations count too, so that waiting for one
-    // peer does not make the replica follow another that is further behind.
-    boolean atRisk =
-        (members == null || members.isMember())
-            && peers.statuses().values().stream()
-                .filter(peer -> peer.identity().equals(status.identity()) && isAhead(peer))
-                .anyMatch(peer -> peer.generation() >= status.generation() && wouldExclude(peer));
-    return new Evidence(atRisk, unsealed || peers.hasStableLeader(name), voteSafe);
-  }
-
-  private static boolean isJoiningWithoutGroupId(@Nullable Replica replica) {
-    Membership members = replica == null ? null : replica.components().storage().members();
-    return members != null && !members.isMember() && !members.identity().isKnown();
-  }
-
-  /** Returns true if the peer's backend would stop this replica as wiped or as removed. */
-  private boolean wouldExclude(BackendSwitchStatus peer) {
-    boolean mayBeAddedLater =
-        !peer.members().has(self)
-            && !owner.identity().isKnown()
-            && !directory.predates(offeredSeal(peer));
-    return environment.remoteLog(peer.backend()) == null
-        && (directory.isExcludedBy(peer) || mayBeAddedLater);
-  }
-
   private void follow(@Nullable Replica replica, NodeId peer, BackendSwitchStatus status)
       throws IOException {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
     LogSeal seal = offeredSeal(status);
-    if (replica != null && replica.components().storage().members().isChoosingHistory()) {
-      replica.components().storage().members().storeHistory(status.history());
-    }
     if (replica != null && !directory.usesObjectStore()) {
-      boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
-      boolean isMember = replica.components().storage().members().isMember();
-      boolean canVote = isMember && !lostDisk;
+      boolean heldName = replica.components().storage().members().heldNameBy(seal.slot());
       boolean remote = environment.remoteLog(status.backend()) != null;
       boolean empty = replica.lastSlot() == 0 && directory.newestSnapshot() == null;
-      // An object store admits any replica, so even one that cannot vote must stop if it was
-      // removed.
-      boolean mayBeRemoved = remote ? isMember && !seal.members().has(self) : canVote;
-      if (mayBeRemoved && !status.members().has(self)) {
+      // An object store admits any replica, and lists only those that are running.
+      if (heldName && !status.members().has(self) && !(remote && seal.members().has(self))) {
         replica.halt(
             StopReason.REMOVED,
             "this replica was removed from the group, which has switched to "
@@ -539,13 +409,8 @@ final class BackendSwitchDriver implements Actor {
                 + "). To add it again, start it with an empty data directory and --join");
         return;
       }
-      if (!canVote
-          && !remote
-          && empty
-          && !directory.mustRecoverFrom(seal, snapshot, status.members())) {
+      if (!heldName && !remote && empty) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
-        // A download that has failed may have come from another history.
-        source = null;
         switchTo(seal, status.backend(), null);
         return;
       }
@@ -557,7 +422,7 @@ final class BackendSwitchDriver implements Actor {
           snapshot,
           peer);
     }
-    source = status.history();
+
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
     RemoteLogManager oldLog = environment.remoteLog(directory.backend());
     if (replica != null && replica.haltReason() == null && oldLog != null && !oldLogChecked) {
@@ -584,19 +449,15 @@ final class BackendSwitchDriver implements Actor {
 
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    // After a restart, the origin of the snapshot is unknown.
-    Replica old = owner.replica();
-    boolean mayBeDownloaded = source != null || (snapshot != null && old == null);
-    boolean hasApplied = old != null && old.appliedSlot() > 0 && directory.usesObjectStore();
     BackendMetadata plan =
-        directory.plan(seal, target, snapshot, source, mayBeDownloaded, hasApplied);
+        directory.plan(seal, target, snapshot, owner.members().membership().history());
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
     peers.reset();
     owner.switchTo(plan, snapshot, wasLeader);
     wasLeader = false;
-    source = null;
+
     accepted.clear();
     oldLogChecked = false;
     wake.run();

@@ -32,10 +32,8 @@ import io.quorate.core.session.Nonce;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -198,7 +196,7 @@ record BackendSwitchGateway(
               tag,
               replica -> {
                 owner.connectToPeers();
-                owner.recordStart(replica);
+                owner.recordCache(replica);
                 BackendSwitchCheckResponse result =
                     validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());
@@ -221,14 +219,13 @@ record BackendSwitchGateway(
       ReplyUtils.done(sink, tag, 0, 0, new byte[0]); // An earlier attempt succeeded.
     } else if (role.role() != Role.LEADER) {
       ReplyUtils.reject(sink, tag, Refusal.notLeader(role.leader()));
-    } else if (!owner.identity().isKnown()) {
-      // A replica that misses the seal follows only a peer with a group id. Clients retry this
-      // code.
+    } else if (!replica.gateway().past().ancestorsKnown()) {
+      // The snapshot of the switch must contain the group id. Clients retry this code.
       ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.NOT_LEADER, "the group has no id yet. Try again"));
     } else {
       validator.checkSeal(replica, seal);
-      replica.proposeSeal(validator.directory().addHistory(seal), sink, tag);
+      replica.proposeSeal(seal, sink, tag);
     }
   }
 
@@ -293,11 +290,9 @@ record BackendSwitchGateway(
 
   @Override
   public GroupPast past() {
-    Set<String> addresses = new TreeSet<>(validator.environment().listedAddresses().values());
-    addresses.addAll(owner.members().stored().formerAddresses());
     Replica replica = owner.replica();
     return new GroupPast(
-        replica != null && replica.gateway().past().ancestorsKnown(), List.copyOf(addresses));
+        replica != null && replica.gateway().past().ancestorsKnown(), owner.pastAddresses());
   }
 
   @Override

@@ -5,16 +5,17 @@ package io.quorate.core.runtime.switching;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.PeerSurvey;
+import io.quorate.core.identity.Tombstone;
+import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,32 +23,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The backend of one replica, and its progress in a backend switch.
  *
+ * @param report the replica's ids, and what it knows of the members
  * @param generation the generation of {@code backend}, which changes when the replica switches
  * @param seal the most recent seal that the replica knows, or null if there is none
  * @param members the committed membership, or {@link Configuration#UNKNOWN} while no backend runs
  * @param snapshot the replica's newest snapshot, or null if it has none
  * @param problem the error from the last attempt at the current step, or an empty string
- * @param ancestors the ancestors of the group id
- * @param appliedSlot the slot up to which {@code seal} is current
- * @param lastSlot the end of the local log, or {@link Long#MAX_VALUE} if that log is closed or has
- *     lost entries
- * @param hasLeader whether the replica leads or is connected to its leader
- * @param knownStarts the id of each peer's last recorded startup
  */
 public record BackendSwitchStatus(
-    GroupIdentity identity,
+    IdentityReport report,
     int generation,
     BackendSpec backend,
     Phase phase,
     @Nullable LogSeal seal,
     Configuration members,
     @Nullable SnapshotRef snapshot,
-    String problem,
-    List<GroupIdentity> ancestors,
-    long appliedSlot,
-    long lastSlot,
-    boolean hasLeader,
-    SortedMap<NodeId, Long> knownStarts) {
+    String problem) {
 
   /** The steps of a switch on one replica. The ordinals are part of the wire format. */
   public enum Phase {
@@ -92,19 +83,37 @@ public record BackendSwitchStatus(
         .orElse(null);
   }
 
-  /** Returns the group id with its ancestors. */
-  public GroupHistory history() {
-    return new GroupHistory(identity, ancestors);
+  /**
+   * Returns the responses of a replica's configured peers as a survey.
+   *
+   * @param listed the addresses in its configuration file
+   */
+  public static PeerSurvey survey(
+      StartupConfig config,
+      SortedMap<NodeId, String> listed,
+      SortedMap<NodeId, BackendSwitchStatus> peers,
+      Tombstone destroyed) {
+    SortedMap<NodeId, String> others = new TreeMap<>(listed);
+    others.remove(config.self());
+    SortedMap<NodeId, IdentityReport> reports = new TreeMap<>();
+    peers.forEach((name, peer) -> reports.put(name, peer.report));
+    return new PeerSurvey(others, reports, config.groupId(), destroyed);
+  }
+
+  /** Returns the group id, which may be unknown. */
+  public GroupIdentity identity() {
+    return report.history().id();
   }
 
   boolean isSupersededBy(Collection<BackendSwitchStatus> peers) {
-    return peers.stream().anyMatch(peer -> peer.ancestors.contains(identity));
+    return peers.stream().anyMatch(peer -> peer.report.history().ancestors().contains(identity()));
   }
 
   /** Encodes this status. */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter().putLong(identity.value()).putInt(generation);
-    backend.writeTo(out);
+    ByteWriter out = new ByteWriter();
+    report.writeTo(out);
+    backend.writeTo(out.putInt(generation));
     out.putByte(phase.ordinal()).putFlag(seal != null);
     if (seal != null) {
       out.putBytes(seal.encode());
@@ -117,11 +126,7 @@ public record BackendSwitchStatus(
       out.putBytes(snapshot.configuration()).putLong(snapshot.sizeBytes());
       out.putBytes(snapshot.sha256());
     }
-    out.putText(problem).putInt(ancestors.size());
-    ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
-    out.putLong(appliedSlot).putLong(lastSlot).putFlag(hasLeader).putInt(knownStarts.size());
-    knownStarts.forEach((peer, start) -> out.putText(peer.value()).putLong(start));
-    return out.toBytes();
+    return out.putText(problem).toBytes();
   }
 
   /**
@@ -134,35 +139,14 @@ public record BackendSwitchStatus(
         new ByteReader<>(
             bytes, ByteReader.Errors.of("the switch status", IllegalArgumentException::new));
     return new BackendSwitchStatus(
-        new GroupIdentity(in.getLong()),
+        IdentityReport.readFrom(in),
         in.getInt(),
         BackendSpec.readFrom(in),
         phaseOf(in.getByte()),
         in.getFlag() ? LogSeal.decode(in.getBytes()) : null,
         Configuration.readFrom(in),
         in.getFlag() ? readSnapshot(in) : null,
-        in.getText(),
-        readAncestors(in),
-        in.getLong(),
-        in.getLong(),
-        in.getFlag(),
-        readStarts(in));
-  }
-
-  private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
-    SortedMap<NodeId, Long> starts = new TreeMap<>();
-    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
-      starts.put(NodeId.of(in.getText()), in.getLong());
-    }
-    return starts;
-  }
-
-  private static List<GroupIdentity> readAncestors(ByteReader<IllegalArgumentException> in) {
-    List<GroupIdentity> ancestors = new ArrayList<>();
-    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
-      ancestors.add(new GroupIdentity(in.getLong()));
-    }
-    return ancestors;
+        in.getText());
   }
 
   private static Phase phaseOf(int number) {

@@ -24,7 +24,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /** Checks whether a replica can switch to another backend. Thread-safe. */
-record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryManager directory) {
+record BackendSwitchValidator(
+    ReplicaEnvironment environment, BackendDirectoryManager directory, StoreGuard stores) {
   static final String UNSUPPORTED_STORAGE =
       "this storage engine does not support switching the backend";
 
@@ -64,8 +65,15 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     } catch (IOException | IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
+    if (problems.isEmpty()) {
+      stores.onChecked(target);
+    }
     return new BackendSwitchCheckResponse(
-        String.join("\n", problems), currentLog, votersNeeded, directory.lastStartId());
+        String.join("\n", problems),
+        currentLog,
+        votersNeeded,
+        directory.membersFile().directoryId(),
+        problems.isEmpty() && stores.isConfigured(target));
   }
 
   /** Accesses a marker, and returns the problem or an empty string. This call blocks. */
@@ -101,16 +109,13 @@ record BackendSwitchValidator(ReplicaEnvironment environment, BackendDirectoryMa
     require(
         directory.usesObjectStore() || current.members().equals(seal.members().members()),
         "the membership changed while the switch was being checked. Try again");
-    require(
-        !directory.isSecondProcess(seal),
-        "the leader at "
-            + environment.address()
-            + " is not the process that was checked under its name. Stop one of the two, and try"
-            + " again");
     // If all voters were wiped, none of them could lead the new backend.
     require(
-        !directory.isReplacedVoter(seal, seal.members()),
-        "the leader's data directory was replaced after the switch was checked. Try again");
+        !directory.differsFromChecked(seal),
+        "the leader at "
+            + environment.address()
+            + " does not have the data directory that was checked under its name. If two processes"
+            + " have that name, stop one of them. Then try again");
     checkSettings(replica, seal.successor(), seal.members());
   }
 

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.DirectoryState;
 import io.quorate.core.lifecycle.DirectoryState.Kind;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -30,7 +30,11 @@ public record InitialMembership(
     Membership stored,
     List<NodeId> voters,
     List<NodeId> contacts) {
-  /** Loads the members without modifying the data directory. */
+  /**
+   * Loads the members without modifying the data directory.
+   *
+   * @throws StartRefusedException if the group may have been moved or copied
+   */
   static InitialMembership load(
       StartupConfig config,
       StartupPolicy policy,
@@ -50,23 +54,19 @@ public record InitialMembership(
         file == null || (remote && generation == 0)
             ? Membership.unknown(self, startId)
             : Membership.read(file, self, defaults, startId);
-    if (generation > 0) {
-      stored.markSwitched();
-    }
+
     if (!remote) {
-      boolean snapshotIsLater = snapshot != null && snapshot.slot() > stored.configurationSlot();
-      List<Configuration> logged =
-          snapshotIsLater
-              ? List.of(membersOf(snapshot))
-              : List.of(membersOf(snapshot), stored.configuration());
-      stored.setListedAddresses(environment.listedAddresses(), config.joins(), logged);
+      if (!config.loopback() && stored.isMovedBy(environment.listedAddresses(), config.joins())) {
+        throw policy.undeclaredMove();
+      }
+      stored.setListedAddresses(environment.listedAddresses(), config.joins());
     }
     Kind kind;
     if (remote) {
       kind = snapshot == null ? Kind.EMPTY_CACHE : Kind.CACHE;
     } else if (file == null) {
       kind = Kind.UNTRACKED;
-    } else if (stored.isNew()) {
+    } else if (stored.isNew() && snapshot == null && !directory.hadHardState()) {
       kind = Kind.EMPTY;
     } else {
       kind = stored.isMember() ? Kind.MEMBER : Kind.NON_MEMBER;
@@ -77,7 +77,8 @@ public record InitialMembership(
     // With an object store, members register themselves in the bucket. The members file only
     // supplies the addresses that they had at the last backend switch.
     Membership membership = remote ? Membership.registered(self, startId) : stored;
-    environment.tombstone().attachTo(membership);
+    String location = remote ? StartupPolicy.describe(directory.backend()) : config.directory();
+    membership.configure(config.groupId(), location, environment.tombstone());
     return new InitialMembership(
         state, membership, stored, policy.initialVoters(state), policy.contacts(state));
   }

@@ -21,6 +21,7 @@ final class OldLogCleaner {
   private static final long QUORUM_WAIT_NANOS = 30_000_000_000L;
 
   private final ReplicaEnvironment environment;
+  private final StoreGuard stores;
   private final BackendSwitchWorker worker;
   private final Runnable wake;
   private long retryNanos = Long.MIN_VALUE;
@@ -31,8 +32,13 @@ final class OldLogCleaner {
   private volatile int cleanedGeneration;
   private volatile String problem = "";
 
-  OldLogCleaner(ReplicaEnvironment environment, BackendSwitchWorker worker, Runnable wake) {
+  OldLogCleaner(
+      ReplicaEnvironment environment,
+      StoreGuard stores,
+      BackendSwitchWorker worker,
+      Runnable wake) {
     this.environment = environment;
+    this.stores = stores;
     this.worker = worker;
     this.wake = wake;
   }
@@ -84,6 +90,8 @@ final class OldLogCleaner {
       UUID id = seal.predecessorLog();
       if (log != null && id != null) {
         if (!environment.usesObjectStore(seal.successor())) {
+          // A replica that may write the new bucket is no copy, but one on disks could be.
+          stores.require(seal.predecessor());
           // The disks were only a cache until now, and may not survive a restart.
           environment.backUpBeside(log, id, seal, group);
         }

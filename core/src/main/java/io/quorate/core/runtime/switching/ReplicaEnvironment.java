@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;

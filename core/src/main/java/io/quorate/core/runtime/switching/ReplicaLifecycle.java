@@ -10,7 +10,7 @@ import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
@@ -34,7 +34,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +60,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   private final ReplicaEnvironment environment;
   private final BackendDirectoryManager directory;
   private final ReplicaObserver observer;
-  private final CopyGuard copies;
+  private final StoreGuard stores;
   private final BackendSwitchDriver driver;
   private final BackendSwitchGateway gateway;
   private final ActorWaker waker = new ActorWaker();
@@ -93,18 +94,18 @@ public final class ReplicaLifecycle implements AutoCloseable {
     this.policy = policy;
     this.directory = directory;
     this.members = members;
-    copies = new CopyGuard(config, policy, environment, directory);
+    stores = new StoreGuard(config, environment);
     var worker = new BackendSwitchWorker(_ -> {});
     // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
     var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
     driver =
-        new BackendSwitchDriver(config.self(), this, environment, directory, cleanup, waker::wake);
+        new BackendSwitchDriver(config, this, environment, directory, stores, cleanup, waker::wake);
     gateway =
         new BackendSwitchGateway(
             config.group(),
             config.self(),
             this,
-            new BackendSwitchValidator(environment, directory),
+            new BackendSwitchValidator(environment, directory, stores),
             worker,
             new AtomicLong());
   }
@@ -138,15 +139,16 @@ public final class ReplicaLifecycle implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible
    */
   public ReplicaLifecycle start() {
-    copies.checkDirectory();
+
     if (directory.successorSnapshot() != null || !startStoredBackend()) {
       LOG.info("not starting the {} backend, which the group has left", directory.backend().name());
       transitionTo(LifecycleState.SWITCHING);
     }
     synchronized (this) {
-      handles.add(host.host(actorName("switch"), driver, this::fail));
+      ActorHost.Handle handle = host.host(actorName("switch"), driver, this::fail);
+      handles.add(handle);
       startWorker("switch-io", gateway.worker());
-      waker.attach(handles.getFirst());
+      waker.attach(handle);
     }
     return this;
   }
@@ -179,7 +181,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     ObjectStore objects = ObjectStore.NONE;
     StartupPolicy.Decision decision;
     try {
-      objects = environment.openObjectStore(directory.backend());
+      objects = openStore();
       decision = policy.decide(members.directory());
     } catch (IOException e) {
       decision = policy.decideWithoutStore(directory.generation(), e);
@@ -193,9 +195,14 @@ public final class ReplicaLifecycle implements AutoCloseable {
     return true;
   }
 
+  private ObjectStore openStore() throws IOException {
+    stores.require(directory.backend());
+    return environment.openObjectStore(directory.backend());
+  }
+
   private void startNextBackend(@Nullable Applier applier, boolean wasLeader) throws IOException {
     members = InitialMembership.load(config, policy, directory, environment);
-    startBackend(environment.openObjectStore(directory.backend()), applier, wasLeader);
+    startBackend(openStore(), applier, wasLeader);
   }
 
   private void startBackend(ObjectStore objects, @Nullable Applier applier, boolean wasLeader) {
@@ -205,15 +212,23 @@ public final class ReplicaLifecycle implements AutoCloseable {
       return; // A backend listener may have closed the node on this thread.
     }
     try {
-      replica =
+      Replica started =
           Replica.start(
-              components,
-              new Replica.Generation(generation, applier, wasLeader, waker::wake),
-              recovered -> copies.checkLog(components.storage().log(), recovered));
+              components, new Replica.Generation(generation, applier, wasLeader, waker::wake));
+      replica = started;
+      if (members.membership().awaitsGroupId()) {
+        startResolver(started);
+      }
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
       throw generation == 0 ? e : new StorageFault(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private synchronized void startResolver(Replica started) {
+    var resolver = new GroupIdResolver(config, environment, started, waker::wake);
+    handles.add(host.host(actorName("group-id"), resolver, this::fail));
+    resolver.waker.attach(handles.getLast());
   }
 
   /** Starts the new backend if the last switch could not open its object store. */
@@ -284,7 +299,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     SnapshotRef snapshot = directory.newestSnapshot();
     LogSeal last = record == null ? null : record.seal();
     LogSeal saved = snapshot == null ? null : LogSeal.of(snapshot);
-    long appliedSlot = running == null ? 0 : running.appliedSlot(); // Read before the seal.
+
     LogSeal applied = running == null ? null : running.seal();
     int generation = LogSeal.generationOf(last);
     LogSeal seal = last;
@@ -305,21 +320,24 @@ public final class ReplicaLifecycle implements AutoCloseable {
     } else {
       phase = record == null || record.oldLogDeleted() ? Phase.ACTIVE : Phase.CLEANING;
     }
-    Membership known = running == null ? null : running.components().storage().members();
+    Membership known = members.membership();
+    boolean hasData = running == null || running.lastSlot() > 0;
     return new BackendSwitchStatus(
-        known == null ? GroupIdentity.UNKNOWN : known.identity(),
+        known.report(hasData, running != null && running.canReachLeader(), pastAddresses()),
         generation,
         directory.backend(),
         phase,
         seal,
-        known == null ? Configuration.UNKNOWN : known.configuration(),
+        running == null ? Configuration.UNKNOWN : known.configuration(),
         snapshot,
-        problem(running, phase),
-        known == null ? List.of() : known.history().ancestors(),
-        appliedSlot,
-        running == null || running.isRecovering() ? Long.MAX_VALUE : running.lastSlot(),
-        running != null && running.canReachLeader(),
-        known == null ? new TreeMap<>() : known.peerStarts());
+        problem(running, phase));
+  }
+
+  /** Returns the addresses in the configuration file, and those that members have left. */
+  List<String> pastAddresses() {
+    Set<String> addresses = new TreeSet<>(environment.listedAddresses().values());
+    addresses.addAll(members.stored().formerAddresses());
+    return List.copyOf(addresses);
   }
 
   private String problem(@Nullable Replica running, Phase phase) {
@@ -343,11 +361,9 @@ public final class ReplicaLifecycle implements AutoCloseable {
     }
   }
 
+  /** Returns the group id, which an S3 replica knows only while it runs. */
   GroupIdentity identity() {
-    Replica running = replica;
-    return running == null
-        ? GroupIdentity.UNKNOWN
-        : running.components().storage().members().identity();
+    return members.membership().identity();
   }
 
   /** Returns true if the running replica is about to be replaced. */
@@ -421,10 +437,10 @@ public final class ReplicaLifecycle implements AutoCloseable {
     }
   }
 
-  /** Records the startup of a replica, unless a concurrent switch has replaced that replica. */
-  synchronized void recordStart(Replica running) {
+  /** Stores the ids of a cache, unless a concurrent switch has replaced that replica. */
+  synchronized void recordCache(Replica running) {
     if (!isStopped() && running.equals(replica)) {
-      directory.recordStart(running);
+      directory.recordCache(running);
     }
   }
 

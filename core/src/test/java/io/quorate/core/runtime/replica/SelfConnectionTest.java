@@ -9,7 +9,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;

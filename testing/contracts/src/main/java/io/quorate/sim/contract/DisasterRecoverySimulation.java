@@ -3,7 +3,7 @@
 package io.quorate.sim.contract;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
@@ -260,7 +260,7 @@ public final class DisasterRecoverySimulation {
       for (SimNode node : next.nodes()) {
         SimDisk disk = node.disk();
         RestoredGroupState.writeLog(logOf(disk), snapshotsOf(disk).save(draft, state), hardState);
-        start.writeMembers(disk.members(), node.id(), next.members(), old.sha256());
+        start.writeMembers(disk.members(), next.members(), old.sha256());
       }
     }
     next.oracle().inherit(committedEntries(backup.group, old.slot()), floor);

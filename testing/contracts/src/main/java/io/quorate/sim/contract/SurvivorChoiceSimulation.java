@@ -5,7 +5,7 @@ package io.quorate.sim.contract;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.client.ClientOptions;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.Backend;
 import io.quorate.core.recovery.ForcedRecovery;

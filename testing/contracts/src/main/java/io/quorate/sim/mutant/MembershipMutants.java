@@ -8,7 +8,7 @@ public final class MembershipMutants {
    * The class that detects removed replicas during the handshake. Mutants disable this check to
    * test the other safeguards against removed replicas.
    */
-  public static final String PEER_CHECK = "io.quorate.core.group.peers.AdmissionPolicy";
+  public static final String PEER_CHECK = "io.quorate.core.identity.AdmissionPolicy";
 
   /** The source text of the membership check in the handshake. */
   public static final String ADMIT = "Verdict verdict = checkMembers();";
@@ -31,7 +31,7 @@ public final class MembershipMutants {
   public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
         .replace(
-            "io.quorate.core.group.peers.MembershipState",
+            "io.quorate.core.identity.MembershipState",
             "return admission.slot() > Math.max(certainSlot, expectedAfter) ?"
                 + " NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;",
             "return NonMemberOutcome.AHEAD;");
@@ -44,7 +44,7 @@ public final class MembershipMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            "io.quorate.core.group.peers.HistoryCheck",
+            "io.quorate.core.identity.HistoryCheck",
             "Relation byId = ours.history().relationTo(theirs.history());",
             "Relation byId = Relation.SAME;");
   }

@@ -108,7 +108,7 @@ public final class RuntimeMutants {
   public static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
-            "io.quorate.core.group.peers.DataLossDetector",
+            "io.quorate.core.identity.DataLossDetector",
             "if (replica.greeting().starts().isEmpty()) {",
             "if (replica != null) {");
   }

@@ -3,7 +3,6 @@
 package io.quorate.it.testkit;
 
 import io.quorate.core.apply.LogSealTracker;
-import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.QueryExecutor;

@@ -10,7 +10,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the simulator detects bugs that exclude a replica with a new disk. */
 final class ReplacedDiskMutantsTest implements MutantSuite {
-  private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
-  private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
+  private static final String DETECTOR = "io.quorate.core.identity.DataLossDetector";
+  private static final String ADMISSION = "io.quorate.core.identity.AdmissionPolicy";
   private static final String MANAGER = "io.quorate.core.runtime.switching.BackendDirectoryManager";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
 
@@ -82,7 +82,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             SourceMutant.named("hide the leader's objection while a follower is connected")
                 .replace(
-                    "io.quorate.core.group.peers.AdmissionHandler",
+                    "io.quorate.core.identity.AdmissionHandler",
                     "handshakes.isRecovering()",
                     "false"),
             "abandonedReplacementDoesNotTakeTheNameBack",
@@ -98,7 +98,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             SourceMutant.named("let an added voter admit an initial voter that it has never met")
                 .replace(
-                    "io.quorate.core.group.peers.MembershipRecord",
+                    "io.quorate.core.identity.MembershipRecord",
                     "memberState.joinSlot() > 0",
                     "false"),
             "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet",
@@ -155,7 +155,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             SourceMutant.named("let the log lower a raised creation stamp")
                 .replace(
-                    "io.quorate.core.group.peers.PeerRecord",
+                    "io.quorate.core.identity.PeerRecord",
                     "Math.max(recorded.creationStamp(), creationStamp())",
                     "recorded.creationStamp()"),
             "applyingARecordDoesNotLowerAStampThatWasRaisedSince",
@@ -163,7 +163,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             SourceMutant.named("forget the stamp of a directory that a late record displaces")
                 .replace(
-                    "io.quorate.core.group.peers.PeerRecord",
+                    "io.quorate.core.identity.PeerRecord",
                     "creationStamp() - (met == null ? 0 : 1)",
                     "0"),
             "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",
@@ -171,7 +171,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         scenario(
             SourceMutant.named("raise a stamp to that of a displaced directory")
                 .replace(
-                    "io.quorate.core.group.peers.AdmissionPolicy",
+                    "io.quorate.core.identity.AdmissionPolicy",
                     "creationStamp() + 2",
                     "creationStamp() + 1"),
             "lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor",

@@ -7,11 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
-import io.quorate.core.group.peers.MemberDirectory;
+import io.quorate.core.identity.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.protocol.AdminCommand;

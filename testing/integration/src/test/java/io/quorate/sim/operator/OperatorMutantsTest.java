@@ -3,7 +3,6 @@
 package io.quorate.sim.operator;
 
 import io.quorate.core.client.ProxyClient;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.runtime.apply.QueryExecutor;
@@ -23,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the simulated operator detects bugs in startup, admission, reads and upgrades. */
 final class OperatorMutantsTest implements MutantSuite {
-  private static final String ADMISSION = "io.quorate.core.group.peers.AdmissionPolicy";
-  private static final String HANDLER = "io.quorate.core.group.peers.AdmissionHandler";
-  private static final String BUILDER = "io.quorate.core.group.peers.HandshakeBuilder";
-  private static final String LEGACY = "io.quorate.core.group.peers.LegacyPeers";
-  private static final String HISTORY = "io.quorate.core.group.peers.HistoryCheck";
+  private static final String ADMISSION = "io.quorate.core.identity.AdmissionPolicy";
+  private static final String HANDLER = "io.quorate.core.identity.AdmissionHandler";
+  private static final String BUILDER = "io.quorate.core.identity.HandshakeBuilder";
+  private static final String LEGACY = "io.quorate.core.identity.LegacyPeers";
+  private static final String HISTORY = "io.quorate.core.identity.HistoryCheck";
   private static final String INVOKER = "io.quorate.core.apply.StateMachineInvoker";
-  private static final String WITNESSES = "io.quorate.core.group.peers.HistoryWitnesses";
-  private static final String DETECTOR = "io.quorate.core.group.peers.DataLossDetector";
+  private static final String WITNESSES = "io.quorate.core.identity.HistoryWitnesses";
+  private static final String DETECTOR = "io.quorate.core.identity.DataLossDetector";
 
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override
@@ -145,8 +144,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "leads alone"),
         MutantCase.story(
             SourceMutant.named("let a displaced directory admit a joining one")
-                .replace(
-                    "io.quorate.core.group.peers.PeerState", " || directory.isDisplaced()", ""),
+                .replace("io.quorate.core.identity.PeerState", " || directory.isDisplaced()", ""),
             ReusedNameTest.class,
             "wipedVoterDoesNotAdmitAWipedVoterThatJoins",
             "writes are lost"),
@@ -212,7 +210,7 @@ final class OperatorMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("compare slots of different histories")
                 .replace(
-                    "io.quorate.core.group.peers.PeerState",
+                    "io.quorate.core.identity.PeerState",
                     "!source.conflictsWith(other.history.id())",
                     "true"),
             WrongHolderTest.class,
@@ -221,7 +219,7 @@ final class OperatorMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("announce the slot of an early admission")
                 .replace(
-                    "io.quorate.core.group.peers.MembershipRecord",
+                    "io.quorate.core.identity.MembershipRecord",
                     "changed.slot() == changed.joinSlot()",
                     "false"),
             WrongHolderTest.class,
@@ -317,7 +315,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "logs diverge"),
         MutantCase.story(
             SourceMutant.named("keep the records of peers in a forced recovery")
-                .replace("io.quorate.core.group.peers.MembershipRecord", ".withoutPeers()", ""),
+                .replace("io.quorate.core.identity.MembershipRecord", ".withoutPeers()", ""),
             WrongHolderTest.class,
             "survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers",
             "no progress"),
@@ -356,7 +354,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "without the committed"),
         MutantCase.story(
             SourceMutant.named("let a leftover stop a group that has removed its name")
-                .replace("io.quorate.core.group.peers.HistoryCheck", "state.slot() == 0", "true"),
+                .replace("io.quorate.core.identity.HistoryCheck", "state.slot() == 0", "true"),
             LeftoverGroupTest.class,
             "itDoesNotStopAGroupThatHasShrunkToOneMember",
             "second group"),
@@ -389,8 +387,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "commits with different voters"),
         MutantCase.story(
             SourceMutant.named("recover a lost disk with different voters")
-                .replace(
-                    "io.quorate.core.group.peers.PeerState", "isUnrecordedReplacement() ||", ""),
+                .replace("io.quorate.core.identity.PeerState", "isUnrecordedReplacement() ||", ""),
             InitialMembersTest.class,
             "raftReplacementWithFewerVotersDoesNotRecover",
             "the role with different voters"),
@@ -490,7 +487,7 @@ final class OperatorMutantsTest implements MutantSuite {
         MutantCase.story(
             SourceMutant.named("believe the removal of an earlier holder")
                 .replace(
-                    "io.quorate.core.group.peers.MembershipState",
+                    "io.quorate.core.identity.MembershipState",
                     "admission.slot() > absentAt",
                     "true"),
             WrongHolderTest.class,
@@ -498,7 +495,7 @@ final class OperatorMutantsTest implements MutantSuite {
             "was removed"),
         MutantCase.story(
             SourceMutant.named("trust the join slot that a replaying peer reports")
-                .replace("io.quorate.core.group.peers.MembershipState", "joinSlot - 1", "joinSlot"),
+                .replace("io.quorate.core.identity.MembershipState", "joinSlot - 1", "joinSlot"),
             WrongHolderTest.class,
             "removedReplicaStopsAlthoughAReplayingPeerConfirmedIt",
             "detects its removal"),

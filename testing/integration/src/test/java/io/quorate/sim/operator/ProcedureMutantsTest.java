@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the {@link ProcedureTableTest} detects bugs in copying and destroying groups. */
 final class ProcedureMutantsTest implements MutantSuite {
-  private static final String ADDRESSES = "io.quorate.core.group.peers.AddressBook";
+  private static final String ADDRESSES = "io.quorate.core.identity.AddressBook";
   private static final String LIFECYCLE = "io.quorate.core.runtime.switching.ReplicaLifecycle";
 
   static final class CopyLosesADisk implements LongFunction<@Nullable String> {
@@ -94,13 +94,13 @@ final class ProcedureMutantsTest implements MutantSuite {
         detected(
             SourceMutant.named("keep addresses retired after a move back")
                 .replace(
-                    "io.quorate.core.group.peers.MembershipRecord", ".reinstate(peer.inUse())", ""),
+                    "io.quorate.core.identity.MembershipRecord", ".reinstate(peer.inUse())", ""),
             MovedBack.class,
             "no progress"),
         detected(
             SourceMutant.named("let a destroyed group exclude its successor")
                 .replace(
-                    "io.quorate.core.group.peers.HistoryCheck",
+                    "io.quorate.core.identity.HistoryCheck",
                     "if (involvesDestroyedGroup())",
                     "if (false)"),
             Recreated.class,

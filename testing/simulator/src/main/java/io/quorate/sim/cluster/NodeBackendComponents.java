@@ -5,7 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.RocksDigest;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.ObjectStore;
@@ -142,7 +142,6 @@ final class NodeBackendComponents {
         application.options().withEvents(cluster.settings().eventRetention()),
         cluster.settings().leaderPreferenceOf(id),
         cluster.settings().snapshotIntervalFactorMax(),
-        cluster.settings().featureLevelMaxOf(id),
         RocksDigest.AUTO,
         /* accessControl= */ false);
   }
@@ -233,7 +232,9 @@ final class NodeBackendComponents {
   }
 
   boolean wasStarted() {
-    return transport != null && PeerConnections.of(transport).wasStarted();
+    return transport != null
+        && members != null
+        && (members.awaitsGroupId() || PeerConnections.of(transport).wasStarted());
   }
 
   /** Returns the membership of the last backend that was started, even if it has stopped. */

@@ -3,6 +3,7 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.disk.SimDisk;
 import java.util.List;
@@ -17,7 +18,7 @@ final class NodeConfigFile {
   private final NodeId id;
   private final SimDisk disk;
   private @Nullable StartupConfig written;
-  private boolean losesProbes;
+  private boolean namesAllStores = true;
 
   NodeConfigFile(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
@@ -30,16 +31,23 @@ final class NodeConfigFile {
     written = file;
   }
 
+  /** Returns true if the operator adds the settings of each bucket before a replica needs them. */
+  boolean namesAllStores() {
+    return namesAllStores;
+  }
+
+  void nameOnlySelectedStore() {
+    namesAllStores = false;
+  }
+
   boolean isWritten() {
     return written != null;
   }
 
-  /** Prepares a start, or returns false if an empty majority could create a second group. */
-  boolean tryPrepareStart() {
-    boolean risky = mayBootstrapAfterSwitch();
-    losesProbes = risky && cluster.expend(id);
+  /** Returns false if a start could create a second log in a bucket that the group has left. */
+  boolean mayStart() {
     // An S3 replica that has missed the switch has neither file, but it has a hard state.
-    return !risky || losesProbes || disk.hardState() != null || canReachSwitchedPeer();
+    return !mayCreateLogAfterSwitch() || disk.hardState() != null || canReachSwitchedPeer();
   }
 
   StartupConfig read() {
@@ -50,23 +58,30 @@ final class NodeConfigFile {
         disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
     List<NodeId> members = node.isFounder() ? cluster.members() : List.of(id);
     boolean missedSwitch = node.startRefusal() != null && disk.backend().read() != null;
-    if (missedSwitch || (mayBootstrapAfterSwitch() && !losesProbes)) {
+    if (missedSwitch || mayCreateLogAfterSwitch()) {
       members = cluster.machines(); // The other initial members may all have been replaced.
     }
-    return new StartupConfig(
-        cluster.group(),
-        id,
-        "the disk of " + id,
-        members,
-        !node.isFounder(),
-        cluster.spec(generation));
+    var file =
+        new StartupConfig(
+            cluster.group(),
+            id,
+            "the disk of " + id,
+            members,
+            !node.isFounder(),
+            cluster.spec(generation));
+    // The initial members, which this machine lists, may all have been replaced.
+    IdentityReport group =
+        cluster.machines().equals(cluster.members()) ? null : cluster.bestReport();
+    return group == null ? file : file.withGroupId(group.history().id());
   }
 
-  private boolean mayBootstrapAfterSwitch() {
+  private boolean mayCreateLogAfterSwitch() {
     return written == null
         && node.isFounder()
         && cluster.switches() > 0
         && cluster.bucket() == null
+        && disk.configuredGeneration() >= 0
+        && cluster.spec(disk.configuredGeneration()).name().equals("s3")
         && disk.members().read() == null
         && disk.backend().read() == null;
   }
@@ -76,10 +91,5 @@ final class NodeConfigFile {
     return cluster.machines().stream()
         .map(node.location()::reachListed)
         .anyMatch(peer -> peer != null && peer.lifecycle().status().seal() != null);
-  }
-
-  /** Returns true if the startup probes of this process time out. */
-  boolean losesProbes() {
-    return losesProbes;
   }
 }

@@ -2,13 +2,17 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.peers.Membership;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.Membership;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.world.World;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Replaces the disk of a {@link SimNode}, and tracks whether its replica has lost data. */
 final class NodeDataLoss {
@@ -21,6 +25,8 @@ final class NodeDataLoss {
   private boolean rolledBack;
   private boolean wiped;
   private boolean stoppedEmpty;
+  private boolean awaitsRecovery;
+  private int losses;
 
   NodeDataLoss(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
@@ -39,7 +45,7 @@ final class NodeDataLoss {
 
   boolean isRejoiningAfterWipe() {
     Membership known = node.membership();
-    return wiped && known != null && !known.isMember();
+    return wiped && known != null && (!known.isMember() || known.awaitsGroupId());
   }
 
   boolean isEmptyAfterWipe() {
@@ -125,12 +131,12 @@ final class NodeDataLoss {
       disk.configure(cluster.switches() - 1);
       return;
     }
+    IdentityReport group = Objects.requireNonNull(cluster.bestReport());
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
       disk.configure(cluster.switches());
-
-      long seconds = node.clock().now().wallNanos() / 1_000_000_000;
-      Membership.writeAfterLostDisk(disk.members(), cluster.members(), seconds, groupHistory());
+      DirectoryTools.replaceLostDisk(disk.members(), node.id(), group);
+      watchReplacement(++losses, group.roster().holderOf(node.id()));
     } catch (Backend.CannotRecover e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
@@ -156,18 +162,53 @@ final class NodeDataLoss {
     return generation >= 0 && cluster.spec(generation).name().equals("s3");
   }
 
-  /**
-   * Returns the group's only history. A directory that knows it connects even without a leader,
-   * which is the harder case for the protocols.
-   */
-  private GroupHistory groupHistory() {
-    for (SimNode peer : cluster.nodes()) {
-      Membership known = peer.membership();
-      if (known != null && !peer.isRolledBack() && known.identity().isKnown()) {
-        return known.history();
-      }
+  /** Recovers again if the group has recorded another directory since, as the replica advises. */
+  private void watchReplacement(int loss, long replaced) {
+    world.after(
+        NodeProcess.RESTART_MEAN_NANOS,
+        () -> {
+          IdentityReport own = report();
+          IdentityReport group = cluster.bestReport();
+          if (loss != losses
+              || rolledBack
+              || node.isGone()
+              || own == null
+              || group == null
+              || cluster.bucket() != null) {
+            return;
+          }
+          long holder = group.roster().holderOf(node.id());
+          if (holder == 0 || holder == replaced) {
+            watchReplacement(loss, replaced);
+          } else if (holder != own.directory()) {
+            boolean wasUp = node.isUp();
+            loseDisk();
+            if (wasUp) {
+              node.start();
+            }
+          }
+        });
+  }
+
+  /** Returns what the machine knows of its group, or null if its members file is unreadable. */
+  @Nullable IdentityReport report() {
+    try {
+      Membership known =
+          node.isUp()
+              ? node.lifecycle().members().membership()
+              : Membership.read(disk.members(), node.id(), List.of(), 0);
+      return known.report(true, false, List.of());
+    } catch (StorageFault e) {
+      return null;
     }
-    return GroupHistory.UNKNOWN;
+  }
+
+  boolean awaitsRecovery() {
+    return awaitsRecovery;
+  }
+
+  void setAwaitsRecovery(boolean awaits) {
+    awaitsRecovery = awaits;
   }
 
   Tombstone tombstone() {

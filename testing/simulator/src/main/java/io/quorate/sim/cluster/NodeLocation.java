@@ -17,7 +17,7 @@ public final class NodeLocation {
   private final SimNode node;
   private String address;
   private String ip;
-  private boolean moved;
+
   private SortedMap<NodeId, String> listed = new TreeMap<>();
 
   /** Gives a machine a new IP address, and its own name as its host name. */
@@ -55,14 +55,10 @@ public final class NodeLocation {
    */
   public void moveTo(String newAddress, String newIp) {
     node.crash();
-    moved |= !newAddress.equals(address);
+
     address = newAddress;
     ip = newIp;
     cluster.addresses().assign(ip, node);
-  }
-
-  boolean hasMoved() {
-    return moved;
   }
 
   /** Returns the addresses in the configuration file, with the machine's current address. */

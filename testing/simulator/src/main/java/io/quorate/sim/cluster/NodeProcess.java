@@ -102,10 +102,14 @@ final class NodeProcess {
   }
 
   void start() {
-    if (replica != null || !poweredOn || node.isDead() || node.isGone()) {
+    if (replica != null
+        || !poweredOn
+        || node.isDead()
+        || node.data().awaitsRecovery()
+        || node.isGone()) {
       return;
     }
-    if (!node.config().tryPrepareStart()) {
+    if (!node.config().mayStart()) {
       retryStart();
       return;
     }

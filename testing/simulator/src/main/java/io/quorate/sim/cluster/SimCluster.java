@@ -10,6 +10,9 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -27,6 +30,7 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,6 +39,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated group of replicas, with its machines, network and oracle. */
@@ -107,6 +112,11 @@ public final class SimCluster {
     deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
     generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
+    if (bucket == null) {
+      // As after "quorate init" with a group id. Operator runs create their groups without one.
+      var groupId = GroupIdentity.of(world.random("group id").nextLong());
+      disks.values().forEach(disk -> DirectoryTools.initialize(disk.members(), members, groupId));
+    }
     disks.forEach(
         (id, disk) -> nodes.put(id, new SimNode(this, id, id, disk, newClock(id.value()))));
   }
@@ -562,6 +572,15 @@ public final class SimCluster {
   /** Returns the name of the group. */
   public GroupId group() {
     return GROUP;
+  }
+
+  /** Returns what the best informed machine knows of the group, or null if none has its id. */
+  @Nullable IdentityReport bestReport() {
+    return nodes.values().stream()
+        .flatMap(node -> Stream.ofNullable(node.data().report()))
+        .filter(report -> report.history().id().isKnown())
+        .max(Comparator.comparingLong(report -> report.roster().lastChange()))
+        .orElse(null);
   }
 
   /** Returns the name of the protocol. */

@@ -7,7 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.FatalApplyException;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -298,16 +298,16 @@ public final class SimNode implements SimActorHost.HostMachine {
    */
   public boolean isAside() {
     Membership known = backend.members();
-    return isUp() && known != null && known.exclusionReason() != null;
+    return isUp() && known != null && known.exclusion() != null;
   }
 
   /**
-   * Returns true if the replica has lost its disk and no peer has confirmed yet that it is still a
-   * member. A removed replica stays in this state, because no peer contacts it.
+   * Returns true if the replica has lost its disk, and the group has not recorded the new one yet.
+   * A removed replica stays in this state, because no peer contacts it.
    */
   public boolean hasForgotten() {
     Membership known = backend.members();
-    return known != null && known.isMembershipUnconfirmed();
+    return known != null && known.replacesHolderAt(Long.MAX_VALUE);
   }
 
   /** Returns true if the disk was wiped, and no peer has admitted the replica since. */

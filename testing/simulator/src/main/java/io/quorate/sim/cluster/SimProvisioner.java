@@ -4,12 +4,13 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.peers.Tombstone;
-import io.quorate.core.recovery.LostDiskRecovery;
+import io.quorate.core.identity.Tombstone;
+import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -144,8 +145,18 @@ public final class SimProvisioner implements AutoCloseable {
   }
 
   /** Returns the statuses of the configured peers that answer a machine. */
-  public static List<LostDiskRecovery.Reply> statusesSeenBy(SimNode node) {
+  public static SortedMap<NodeId, BackendSwitchStatus> statusesSeenBy(SimNode node) {
     return SimStartupProbe.statuses(node, node.configFile().peers());
+  }
+
+  /** Keeps a machine from starting while {@code recover --lost-disk} has not succeeded on it. */
+  public static void setAwaitsRecovery(SimNode node, boolean awaits) {
+    node.data().setAwaitsRecovery(awaits);
+  }
+
+  /** Removes all buckets but that of the selected backend from a machine's file. */
+  public static void nameOnlySelectedStore(SimNode node) {
+    node.config().nameOnlySelectedStore();
   }
 
   @Override

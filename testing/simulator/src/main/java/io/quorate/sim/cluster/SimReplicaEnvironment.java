@@ -4,7 +4,7 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.peers.Tombstone;
+import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
@@ -52,9 +52,12 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
 
   /** Starts the process. The actors that switch the backend have no work, and are never run. */
   ReplicaLifecycle start() {
-    return ReplicaLifecycle.load(
-            node.configFile(), this, (name, actor, onFailure) -> new IdleHandle(), observer())
-        .start();
+    ActorHost host =
+        (name, actor, onFailure) ->
+            name.endsWith("group-id")
+                ? process.host().host(name, actor, onFailure)
+                : new IdleHandle();
+    return ReplicaLifecycle.load(node.configFile(), this, host, observer()).start();
   }
 
   /** Returns the observer that all backends of the process share. */

@@ -4,8 +4,7 @@ package io.quorate.sim.disk;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
-import io.quorate.core.group.peers.MemberDirectory;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
@@ -532,9 +531,7 @@ public final class SimDisk {
   /** Deletes the members file, as an operator does after restoring a copy. */
   public void deleteMembers() {
     // A real directory keeps its id in the identity file.
-    NodeId any = NodeId.of("any");
-    MemberDirectory own = Membership.read(members(), any, List.of(), 0).admittedDirectory(any);
-    directoryId = own == null ? directoryId : own.id();
+    directoryId = Membership.read(members(), NodeId.of("any"), List.of(), 0).directoryId();
     members = null;
   }
 

@@ -148,7 +148,7 @@ public final class BackendSwitchScheduler {
       return;
     }
     BackendSpec target = switching.randomBackend(random);
-    Map<NodeId, Long> starts = new TreeMap<>();
+    Map<NodeId, Long> directories = new TreeMap<>();
     for (SimNode node : toCheck) {
       send(
           node,
@@ -156,9 +156,9 @@ public final class BackendSwitchScheduler {
           response -> {
             BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response);
             if (result.problem().isEmpty()) {
-              starts.put(node.id(), result.startId());
+              directories.put(node.id(), result.directory());
             }
-            if (result.problem().isEmpty() && starts.size() == toCheck.size()) {
+            if (result.problem().isEmpty() && directories.size() == toCheck.size()) {
               List<LogSeal> seals = new ArrayList<>(checked);
               seals.add(
                   new LogSeal(
@@ -168,7 +168,7 @@ public final class BackendSwitchScheduler {
                           members,
                           status.backend(),
                           result.currentLog())
-                      .withCheckedStarts(starts));
+                      .withDirectories(directories));
               validateAndSwitch(leader, status, members, toCheck, count, seals);
             }
           });

@@ -6,7 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimNode;
@@ -31,14 +32,15 @@ final class ForeignGroupInjector {
 
     ForeignReplica(NodeId name) {
       this.name = name;
+      DirectoryTools.initialize(this, names, identity);
       this.replica = start();
     }
 
     Membership start() {
       Membership started = Membership.read(this, name, names, random.nextLong());
       started.recordStartup(
-          () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
-      started.storeGroupId(identity);
+          "", () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
+
       return started;
     }
 
@@ -76,7 +78,8 @@ final class ForeignGroupInjector {
     switch (random.below(3)) {
       case 0 -> changed.replica = changed.start();
       case 1 -> {
-        Membership.writeAfterLostDisk(changed, names, random.between(1, 1L << 31));
+        DirectoryTools.replaceLostDisk(
+            changed, changed.name, changed.replica.report(true, false, List.of()));
         changed.replica = changed.start();
       }
       default -> {
@@ -87,8 +90,7 @@ final class ForeignGroupInjector {
     for (ForeignReplica other : directories) {
       if (other != changed) {
         var _ =
-            changed.replica.onOutboundHandshake(
-                other.name, other.replica.handshakeFor(changed.name));
+            changed.replica.admit(other.name, other.replica.handshake(changed.name), true, true);
       }
     }
   }
@@ -107,8 +109,7 @@ final class ForeignGroupInjector {
         continue;
       }
       byte @Nullable [] before = node.disk().members().read();
-      String refusal =
-          target.onInboundHandshake(caller.name, caller.replica.handshakeFor(node.id()));
+      var refusal = target.admit(caller.name, caller.replica.handshake(node.id()), false, true);
       world.coverage().hit("net.other group");
       if (refusal == null) {
         world.fail(

@@ -7,8 +7,7 @@ import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
-import io.quorate.core.group.peers.MemberDirectory;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Changes the addresses of machines, as an operator or a container platform does. */
 final class MemberMover {
   private static final long POLL_NANOS = 100_000_000;
-  private static final long MOVE_BACK_NANOS = 20_000_000_000L;
 
   private final SimCluster cluster;
   private final World world;
@@ -112,9 +110,6 @@ final class MemberMover {
         cluster.nodes().forEach(node -> NodeLocation.of(node).relist(id, address));
         if (leader == null && cluster.bucket() == null) {
           restartIfSeveralMoved(cluster.node(id));
-          if (world.now() >= dueNanos + MOVE_BACK_NANOS) {
-            moveBackIfNeverAdmitted(cluster.node(id));
-          }
         }
       }
       // S3 replicas register their own addresses.
@@ -145,26 +140,6 @@ final class MemberMover {
         && NodeLocation.of(node).isFileEdited()) {
       world.coverage().hit("move.restarted with the updated file");
       node.crash();
-      node.start();
-    }
-  }
-
-  /**
-   * If a switch from S3 has skipped a moving voter, its peers know neither its directory nor its
-   * address. They cannot distinguish it from a second process, so the manual asks for the old
-   * address.
-   */
-  private void moveBackIfNeverAdmitted(SimNode node) {
-    Membership known = node.membership();
-    if (known == null || node.generation() == 0) {
-      return;
-    }
-    Member own = known.configuration().member(node.id());
-    MemberDirectory directory = known.admittedDirectory(node.id());
-    boolean skipped = directory != null && directory.creationStamp() == 0 && directory.slot() < 0;
-    if (skipped && own != null && !own.address().isEmpty() && !hasCurrentAddress(own)) {
-      world.coverage().hit("move.moved back");
-      relocate(node, own.address(), addresses.newIp(), 0);
       node.start();
     }
   }

@@ -3,8 +3,8 @@
 package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Handshake;
 import io.quorate.core.group.Member;
+import io.quorate.core.port.Transport;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimulatedCrash;
@@ -128,9 +128,11 @@ public final class PeerConnections {
   }
 
   /** Returns why the replica rejects a peer, or null. If it halts instead, it sends messages. */
-  @Nullable String admit(NodeId peer, Handshake theirs, boolean dialed, boolean compatible) {
+  @Nullable String admit(NodeId peer, byte[] theirs, boolean dialed, boolean compatible) {
     try {
-      return listener().admit(peer, theirs, dialed && isMember(peer), compatible);
+      Transport.Rejection rejection =
+          listener().admit(peer, theirs, dialed && isMember(peer), compatible);
+      return rejection == null ? null : rejection.reason();
     } catch (SimulatedCrash cut) {
       routes.onPowerCut(cut);
       return "the power failed";

@@ -3,8 +3,7 @@
 package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.greeting.Handshake;
-import io.quorate.core.greeting.HandshakeSequence;
+import io.quorate.core.port.HandshakeSequence;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class SimHandshake implements HandshakeSequence.Acceptor<String> {
   private final PeerConnections own;
   private final PeerConnections other;
-  private @Nullable Handshake reply;
+  private byte @Nullable [] reply;
   private @Nullable String problem;
   private boolean established;
 
@@ -51,10 +50,7 @@ final class SimHandshake implements HandshakeSequence.Acceptor<String> {
 
   @Override
   public void admit(
-      Handshake theirs,
-      boolean dialed,
-      @Nullable String mismatch,
-      Consumer<@Nullable String> then) {
+      byte[] theirs, boolean dialed, @Nullable String mismatch, Consumer<@Nullable String> then) {
     // A frame can outlive its sender, and then only the receiver checks.
     String refused =
         own.isClosed() ? null : own.admit(other.self(), theirs, dialed, mismatch == null);
@@ -62,7 +58,7 @@ final class SimHandshake implements HandshakeSequence.Acceptor<String> {
   }
 
   @Override
-  public Handshake handshake() {
+  public byte[] handshake() {
     return own.listener().handshake(other.self());
   }
 
@@ -82,7 +78,7 @@ final class SimHandshake implements HandshakeSequence.Acceptor<String> {
   }
 
   @Override
-  public void reply(Handshake ours) {
+  public void reply(byte[] ours) {
     reply = ours;
   }
 

@@ -255,7 +255,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                     .toList(),
                 0)
             : status.members();
-    Map<NodeId, Long> starts = new TreeMap<>();
+    Map<NodeId, Long> directories = new TreeMap<>();
     List<BackendSwitchCheckResponse> responses = new ArrayList<>();
     for (SimNode member : checked) {
       ask(
@@ -263,7 +263,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
           new BackendSwitchRequest.Check(target, members),
           bytes -> {
             responses.add(BackendSwitchCheckResponse.decode(bytes));
-            starts.put(member.id(), responses.getLast().startId());
+            directories.put(member.id(), responses.getLast().directory());
           });
     }
     fleet
@@ -281,7 +281,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                 members,
                 status.backend(),
                 responses.getFirst().currentLog())
-            .withCheckedStarts(starts);
+            .withDirectories(directories);
     if (fleet.backends().usesObjectStore(status.backend())) {
       inventory.intact().stream()
           .filter(member -> !checked.contains(member))
@@ -297,7 +297,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
             // A second process of a checked member refuses the seal, and advises stopping it.
             if (fleet.world().now() >= stopNanos
                 && generation(leader) < seal.generation()
-                && starts.containsKey(leader.id())
+                && directories.containsKey(leader.id())
                 && !checked.contains(leader)) {
               fleet.stop(leader);
             } else {

@@ -3,6 +3,7 @@
 package io.quorate.sim.operator;
 
 import io.quorate.core.port.Backend;
+import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.sim.cluster.ClusterOperator;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
@@ -24,7 +25,7 @@ final class DiskDamage implements ClusterOperator {
   private final Fleet fleet;
   private final Inventory inventory;
   private final RecoveryTools tools;
-  private final Impostors impostors;
+
   private Tolerance tolerance = Tolerance.NONE;
   private @Nullable SimNode damaged;
 
@@ -32,7 +33,6 @@ final class DiskDamage implements ClusterOperator {
     this.fleet = fleet;
     this.inventory = inventory;
     this.tools = tools;
-    impostors = new Impostors(fleet, inventory);
   }
 
   void tolerate(Tolerance wanted) {
@@ -89,23 +89,25 @@ final class DiskDamage implements ClusterOperator {
     return true;
   }
 
+  /** Repeats {@code recover --lost-disk} until the group responds. The machine waits for that. */
   @Override
   public void recoverLostDisk(SimNode machine) {
-    recoverLostDisk(machine, 0);
-  }
-
-  void recoverLostDisk(SimNode machine, long clockErrorSeconds) {
     machine.disk().heal();
-    impostors.protect(machine);
     try {
-      tools.recoverLostDisk(machine, clockErrorSeconds);
+      tools.recoverLostDisk(machine);
+      SimProvisioner.setAwaitsRecovery(machine, false);
+    } catch (LostDiskRecovery.GroupUnavailable e) {
+      SimProvisioner.setAwaitsRecovery(machine, true);
+      fleet.world().after(Fleet.SECOND / 2, () -> retry(machine));
     } catch (Backend.CannotRecover e) {
       fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
     }
   }
 
-  /** See {@link Impostors#stopAll}. */
-  void stopImpostors() {
-    impostors.stopAll();
+  private void retry(SimNode machine) {
+    if (inventory.members.containsValue(machine)) {
+      recoverLostDisk(machine);
+      machine.start();
+    }
   }
 }

@@ -10,8 +10,7 @@ import static io.quorate.sim.operator.Replicas.writes;
 
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
-import io.quorate.core.group.Member;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.NodeLocation;
@@ -284,23 +283,8 @@ final class HistoryChecker {
 
   /** Returns true if the leader of another history has enough contact with a member to stop. */
   private boolean mustYield(SimNode leader, int history, SimNode member) {
-    if (history == ACCIDENTAL) {
-      Membership rival = leader.membership();
-      if ((rival != null && rival.handshakeFor(member.id()).receiver() != null)
-          || Replicas.knowsOtherDirectory(leader, member)) {
-        return false; // It has its own member of that name, so the two groups are equally credible.
-      }
-      Member replaced = status(member).members().member(leader.id());
-
-      boolean credibleCaller =
-          replaced != null
-              && hasRole(member, Role.LEADER)
-              && (!fleet.backends().usesObjectStore(status(member).backend())
-                  || (fleet.file(leader).members().size() == 1 && !replaced.address().isEmpty()));
-      return dials(leader, member) || (credibleCaller && dials(member, leader));
-    }
     // A caller proves nothing, because it could be a test system that was restored from a backup.
-    return descendsFrom(history) && dials(leader, member);
+    return history != ACCIDENTAL && descendsFrom(history) && dials(leader, member);
   }
 
   private static boolean dials(SimNode from, SimNode to) {

@@ -227,7 +227,6 @@ final class RandomOperator {
         fleet.start(old);
       }
     }
-    damage.stopImpostors();
   }
 
   /** Restarts any number of members with empty disks and the files that they had. */
@@ -316,11 +315,8 @@ final class RandomOperator {
     admin.awaitCaughtUp(inventory.intact());
     List<SimNode> machines = lost.stream().map(this::replaceDisk).toList();
     for (SimNode machine : machines) {
-      long clockErrorSeconds = random.coin() ? 0 : random.between(-86_400, 86_400);
-      trace(
-          "recovers the lost disk of",
-          machine + " with a clock error of " + clockErrorSeconds + " s");
-      damage.recoverLostDisk(machine, clockErrorSeconds);
+      trace("recovers the lost disk of", machine);
+      damage.recoverLostDisk(machine);
     }
     inventory.substitutes.clear();
     if (random.coin()) {

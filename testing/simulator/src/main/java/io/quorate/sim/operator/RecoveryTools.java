@@ -6,7 +6,7 @@ import static io.quorate.sim.operator.Replicas.snapshots;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -18,6 +18,7 @@ import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
@@ -60,18 +61,19 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     return machine.clock().now().wallNanos() / Fleet.SECOND;
   }
 
-  /** Runs {@code recover --lost-disk} with a clock that is off by the given time. */
-  void recoverLostDisk(SimNode machine, long clockErrorSeconds) throws Backend.CannotRecover {
-    ConfigFile file = fleet.file(machine);
-    List<LostDiskRecovery.Reply> peers = SimProvisioner.statusesSeenBy(machine);
-    Backend initial = fleet.backends().backend(file.backend());
+  /** Runs {@code recover --lost-disk}. */
+  void recoverLostDisk(SimNode machine)
+      throws Backend.CannotRecover, LostDiskRecovery.GroupUnavailable {
     var recovery =
-        new LostDiskRecovery(machine.id(), file.names(), initial, fleet.backends()::backend, peers);
+        new LostDiskRecovery(
+            machine.configFile(),
+            NodeLocation.of(machine).listed(),
+            SimProvisioner.statusesSeenBy(machine),
+            fleet.backends()::backend);
     recovery.execute(
         machine.disk().members(),
         machine.disk().backend(),
-        writer -> writer.accept(openLog(machine)),
-        wallSecond(machine) + clockErrorSeconds);
+        writer -> writer.accept(openLog(machine)));
     machine.disk().setLogBackend(recovery.backend().name());
   }
 
@@ -117,7 +119,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     for (SimNode machine : machines) {
       RestoredGroupState.writeLog(
           openLog(machine), snapshots(machine).save(draft, state), hardState);
-      restored.writeMembers(machine.disk().members(), machine.id(), file.names(), old.sha256());
+      restored.writeMembers(machine.disk().members(), file.names(), old.sha256());
       machine.disk().setLogBackend(file.backend().name());
     }
   }

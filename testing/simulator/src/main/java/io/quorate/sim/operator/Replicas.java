@@ -13,7 +13,6 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.world.CrashSwitch;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /** Inspects the replica on a machine. */
@@ -48,22 +47,6 @@ final class Replicas {
   static int generation(SimNode node) {
     byte[] stored = node.disk().backend().read();
     return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
-  }
-
-  /** Returns true if a replica has recorded another directory under a machine's name. */
-  static boolean knowsOtherDirectory(SimNode node, SimNode peer) {
-    String known = directoryId(node, "peer." + peer.id());
-    return !known.isEmpty() && !known.equals(directoryId(peer, "directory"));
-  }
-
-  private static String directoryId(SimNode node, String key) {
-    byte[] stored = node.disk().members().read();
-    String text = stored == null ? "" : new String(stored, StandardCharsets.UTF_8);
-    return text.lines()
-        .filter(line -> line.startsWith(key + "="))
-        .map(line -> line.substring(key.length() + 1, line.indexOf(' ')))
-        .findFirst()
-        .orElse("");
   }
 
   static SnapshotStore snapshots(SimNode node) {

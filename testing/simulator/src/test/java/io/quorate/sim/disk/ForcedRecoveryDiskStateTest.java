@@ -9,7 +9,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.group.peers.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
@@ -145,8 +146,8 @@ class ForcedRecoveryDiskStateTest {
   @Test
   void onlyInterruptedRecoveryCanBeRepeated() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
-    members()
-        .forceSingleMember(head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1);
+    DirectoryTools.forceSingleMember(
+        members(), head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1, true);
 
     plan().execute(1);
 

@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.identity;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One side of a handshake.
+ *
+ * @param addressee the replica that the sender expects
+ * @param directory the sender's directory. Its id is 0 if the sender stores no votes or entries
+ * @param receiver what the sender remembers of the receiver
+ * @param destroyed the destroyed groups that have used the sender's directory
+ */
+record PeerState(
+    NodeId sender,
+    NodeId addressee,
+    String address,
+    GroupHistory history,
+    long creation,
+    LocalDirectory directory,
+    Roster roster,
+    Starts starts,
+    @Nullable PeerRecord receiver,
+    Progress progress,
+    boolean excluded,
+    Tombstone destroyed) {
+
+  /**
+   * The state of the sender's log.
+   *
+   * @param startSlot its end when the process started, or {@link Long#MAX_VALUE} if the protocol
+   *     already knew that entries may be missing
+   * @param recovering whether the sender is excluded from quorums until it has caught up
+   */
+  record Progress(long startSlot, long lastSlot, long commitSlot, boolean recovering) {}
+
+  boolean hasDirectory() {
+    return directory.id() != 0;
+  }
+
+  byte[] encode() {
+    var out = new ByteWriter().putText(addressee.value()).putText(address);
+    history.writeTo(out);
+    out.putLong(creation).putLong(directory.id()).putByte(directory.origin().ordinal());
+    out.putLong(directory.replaces()).putFlag(directory.recorded()).putLong(directory.since());
+    roster.writeTo(out);
+    writeIds(out.putLong(starts.first()), starts.ids());
+    out.putFlag(receiver != null);
+    if (receiver != null) {
+      out.putLong(receiver.directory()).putLong(receiver.last().number());
+      out.putLong(receiver.last().id()).putLong(receiver.acknowledgedSlot());
+    }
+    out.putLong(progress.startSlot).putLong(progress.lastSlot).putLong(progress.commitSlot);
+    writeIds(out.putFlag(progress.recovering).putFlag(excluded), destroyed.ids());
+    return out.toBytes();
+  }
+
+  /** Decodes the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
+  static PeerState decode(NodeId sender, byte[] bytes) {
+    var in =
+        new ByteReader<>(
+            bytes, ByteReader.Errors.of("the handshake", IllegalArgumentException::new));
+    return new PeerState(
+        sender,
+        NodeId.of(in.getText()),
+        in.getText().replaceAll("\\s", ""), // The members file stores it as one word.
+        GroupHistory.readFrom(in),
+        in.getLong(),
+        new LocalDirectory(
+            in.getLong(), originOf(in.getByte()), in.getLong(), in.getFlag(), in.getLong()),
+        Roster.readFrom(in),
+        new Starts(in.getLong(), readIds(in)),
+        in.getFlag()
+            ? new PeerRecord(
+                in.getLong(), new Starts.Start(in.getLong(), in.getLong()), in.getLong(), "")
+            : null,
+        new Progress(in.getLong(), in.getLong(), in.getLong(), in.getFlag()),
+        in.getFlag(),
+        new Tombstone(readIds(in)));
+  }
+
+  private static LocalDirectory.Origin originOf(int number) {
+    if (number >= LocalDirectory.Origin.values().length) {
+      throw new IllegalArgumentException("unknown directory origin " + number);
+    }
+    return LocalDirectory.Origin.values()[number];
+  }
+
+  private static void writeIds(ByteWriter out, List<Long> ids) {
+    out.putInt(ids.size());
+    ids.forEach(out::putLong);
+  }
+
+  private static List<Long> readIds(ByteReader<IllegalArgumentException> in) {
+    List<Long> ids = new ArrayList<>();
+    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
+      ids.add(in.getLong());
+    }
+    return ids;
+  }
+}

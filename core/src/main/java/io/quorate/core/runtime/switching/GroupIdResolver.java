@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.switching;
+
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.Membership;
+import io.quorate.core.identity.PeerSurvey;
+import io.quorate.core.lifecycle.StartupConfig;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.ReplicaLogger;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ActorWaker;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Gets the group id for a directory that has none, and then lets its replica connect. It asks the
+ * configured members over client connections, because a handshake needs the id.
+ */
+final class GroupIdResolver implements Actor {
+  private static final Logger LOG = ReplicaLogger.of(GroupIdResolver.class);
+  private static final long POLL_NANOS_MIN = 5_000_000;
+  private static final long POLL_NANOS_MAX = 500_000_000;
+
+  /** The wait that is normal when the members start one after another. */
+  private static final long QUIET_NANOS = 5_000_000_000L;
+
+  final ActorWaker waker = new ActorWaker();
+
+  private final StartupConfig config;
+
+  private final Replica replica;
+  private final Runnable onResolved;
+  private final Membership members;
+  private final SwitchStatusPoller peers;
+  private List<IdentityReport> lastReports = List.of();
+  private long changedNanos = Long.MAX_VALUE;
+  private @Nullable String loggedReason;
+
+  GroupIdResolver(
+      StartupConfig config, ReplicaEnvironment environment, Replica replica, Runnable onResolved) {
+    this.onResolved = onResolved;
+    this.config = config;
+
+    this.replica = replica;
+    members = replica.components().storage().members();
+    peers = new SwitchStatusPoller(environment, waker::wake);
+  }
+
+  @Override
+  public Workload workload() {
+    return Workload.DISK;
+  }
+
+  @Override
+  public long turn(Now now) {
+    if (!members.awaitsGroupId() || replica.haltReason() != null) {
+      replica.onGroupIdResolved();
+      onResolved.run();
+      return Long.MAX_VALUE;
+    }
+    long nowNanos = now.monotonicNanos();
+    changedNanos = Math.min(changedNanos, nowNanos);
+    // Poll quickly only while the members make progress.
+    long waitedNanos = nowNanos - changedNanos;
+    long intervalNanos = Math.clamp(waitedNanos / 10, POLL_NANOS_MIN, POLL_NANOS_MAX);
+    peers.poll(
+        GroupIdentity.UNKNOWN,
+        nowNanos,
+        intervalNanos,
+        () -> waitedNanos < QUIET_NANOS ? 0 : replica.components().host().reservePoll());
+    // A directory that has lost only its members file finds the id in its own log.
+    if (peers.hasPolledAll()
+        && replica.appliedSlot() >= replica.commitSlot()
+        && step(waitedNanos)) {
+      changedNanos = nowNanos;
+      return nowNanos;
+    }
+    return Math.max(nowNanos + intervalNanos, peers.pausedUntilNanos());
+  }
+
+  /** Returns true if this replica or a peer has changed its report. */
+  private boolean step(long waitedNanos) {
+    PeerSurvey survey = peers.survey(config, members.tombstone());
+    List<IdentityReport> reports = List.copyOf(survey.reports().values());
+    boolean changed = !reports.equals(lastReports);
+    lastReports = reports;
+    boolean hasData = replica.lastSlot() > 0;
+    boolean stepped;
+    try {
+      stepped = members.discover(hasData, survey);
+    } catch (StorageFault e) {
+      warn("cannot store the group id: " + e.getMessage());
+      return false;
+    }
+    if (stepped && !hasData && !members.awaitsGroupId() && members.isMember()) {
+      LOG.warn("{}", members.describeCreation());
+    } else if (waitedNanos >= QUIET_NANOS && members.waitReason() != null) {
+      warn("waiting for the group id: " + members.waitReason());
+    }
+    return changed || stepped;
+  }
+
+  private void warn(String reason) {
+    if (!reason.equals(loggedReason)) {
+      loggedReason = reason;
+      LOG.warn("{}", reason);
+    }
+  }
+}
