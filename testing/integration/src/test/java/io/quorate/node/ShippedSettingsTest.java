@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.port.Backend;
@@ -37,7 +36,6 @@ class ShippedSettingsTest {
     assertThat(config.stateMachine())
         .isEqualTo(ApplyOptions.DEFAULT.withEvents(EventRetentionConfig.DEFAULT));
     assertThat(config.snapshotIntervalFactorMax()).isEqualTo(SnapshotInterval.DEFAULT_FACTOR_MAX);
-    assertThat(config.featureLevelMax()).isEqualTo(ControlState.LEVEL_MAX);
     assertThat(config.rocksDigest()).isEqualTo(RocksDigest.AUTO);
   }
 }

@@ -11,7 +11,6 @@ import io.quorate.api.Role;
 import io.quorate.api.Session;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
-import io.quorate.core.identity.Starts;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
@@ -514,7 +513,7 @@ class BackendSwitchFaultsTest {
     cluster.start("n3");
     awaitProtocol("n3", "raft");
     cluster.kill("n3");
-    for (int i = 0; i <= Starts.KEPT_MAX; i++) {
+    for (int i = 0; i <= 256; i++) { // The members file lists the last 256 starts.
       cluster.start(config("n2", "raft", false));
       cluster.kill("n2");
     }
