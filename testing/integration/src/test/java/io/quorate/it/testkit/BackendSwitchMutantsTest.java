@@ -230,15 +230,6 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "switchedReplicaAcceptsOnlyTheFilesOfItsOwnGroup",
             "the start with another prefix"),
         MutantCase.story(
-            SourceMutant.named("forget a lost disk after rejoining the old backend")
-                .replace(
-                    MembersFileConverter.class,
-                    "old.starts().generation() > 0",
-                    "old.memberState().isJoinSlotUnknown()"),
-            BackendSwitchScenariosTest.class,
-            "recoveryInTheOldBackendIsRepeatedInTheNewOne",
-            "may vote twice"),
-        MutantCase.story(
             SourceMutant.named("forget a lost disk when leaving an object store")
                 .replace(
                     DIRECTORY,

@@ -10,7 +10,8 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.identity.Membership;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
@@ -77,17 +78,21 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     return switching.status(node);
   }
 
-  /** Asks the leader to seal the log, and returns without waiting for the commit. */
+  /** Checks the running members and requests the seal, without waiting for its commit. */
   void requestSwitch(String backend) {
-    requestSwitch(backend, List.of());
+    requestSwitch(
+        backend,
+        scenario.cluster().bucket() == null
+            ? List.of()
+            : scenario.cluster().nodes().stream().filter(SimNode::isUp).toList());
   }
 
-  /** Requests a switch whose seal contains the startup ids that the given replicas report. */
+  /** Requests a switch whose seal contains the directories that the given replicas report. */
   void requestSwitch(String backend, List<SimNode> checked) {
     var _ = requestSeal(checkSwitch(backend, checked));
   }
 
-  /** Runs the checks on the given replicas, and returns a seal that contains their startup ids. */
+  /** Runs the checks on the given replicas, and returns a seal that contains their directories. */
   LogSeal checkSwitch(String backend, List<SimNode> checked) {
     SimNode leader = scenario.leader();
     BackendSwitchStatus status = status(leader);
@@ -102,8 +107,8 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
                     .toList(),
                 0);
     var request = new BackendSwitchRequest.Check(target, members);
-    Map<NodeId, Long> starts = new TreeMap<>();
-    checked.forEach(node -> starts.put(node.id(), check(node, request).startId()));
+    Map<NodeId, Long> directories = new TreeMap<>();
+    checked.forEach(node -> directories.put(node.id(), check(node, request).directory()));
     BackendSwitchCheckResponse result = check(leader, request);
     int generation = status.generation() + 1;
     members.voters().forEach(voter -> scenario.cluster().node(voter).reserveFor(generation));
@@ -115,7 +120,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
             members,
             status.backend(),
             result.currentLog());
-    return seal.withCheckedStarts(starts);
+    return seal.withDirectories(directories);
   }
 
   CompletableFuture<byte[]> requestSeal(LogSeal seal) {
@@ -160,10 +165,11 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
    */
   void recoverWithOriginalBackend(SimNode node) throws Backend.CannotRecover {
     List<NodeId> members = scenario.cluster().members();
+    IdentityReport group = scenario.leader().membership().report(true, true, List.of());
     node.crash();
     node.disk().lose(original.afterLostDisk(members.size()));
     node.disk().configure(0);
-    Membership.writeAfterLostDisk(node.disk().members(), members, 1);
+    DirectoryTools.replaceLostDisk(node.disk().members(), node.id(), group);
     node.start();
   }
 

@@ -65,7 +65,7 @@ class LifecycleScenariosTest {
   }
 
   @Test
-  void emptyDirectoryWithOtherMembersIsRefusedUntilItIsRecovered() {
+  void emptyDirectoryWithOtherMembersIsExcludedUntilItIsRecovered() {
     Scenario scenario = start("raft");
     SimNode node = scenario.follower(1);
     node.wipe();
@@ -73,7 +73,7 @@ class LifecycleScenariosTest {
 
     node.start();
 
-    assertThat(refusalOf(node)).isEqualTo(Reason.OTHER_MEMBERS);
+    scenario.until(node::isAside, TIMEOUT, "the replica is excluded");
     node.recoverOnceAside();
     scenario.untilEqual();
     assertThat(node.state()).isEqualTo(LifecycleState.RUNNING);

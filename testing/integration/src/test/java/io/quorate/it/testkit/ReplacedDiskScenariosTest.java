@@ -10,7 +10,6 @@ import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
-import io.quorate.core.identity.MemberDirectory;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.protocol.AdminCommand;
@@ -18,12 +17,9 @@ import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,126 +35,31 @@ final class ReplacedDiskScenariosTest {
   @Test
   void lateHandshakeOfALostReplacementDoesNotTakeTheNameBack() {
     for (String backend : BACKENDS) {
-      Scenario s = startAtLevelOne(backend);
+      Scenario s = start(backend);
       SimNode node = s.follower(1);
       SimNode leader = s.leader();
       s.isolate(node);
       node.loseDisk();
       node.start();
-      Handshake delayed = node.membership().handshake(leader.id());
-      assertThat(delayed.greeting().recovering()).isTrue();
+      byte[] delayed = node.membership().handshake(leader.id());
       s.run(PAUSE);
       replaceDisk(s, node);
       node.crash(); // The transport would not give away the name of a connected replica.
       long records = s.count(RECORDS);
 
-      String refusal = leader.membership().admit(node.id(), delayed, false, true);
+      var rejection = leader.membership().admit(node.id(), delayed, false, true);
       s.puts(2, 3, 0);
 
       assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
-      assertThat(refusal).contains("appears older");
+      assertThat(rejection).as("the rejection of the late handshake").isNotNull();
       s.check();
     }
-  }
-
-  @Test
-  void applyingARecordDoesNotLowerAStampThatWasRaisedSince() {
-    Scenario s = startAtLevelOne("raft");
-    SimNode leader = s.leader();
-    SimNode node = s.follower(1);
-    Handshake delayed = raiseStampAfterItsRecord(s, node, s.follower(2), leader);
-    MemberDirectory logged = leader.membership().admittedDirectory(node.id());
-    assertThat(call(node, leader)).isNull();
-
-    leader.membership().onDirectoriesApplied(leader.status().lastSlot(), Map.of(node.id(), logged));
-
-    assertThat(leader.membership().admit(node.id(), delayed, false, true))
-        .as("the objection to the late handshake")
-        .isNotNull();
-  }
-
-  @Test
-  void lateRecordsOfTwoLostDisksDoNotLockOutTheirSuccessor() {
-    Scenario s = startAtLevelOne("raft");
-    SimNode node = s.follower(1);
-    SimNode witness = s.follower(2);
-    long slot = witness.status().lastSlot();
-    s.isolate(node);
-    MemberDirectory first = meetWithNewDisk(node, witness, 0);
-    MemberDirectory second = meetWithNewDisk(node, witness, 1);
-    witness.membership().onDirectoriesApplied(slot + 1, recordOf(node, first, slot + 1));
-    meetWithNewDisk(node, witness, -1);
-    witness.membership().onDirectoriesApplied(slot + 2, recordOf(node, second, slot + 2));
-
-    // There is no reply first, because a successor that has recovered cannot raise its stamp.
-    assertThat(call(node, witness)).as("the objection to the successor").isNull();
-  }
-
-  private static MemberDirectory meetWithNewDisk(SimNode node, SimNode witness, int clockStepDays) {
-    node.clock().step(Duration.ofDays(clockStepDays).toNanos());
-    node.loseDisk();
-    node.start();
-    reply(witness, node); // It may have to raise its stamp first.
-    assertThat(call(node, witness)).isNull();
-    assertThat(reply(witness, node)).isNull();
-    return witness.membership().admittedDirectory(node.id());
-  }
-
-  private static Map<NodeId, MemberDirectory> recordOf(
-      SimNode node, MemberDirectory directory, long slot) {
-    return Map.of(node.id(), new MemberDirectory(directory.id(), directory.creationStamp(), slot));
-  }
-
-  @Test
-  void peerWithoutAConnectionLearnsARaisedStampFromTheLog() {
-    for (String backend : BACKENDS) {
-      Scenario s = startAtLevelOne(backend);
-      SimNode node = s.follower(1);
-      SimNode other = s.follower(2);
-      Handshake delayed = raiseStampAfterItsRecord(s, node, other, other);
-      s.heal();
-      s.cutOneWay(node, other);
-      s.cutOneWay(other, node);
-      s.run(PAUSE.multipliedBy(3));
-
-      assertThat(other.membership().admit(node.id(), delayed, false, true))
-          .as("the objection to the late handshake")
-          .isNotNull();
-      s.check();
-    }
-  }
-
-  /**
-   * Replaces a disk twice. Only the witness meets the first replacement, whose stamp is higher.
-   *
-   * @return a handshake from the first replacement to the receiver
-   */
-  private static Handshake raiseStampAfterItsRecord(
-      Scenario s, SimNode node, SimNode witness, SimNode receiver) {
-    s.isolate(node);
-    node.clock().step(Duration.ofDays(1).toNanos());
-    node.loseDisk();
-    node.start();
-    assertThat(call(node, witness)).isNull();
-    assertThat(reply(witness, node)).isNull();
-    assertThat(reply(receiver, node)).isNull();
-    Handshake delayed = node.membership().handshake(receiver.id());
-    node.clock().step(-Duration.ofDays(1).toNanos());
-    node.loseDisk();
-    node.start();
-    Handshake higherStamp = witness.membership().handshake(node.id());
-    assertThat(call(node, s.leader())).isNull();
-    long records = s.count(RECORDS);
-    s.until(() -> s.count(RECORDS) > records, TIMEOUT, "the leader logs the low stamp");
-    assertThat(node.membership().admit(witness.id(), higherStamp, true, true))
-        .contains("appears older");
-    return delayed;
   }
 
   @Test
   void abandonedReplacementDoesNotTakeTheNameBack() {
     for (String backend : BACKENDS) {
-      Scenario s = startAtLevelOne(backend);
+      Scenario s = start(backend);
       SimNode node = s.follower(1);
       node.loseDisk();
       node.start();
@@ -187,113 +88,9 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void lateCallsDoNotKeepAReplacementFromRaisingItsCreationStamp() {
-    for (String backend : BACKENDS) {
-      replaceTwiceWithLateHandshakes(backend, Duration.ofDays(1), /* dialed= */ false);
-      replaceTwiceWithLateHandshakes(backend, Duration.ZERO, /* dialed= */ false);
-    }
-  }
-
-  @Test
-  void peersThatReplyButRecordNothingDoNotKeepAReplacementFromRaisingAnEqualStamp() {
-    for (String backend : BACKENDS) {
-      replaceTwiceWithLateHandshakes(backend, Duration.ZERO, /* dialed= */ true);
-    }
-  }
-
-  @Test
-  void lateCallOfALostReplacementDoesNotDisplaceItsSuccessor() {
-    Scenario s = Scenario.of(Backends.simulated("vsr").ordinarily()).level(0).start();
-    s.puts(1, 3, 0);
-    SimNode peer = s.leader();
-    SimNode node = s.follower(1);
-    s.isolate(node);
-    node.loseDisk();
-    node.start();
-    Handshake late = node.membership().handshake(peer.id());
-    node.clock().step(-Duration.ofDays(1).toNanos());
-    node.loseDisk();
-    s.heal();
-    s.untilEqual();
-    s.crash(node);
-
-    assertThat(peer.membership().admit(node.id(), late, false, true))
-        .as("the rejection of the late call")
-        .isNotNull();
-
-    s.restart(node);
-    s.puts(1, 3, 0);
-    s.untilEqual();
-    s.check();
-  }
-
-  @Test
-  void framesOfAProcessThatEndedBeforeTheReplacementAreNoReplies() {
-    Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).level(0).start();
-    s.puts(1, 3, 0);
-    SimNode peer = s.leader();
-    SimNode node = s.follower(1);
-    SimNode other = s.follower(2);
-    Link delayed = s.cluster().network().link(peer.id().value(), node.id().value());
-    delayed.clog();
-    s.run(Duration.ofMillis(200));
-    delayed.cut();
-    s.crash(peer);
-    s.restart(peer);
-    node.loseDisk();
-    node.start();
-    Handshake firstReplacement = node.membership().handshake(peer.id());
-    assertThat(peer.membership().admit(node.id(), firstReplacement, false, true)).isNull();
-    s.crash(node);
-    s.run(Duration.ofSeconds(1));
-    s.cutOneWay(node, peer);
-    s.cutOneWay(node, other);
-    s.cutOneWay(other, node);
-    node.clock().step(-Duration.ofDays(1).toNanos());
-    node.loseDisk();
-    node.start();
-
-    delayed.unclog();
-    s.run(PAUSE);
-    delayed.mend();
-    s.run(PAUSE);
-    s.heal();
-    s.run(PAUSE);
-
-    assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
-    s.check();
-  }
-
-  private static void replaceTwiceWithLateHandshakes(
-      String backend, Duration stampBehind, boolean dialed) {
-    Scenario s = startAtLevelOne(backend);
-    SimNode node = s.follower(1);
-    List<SimNode> peers = s.cluster().nodes().stream().filter(each -> each != node).toList();
-    List<Handshake> delayed =
-        peers.stream().map(peer -> peer.membership().handshake(node.id())).toList();
-    s.run(PAUSE);
-    node.clock().step(stampBehind.toNanos());
-    long firstNanos = node.clock().now().wallNanos();
-    replaceDisk(s, node);
-    s.isolate(node);
-    node.clock().step(firstNanos - stampBehind.toNanos() - node.clock().now().wallNanos());
-    node.loseDisk();
-    node.start();
-    for (int i = 0; i < peers.size(); i++) {
-      var _ = node.membership().admit(peers.get(i).id(), delayed.get(i), dialed, true);
-    }
-
-    s.heal();
-    s.run(PAUSE);
-
-    assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
-    s.check();
-  }
-
-  @Test
   void diskIsReplacedAgainAfterTheClockWasSetBack() {
     for (String backend : BACKENDS) {
-      Scenario s = startAtLevelOne(backend);
+      Scenario s = start(backend);
       SimNode node = s.follower(1);
       replaceDisk(s, node);
       node.clock().step(-Duration.ofDays(1).toNanos());
@@ -619,7 +416,6 @@ final class ReplacedDiskScenariosTest {
     growToThreeAndWipe("s3");
   }
 
-  /** Below feature level 1, the log has neither the address nor the directory of that voter. */
   @Test
   void addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet() {
     growToThreeAndWipe("vsr");
@@ -722,10 +518,7 @@ final class ReplacedDiskScenariosTest {
       lost.start();
       s.until(() -> lost.disk().lastSlot() > 0, TIMEOUT, "the new disk has entries");
       lost.crash();
-      // The leader has not recorded this startup, so the replica stays in recovery.
-      var _ =
-          group.requestSeal(
-              group.checkSwitch("raft", List.of()).withKnownStarts(Map.of(lost.id(), 1L)));
+      group.requestSwitch("raft");
       group.awaitGeneration(leader, 1);
       other.crash();
 
@@ -776,17 +569,8 @@ final class ReplacedDiskScenariosTest {
     }
   }
 
-  private static @Nullable String call(SimNode from, SimNode to) {
-    return to.membership().admit(from.id(), from.membership().handshake(to.id()), false, true);
-  }
-
-  private static @Nullable String reply(SimNode from, SimNode to) {
-    return to.membership().admit(from.id(), from.membership().handshake(to.id()), true, true);
-  }
-
-  private static Scenario startAtLevelOne(String backend) {
+  private static Scenario start(String backend) {
     Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).startCold();
-    s.cluster().settings().allowFeatureLevel(1);
     s.puts(1, 3, 0);
     s.untilEqual();
     assertThat(s.count(RECORDS)).isPositive();
