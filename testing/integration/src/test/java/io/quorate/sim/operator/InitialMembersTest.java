@@ -63,7 +63,7 @@ final class InitialMembersTest extends OperatorFixture {
             Replicas.address(lost),
             new ConfigFile(fewer, false, file.backend(), file.history()));
     fleet.stop(lost);
-    new RecoveryTools(fleet, random).recoverLostDisk(wrong, 0);
+    damage.recoverLostDisk(wrong);
 
     fleet.start(wrong);
     admin.sleep(30 * Fleet.SECOND);

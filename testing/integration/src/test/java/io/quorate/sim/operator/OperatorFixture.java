@@ -23,6 +23,7 @@ abstract class OperatorFixture {
   final SimRandom random;
   final Inventory inventory;
   final AdminClient admin;
+  final DiskDamage damage;
 
   OperatorFixture() {
     this(1);
@@ -41,9 +42,8 @@ abstract class OperatorFixture {
     admin =
         new AdminClient(
             fleet, inventory, new HistoryChecker(fleet, inventory, 0, new LoadProfile()), random);
-    fleet
-        .provisioner()
-        .setOperator(new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random)));
+    damage = new DiskDamage(fleet, inventory, new RecoveryTools(fleet, random));
+    fleet.provisioner().setOperator(damage);
   }
 
   WriteList newStateMachine(NodeId machine) {
@@ -74,10 +74,10 @@ abstract class OperatorFixture {
     return machine;
   }
 
-  SimNode loseDisk(SimNode old) throws Backend.CannotRecover {
+  SimNode loseDisk(SimNode old) {
     fleet.stop(old);
     SimNode machine = replaceDisk(old);
-    new RecoveryTools(fleet, random).recoverLostDisk(machine, 0);
+    damage.recoverLostDisk(machine);
     fleet.start(machine);
     admin.awaitCaughtUp(List.of(machine));
     return machine;

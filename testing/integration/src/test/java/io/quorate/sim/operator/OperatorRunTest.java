@@ -153,7 +153,6 @@ final class OperatorRunTest {
     Simulation simulation = withFaults(1);
 
     assertThatThrownBy(simulation.faults("members")::plan).hasMessageContaining("members");
-    assertThatThrownBy(simulation.level(0)::plan).hasMessageContaining("level 0");
     assertThatThrownBy(() -> SimScript.parse("at 1s operate wipe"))
         .hasMessageContaining("features operator");
     assertThatThrownBy(() -> SimScript.parse("features operator\nat 1s operate dance"))

@@ -8,7 +8,6 @@ import static io.quorate.sim.operator.Procedure.otherDiskBackend;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.quorate.core.apply.ControlState;
 import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ final class ProcedureTableTest {
     SWITCHED_FROM_S3,
     RESTORED,
     FORCED,
-    UPGRADED,
     COPIED;
 
     List<String> backends() {
@@ -46,8 +44,7 @@ final class ProcedureTableTest {
             case SWITCHED_FROM_S3 -> "s3";
             default -> backend;
           };
-      return new Procedures(
-          seed, first, this == GROWN ? 1 : 3, this == UPGRADED ? 0 : ControlState.LEVEL_MAX);
+      return new Procedures(seed, first, this == GROWN ? 1 : 3);
     }
 
     void prepare(Procedures group, String backend) throws Exception {
@@ -59,7 +56,6 @@ final class ProcedureTableTest {
         case SWITCHED_FROM_DISKS, SWITCHED_FROM_S3 -> group.switchTo(backend);
         case RESTORED -> group.restoreBackup();
         case FORCED -> group.forceRecovery();
-        case UPGRADED -> group.upgrade();
         case COPIED -> {
           group.replaceMachine();
           group.verify();

@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.port.Gateway;
@@ -47,9 +47,8 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   private int names;
   private int addresses;
 
-  Procedures(long seed, String backend, int size, int featureLevel) {
+  Procedures(long seed, String backend, int size) {
     super(seed);
-    fleet.cluster().settings().allowFeatureLevel(featureLevel);
     inventory.backend = fleet.backends().newDefaultSpec(backend);
     inventory.beginHistory();
     for (int i = 0; i < size; i++) {
@@ -80,7 +79,6 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   void upgrade() {
-    fleet.cluster().settings().allowFeatureLevel(ControlState.LEVEL_MAX);
     for (SimNode member : members()) {
       admin.shutDown(member);
       fleet.start(member);
@@ -296,7 +294,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     inventory.history++;
     for (SimNode member : old) {
       fleet.stop(member);
-      Membership.read(member.disk().members(), member.id(), List.of(), 0).readmit();
+      DirectoryTools.readmit(Membership.read(member.disk().members(), member.id(), List.of(), 0));
       inventory.members.put(member.id(), member);
     }
     old.forEach(fleet::start);
@@ -336,7 +334,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     GroupIdentity id = Replicas.status(absent).identity();
     fleet.setPartitioned(absent, true);
     Map<SimNode, Tombstone> tombstones = new LinkedHashMap<>();
-    old.forEach(member -> tombstones.put(member, Tombstone.NONE.with(id, member.membership())));
+    old.forEach(member -> tombstones.put(member, Tombstone.NONE.with(id)));
     inventory.members.clear();
     old.stream().filter(member -> member != absent).forEach(fleet::stop);
     RemoteLogManager log =

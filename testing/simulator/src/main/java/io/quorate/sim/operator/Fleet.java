@@ -3,7 +3,6 @@
 package io.quorate.sim.operator;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.cluster.BackendCatalog;
@@ -45,7 +44,6 @@ final class Fleet implements AutoCloseable {
     List<SimPlugin> plugins = new ArrayList<>();
     ServiceLoader.load(SimPlugin.class, Fleet.class.getClassLoader()).forEach(plugins::add);
     this.cluster = cluster;
-    cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
     provisioner = new SimProvisioner(cluster, plugins);
   }
 
