@@ -51,7 +51,7 @@ metadata:
 spec:
   serviceName: orders
   replicas: 3
-  # The default policy waits for the first pod, which cannot become ready without a majority.
+  # The default policy waits for the first pod, which cannot become ready without the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: orders}

@@ -109,10 +109,13 @@ final class CommandPrerequisites implements AutoCloseable {
       }
     } else if (command.contains("--machine")) {
       replicas.stop();
-    } else if (command.contains("recover --")) {
+    } else if (command.contains("recover --lost-disk")) {
+      replicas.ensureRunning(DocumentedGroup.option(command, "--config"));
+      replicas.stop("n3");
+      shell.run("rm -r data/orders/n3");
+    } else if (command.contains("recover --force-members")) {
       replicas.ensureRunning(DocumentedGroup.option(command, "--config"));
       replicas.stop();
-      shell.run("rm -r data/orders/n3");
     } else if (command.contains("admin remove n4")) {
       replicas.ensureRunning("F");
       replicas.serve("./quorate serve --config F --node n4 --join 10.0.0.4:7101");
