@@ -147,7 +147,7 @@ class QuorateNodeTest {
         Optional.empty(),
         config.serve(),
         1,
-        ControlState.LEVEL_MAX,
+        
         config.rocksDigest(),
         config.shutdownHashTimeout(),
         /* accessControl= */ false,
@@ -303,7 +303,7 @@ class QuorateNodeTest {
             Optional.empty(),
             config.serve(),
             1,
-            ControlState.LEVEL_MAX,
+            
             config.rocksDigest(),
             config.shutdownHashTimeout(),
             /* accessControl= */ false,

@@ -2,6 +2,7 @@
 
 package io.quorate.core.identity;
 
+import io.quorate.core.port.Transport.Rejection;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.StopReason;
@@ -36,7 +37,6 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   Verdict decide(boolean compatible) {
     if (!theirs.addressee().equals(self())) {
       return rejected(
-          stored,
           "%s expected %s at the address of %s. If this persists, correct the DNS records or"
               + " quorate.members",
           peer(),
@@ -52,7 +52,6 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
     }
     if (IdentityReport.differ(ours.creation(), theirs.creation())) {
       return rejected(
-          stored,
           "%s and %s have the same group id, but were created separately or with different members."
               + " Correct quorate.members on the wrong one, move its data directory aside, and set"
               + " it up again",
@@ -60,15 +59,18 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
           peer());
     }
     if (theirs.excluded()) {
-      return rejected(stored, "%s is excluded from its group", peer());
+      return rejected( "%s is excluded from its group", peer());
     }
     Claim.Objection toPeer = Claim.check(theirs, ours);
     if (toPeer instanceof Claim.Outdated) {
-      return rejected(stored, "%s", toPeer.message());
+      return rejected( "%s", toPeer.message());
     }
     // The caller's record may displace the machine that is connected under its name.
     MembershipRecord merged = stored.with(self(), stored.roster().merge(theirs.roster()));
-    return compatible ? compareClaims(merged, toPeer) : new Verdict(merged, null, true);
+    if (compatible) {
+      return compareClaims(merged, toPeer);
+    }
+    return toPeer == null ? new Verdict(merged, null, true) : objected(merged, toPeer);
   }
 
   private Verdict compareClaims(MembershipRecord merged, Claim.@Nullable Objection toPeer) {
@@ -105,8 +107,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   /** Returns null unless the peer belongs to another history. */
   private @Nullable Verdict compareHistories() {
     if (ours.destroyed().contains(theirs.history().id())) {
-      return rejected(
-          stored, "%s belongs to an earlier group of this name, which was destroyed", peer());
+      return rejected( "%s belongs to an earlier group of this name, which was destroyed", peer());
     }
     long ownId = ours.history().id().value();
     if (theirs.destroyed().contains(ours.history().id())) {
@@ -114,7 +115,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       // A replica on an object store learns of it from the bucket.
       return ours.hasDirectory() && mayExclude(ownId)
           ? excluded(new Exclusion(StopReason.DESTROYED, message, ownId))
-          : rejected(stored, "%s", message);
+          : rejected( "%s", message);
     }
     long otherId = theirs.history().id().value();
     return switch (ours.history().relationTo(theirs.history())) {
@@ -125,7 +126,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
               ? excluded(new Exclusion(StopReason.SUPERSEDED, supersededMessage(), otherId))
               : rejectedAsOutdated(self());
       case DESCENDANT -> rejectedAsOutdated(peer());
-      case UNRELATED -> rejected(stored, "%s", otherGroupMessage());
+      case UNRELATED -> rejected( "%s", otherGroupMessage());
     };
   }
 
@@ -147,7 +148,6 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
 
   private Verdict rejectedAsOutdated(NodeId outdated) {
     return rejected(
-        stored,
         "%s has outdated data that predates a forced recovery ('quorate recover --force-members')"
             + " or a restore; see 'Old replicas after a recovery' in docs/operating/recovery.md",
         outdated);
@@ -174,8 +174,8 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
     return new Verdict(record, new Transport.Rejection(objection.message(), temporary), true);
   }
 
-  private static Verdict rejected(MembershipRecord record, String format, Object... arguments) {
-    return new Verdict(record, new Transport.Rejection(format.formatted(arguments), false), false);
+  private Verdict rejected(String format, Object... arguments) {
+    return new Verdict(stored, new Transport.Rejection(format.formatted(arguments), false), false);
   }
 
   private NodeId self() {

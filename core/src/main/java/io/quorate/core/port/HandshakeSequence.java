@@ -2,6 +2,7 @@
 
 package io.quorate.core.port;
 
+import java.util.Objects;
 import io.quorate.api.NodeId;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -76,14 +77,18 @@ public record HandshakeSequence(NodeId self, NodeId peer) {
       // Recording the caller would lock out the connected process. If that process has died, the
       // keepalive will close its connection, and the caller's next attempt can succeed.
       String text = "another process with the name " + peer + " is already connected to " + self;
-      // The caller still gets a reply, from which an old machine learns that it must stop.
+      R taken = end.reason(text);
       end.admit(
           theirs,
           /* dialed= */ false,
-          end.reason(text),
-          _ -> {
-            end.reply(end.handshake());
-            end.close(text);
+          taken,
+          rejection -> {
+            if (taken.equals(rejection)) {
+              end.close(text);
+            } else {
+              end.reply(end.handshake()); // From this, an old machine learns that it must stop.
+              end.reject(Objects.requireNonNull(rejection));
+            }
           });
       return;
     }

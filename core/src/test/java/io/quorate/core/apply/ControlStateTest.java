@@ -33,9 +33,9 @@ final class ControlStateTest {
   private static final NodeId N2 = NodeId.of("n2");
   private static final ControlRecord ACTIVATE = new ControlRecord.ActivateLevel(1);
 
-  /** Tag 1 with the changed slot 1 and the directory (7, 3, 1) of n1. */
+  /** Tag 1 with the changed slot 1 and the directory 7 of n1, recorded at slot 1. */
   private static final String DIRECTORIES =
-      "01000000230000000100000000000000026e31070000000000000003000000000000000100000000000000";
+      "01000000230000000100000000000000026e31070000000000000000000000000000000100000000000000";
 
   private final TestLog log = new TestLog();
   private Applier applier = create();
@@ -45,7 +45,7 @@ final class ControlStateTest {
     byte[] command = command(ACTIVATE, assign(N1, 7));
     assertThat(HexFormat.of().formatHex(command))
         .isEqualTo(
-            "000000000000000000000000010000000100000002000000026e3107000000000000000300000000000000");
+            "000000000000000000000000010000000100000002000000026e3107000000000000000000000000000000");
     assertThat(sections()).isEmpty();
     apply(command);
     assertThat(sections()).isEqualTo("01000000" + DIRECTORIES + "00000000");
@@ -54,7 +54,7 @@ final class ControlStateTest {
   @Test
   void readerSkipsUnknownSectionsButNotUnknownLevels() throws IOException {
     assertThat(read("01000000" + "6300000002000000abcd" + DIRECTORIES + "00000000").directories())
-        .isEqualTo(Map.of(N1, new MemberDirectory(7, 3, 1)));
+        .isEqualTo(Map.of(N1, new MemberDirectory(7, 1)));
     assertThatThrownBy(() -> read("02000000")).isInstanceOf(SnapshotMismatchException.class);
     assertThatThrownBy(() -> read("01000000" + DIRECTORIES)).isInstanceOf(CorruptSnapshot.class);
     assertThatThrownBy(() -> read("0100000000000000")).isInstanceOf(CorruptSnapshot.class);
@@ -87,7 +87,7 @@ final class ControlStateTest {
     configure(N1, N2);
     restartIf(restart);
     apply(outdated);
-    assertThat(applier.control().directories()).isEqualTo(Map.of(N1, new MemberDirectory(7, 3, 2)));
+    assertThat(applier.control().directories()).isEqualTo(Map.of(N1, new MemberDirectory(7, 2)));
   }
 
   @Test
@@ -96,7 +96,7 @@ final class ControlStateTest {
     byte[] outdated = command(assign(N1, 8));
     apply(command(assign(N1, 9)));
     apply(outdated);
-    assertThat(applier.control().directories()).isEqualTo(Map.of(N1, new MemberDirectory(9, 3, 2)));
+    assertThat(applier.control().directories()).isEqualTo(Map.of(N1, new MemberDirectory(9, 2)));
   }
 
   @ParameterizedTest
@@ -119,7 +119,20 @@ final class ControlStateTest {
   }
 
   @Test
-  void restoredBackupStartsAtLevelZero() throws IOException {
+  void switchFromAnObjectStoreRecordsTheCheckedDirectories() throws IOException {
+    var backend = new BackendSpec("raft", "");
+    var id = new UUID(0, 1);
+    var seal =
+        new LogSeal(1, id, backend, Configuration.ofVoters(List.of(N1, N2)), backend, id)
+            .withDirectories(Map.of(N1, 7L));
+    applier.apply(log.add(CommandKind.SEAL, 0, 0, 0, seal.encode()).seal(), null);
+    restartIf(true);
+    assertThat(applier.control().directories())
+        .isEqualTo(Map.of(N1, new MemberDirectory(7, 1), N2, new MemberDirectory(0, 1)));
+  }
+
+  @Test
+  void restoredBackupHasNoRecords() throws IOException {
     apply(command(ACTIVATE, assign(N1, 7)));
     SnapshotInput backup = snapshot();
     var out = new ByteArrayOutputStream();
@@ -133,7 +146,7 @@ final class ControlStateTest {
   }
 
   private static ControlRecord assign(NodeId member, long id) {
-    return new ControlRecord.AssignDirectory(member, id, 3);
+    return new ControlRecord.AssignDirectory(member, id);
   }
 
   private byte[] command(ControlRecord... records) {

@@ -12,12 +12,14 @@ import org.junit.jupiter.api.Test;
 
 final class LogSealTest {
   @Test
-  void decodesASealWithoutLineageAndStartupIds() {
+  void decodesFormatOneWithAnyTail() {
     var backend = new BackendSpec("raft", "");
     var members = Configuration.ofVoters(List.of(NodeId.of("n1")));
     LogSeal seal = new LogSeal(1, new UUID(0, 1), backend, members, backend, null).appliedAt(7, 1);
     byte[] encoded = seal.encode();
 
-    assertThat(LogSeal.decode(Arrays.copyOf(encoded, encoded.length - Long.BYTES))).isEqualTo(seal);
+    encoded[0] = 1;
+    assertThat(LogSeal.decode(encoded)).isEqualTo(seal);
+    assertThat(LogSeal.decode(Arrays.copyOf(encoded, encoded.length + Long.BYTES))).isEqualTo(seal);
   }
 }

@@ -35,9 +35,7 @@ class StartupPolicyTest {
   /** The answers of the peers, in the order of the tables' columns. */
   private enum Peers {
     SILENT,
-    SAME_MEMBERS,
-    OTHER_MEMBERS,
-    FORCED_RECOVERY,
+    RUNNING,
     SWITCHED
   }
 
@@ -46,20 +44,19 @@ class StartupPolicyTest {
       delimiter = '|',
       textBlock =
 """
-# directory | stored   | file | log | silent, same members, other members, recovered, switched
-EMPTY       | n1 n2 n3 | auto | -   | BOOTSTRAP BOOTSTRAP OTHER_MEMBERS OTHER_MEMBERS FOLLOW_SWITCH
-EMPTY       | -        | join | -   | JOIN JOIN JOIN JOIN JOIN
-NON_MEMBER  | -        | auto | -   | JOIN JOIN JOIN JOIN JOIN
-MEMBER      | n1 n2 n3 | auto | -   | RESUME RESUME RESUME RESUME RESUME
-MEMBER      | n1 n2 n3 | join | -   | RESUME RESUME RESUME RESUME RESUME
-MEMBER      | n1       | auto | -   | RESUME DUPLICATE_GROUP RESUME RESUME RESUME
-UNTRACKED   | -        | auto | -   | RESUME RESUME RESUME RESUME RESUME
-EMPTY_CACHE | -        | auto | -   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
-EMPTY_CACHE | -        | join | -   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
-EMPTY_CACHE | -        | auto | ?   | BOOTSTRAP BOOTSTRAP BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
-EMPTY_CACHE | -        | auto | own | RESUME RESUME RESUME RESUME RESUME
-CACHE       | -        | auto | own | RESUME RESUME RESUME RESUME RESUME
-CACHE       | -        | auto | -   | RESUME RESUME RESUME RESUME RESUME
+# directory | stored   | file | log | silent, running, switched
+EMPTY       | n1 n2 n3 | auto | -   | BOOTSTRAP BOOTSTRAP BOOTSTRAP
+EMPTY       | -        | join | -   | JOIN JOIN JOIN
+NON_MEMBER  | -        | auto | -   | JOIN JOIN JOIN
+MEMBER      | n1 n2 n3 | auto | -   | RESUME RESUME RESUME
+MEMBER      | n1 n2 n3 | join | -   | RESUME RESUME RESUME
+UNTRACKED   | -        | auto | -   | RESUME RESUME RESUME
+EMPTY_CACHE | -        | auto | -   | BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | join | -   | BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | auto | ?   | BOOTSTRAP BOOTSTRAP FOLLOW_SWITCH
+EMPTY_CACHE | -        | auto | own | RESUME RESUME RESUME
+CACHE       | -        | auto | own | RESUME RESUME RESUME
+CACHE       | -        | auto | -   | RESUME RESUME RESUME
 """)
   void decidesHowADirectoryStarts(
       Kind kind, String stored, String file, String log, String expected) {
@@ -93,21 +90,21 @@ EMPTY_CACHE | false | own | RESUME            | RESUME
             .withBootstrap(Bootstrap.NEVER);
 
     assertThat(outcomes(config, log, policy -> policy.decide(directory)))
-        .isEqualTo((expected + " ").repeat(4) + ifSwitched);
+        .isEqualTo((expected + " ").repeat(2) + ifSwitched);
   }
 
   @Test
-  void initIsRefusedIfTheGroupHasChanged() {
+  void initOfALogIsRefusedIfTheGroupRuns() {
     String outcomes =
         outcomes(
-            config("raft").withBootstrap(Bootstrap.NEVER),
+            config("s3").withBootstrap(Bootstrap.NEVER),
             "-",
             policy -> {
-              policy.checkMayInitialize(false);
+              policy.checkMayInitializeLog();
               return "ok";
             });
 
-    assertThat(outcomes).isEqualTo("ok ok OTHER_MEMBERS OTHER_MEMBERS DUPLICATE_GROUP");
+    assertThat(outcomes).isEqualTo("ok DUPLICATE_GROUP DUPLICATE_GROUP");
   }
 
   @ParameterizedTest
@@ -122,13 +119,13 @@ EMPTY_CACHE | false | own | RESUME            | RESUME
   @Test
   void onlyAMissedSwitchExplainsAnotherBackend() {
     assertThat(outcomes(config("vsr"), "-", policy -> policy.originalBackend("raft", null).name()))
-        .isEqualTo("OTHER_BACKEND ".repeat(4) + "raft");
+        .isEqualTo("OTHER_BACKEND ".repeat(2) + "raft");
     assertThat(
             outcomes(
                 config("vsr"),
                 "-",
                 policy -> policy.originalBackend("raft", seal(1, "raft", "vsr")).name()))
-        .isEqualTo("raft raft raft raft raft");
+        .isEqualTo("raft raft raft");
   }
 
   @Test
@@ -136,7 +133,7 @@ EMPTY_CACHE | false | own | RESUME            | RESUME
     var failure = new IOException("no such bucket");
 
     assertThat(outcomes(config("s3"), "?", policy -> policy.decideWithoutStore(0, failure)))
-        .isEqualTo("STORE_UNAVAILABLE ".repeat(4) + "FOLLOW_SWITCH");
+        .isEqualTo("STORE_UNAVAILABLE ".repeat(2) + "FOLLOW_SWITCH");
     assertThat(outcomes(config("s3"), "?", policy -> policy.decideWithoutStore(1, failure)))
         .doesNotContain("FOLLOW_SWITCH");
   }
@@ -278,25 +275,12 @@ s3/a vsr raft   | s3/b   | -         |       | OTHER_HISTORY
       implements StartupProbe {
     @Override
     public PeerAnswers queryPeers() {
-      SortedMap<NodeId, List<NodeId>> members = new TreeMap<>();
-      queryViews(config.peers())
-          .forEach((peer, view) -> members.put(peer, view.configuration().voters()));
-      return new PeerAnswers(members, seal);
-    }
+      return new PeerAnswers(peers == Peers.SILENT ? List.of() : config.peers(), seal);
+}
 
     @Override
-    public SortedMap<NodeId, GroupView> queryViews(List<NodeId> nodes) {
-      SortedMap<NodeId, GroupView> views = new TreeMap<>();
-      for (NodeId node : nodes) {
-        switch (peers) {
-          case SILENT -> {}
-          case SAME_MEMBERS -> views.put(node, view(0, "n1 n2 n3"));
-          case OTHER_MEMBERS -> views.put(node, view(9, "n1 n2 n3 n4"));
-          case FORCED_RECOVERY -> views.put(node, view(9, "n2"));
-          case SWITCHED -> views.put(node, view(9, "n1 n2 n3"));
-        }
-      }
-      return views;
+    public boolean namesStoreOf(BackendSpec backend) {
+      return locate(backend) == Location.SAME;
     }
 
     @Override

@@ -201,7 +201,7 @@ final class GrpcTransportTest {
       a.start();
       TestReplica b =
           group.createReplica(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
-      b.handshakeState = Membership.registered(B, 1).handshakeFor(A);
+      b.handshakeState = new byte[] {1};
       List<Member> both = List.of(registered(group, A), registered(group, B));
       if (knowsMembersBeforeStart) {
         b.transport.members(both);

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.peer;
 
+import io.quorate.core.port.Transport;
 import static io.quorate.grpc.peer.TransportTestCluster.A;
 import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +11,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.identity.Starts;
+
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
@@ -101,8 +102,8 @@ final class PeerAuthenticationTest {
       TestReplica b = group.createReplica(with(group.config(B), node, true));
       group.bind(ann, 0, client);
       TestReplica unknown = group.createReplica(with(group.config(ann), client, true));
-      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
-      unknown.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
+      
+      unknown.handshakeState = new byte[] {1};
       a.start();
       b.start();
       unknown.start();
@@ -139,8 +140,8 @@ final class PeerAuthenticationTest {
       TestReplica b = group.createReplica(with(group.config(B), node, rules));
       b.transport.members(old);
       TestReplica added = group.createReplica(with(group.config(ann), client, true));
-      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
-      added.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
+      
+      added.handshakeState = new byte[] {1};
       b.start();
       added.start();
 
@@ -171,13 +172,12 @@ final class PeerAuthenticationTest {
   }
 
   @Test
-  void answersDuplicatePeerWithAnotherDirectory() {
+  void answersDuplicatePeerThatTheReplicaRejects() {
     try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       group.startReplica(A);
       TestReplica b = group.startReplica(B);
       b.awaitConnected(A);
-      b.handshakeState =
-          new Greeting(Starts.NONE, false, 0, new Met(new Start(0, 1, 7), 0), Admission.UNTOLD);
+      b.rejection = new Transport.Rejection("a has another directory", false);
       List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
       TestReplica old = group.startReplica(A);
 
@@ -186,30 +186,11 @@ final class PeerAuthenticationTest {
           "it reports the rejection",
           () ->
               old.transport.peerProblems().values().stream()
-                  .anyMatch(problem -> problem.text().contains("already connected")));
+                  .anyMatch(problem -> problem.text().contains("another directory")));
       assertThat(b.handshakes).isEqualTo(before);
     }
   }
 
-  @Test
-  void answersDuplicatePeerOfAnotherHistory() {
-    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      TestReplica original = group.startReplica(A);
-      TestReplica b = group.startReplica(B);
-      original.awaitConnected(B);
-      b.awaitConnected(A);
-      b.handshakeState =
-          new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(100));
-      List<NodeId> before = List.copyOf(b.handshakes); // Both may have dialed.
-      TestReplica old = group.startReplica(A);
-      old.handshakeState =
-          new Greeting(Starts.NONE, false, 0, null, Admission.UNTOLD, GroupIdentity.of(200));
-
-      Await.until("the old replica has received a handshake", () -> old.handshakes.contains(B));
-
-      assertThat(original.transport.isConnected(B)).isTrue();
-    }
-  }
 
   @Test
   void acceptsCertificateWithNodeNameOrHost() {

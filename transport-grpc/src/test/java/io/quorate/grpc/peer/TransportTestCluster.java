@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.peer;
 
+import io.quorate.core.port.Transport.Rejection;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
@@ -44,7 +45,8 @@ final class TransportTestCluster implements AutoCloseable {
     final BlockingQueue<TextMessage> received = new LinkedBlockingQueue<>();
     final List<NodeId> senders = new ArrayList<>();
     final List<NodeId> handshakes = new CopyOnWriteArrayList<>();
-    volatile Greeting handshakeState = Greeting.NOTHING;
+    volatile byte[] handshakeState = {};
+    volatile @Nullable Rejection rejection;
 
     private TestReplica(PeerConfig config) {
       transport = new GrpcTransport(config, new TextMessage.Codec());
@@ -62,18 +64,17 @@ final class TransportTestCluster implements AutoCloseable {
     }
 
     @Override
-    public Handshake handshake(NodeId to) {
-      return new Handshake(handshakeState);
+    public byte[] handshake(NodeId to) {
+      return handshakeState;
     }
 
     @Override
-    public @Nullable String admit(
-        NodeId from, Handshake theirs, boolean dialed, boolean compatible) {
+    public @Nullable Rejection admit(NodeId from, byte[] theirs, boolean dialed, boolean compatible) {
       if (compatible) {
         handshakes.add(from);
       }
-      return null;
-    }
+ return rejection;
+ }
 
     void send(NodeId to, TextMessage... messages) {
       transport.send(to, List.of(messages));

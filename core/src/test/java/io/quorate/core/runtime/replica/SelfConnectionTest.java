@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.replica;
 
+import org.junit.jupiter.api.BeforeEach;
+import io.quorate.core.protocol.ReplicaStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -73,11 +75,16 @@ final class SelfConnectionTest {
           versions,
           verifier,
           queue,
-          new ClockExchange(
-              new ConsensusClock(SELF, null, 0, 0, false, new Now(0, 0)), () -> new Now(0, 0)),
+          new ConsensusClock(SELF, null, 0, 0, false, new Now(0, 0)), () -> new Now(0, 0),
           signal -> {},
           () -> {},
           () -> {});
+
+  @BeforeEach
+  void start() {
+    members.recordStartup(
+        "", () -> new ReplicaStatus(SELF, Role.LEADER, "", 1, SELF, "", 1, 0, 0, 0, List.of()));
+  }
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {

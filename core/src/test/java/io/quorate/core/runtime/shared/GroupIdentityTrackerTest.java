@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.core.runtime.ReplicaObserver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -28,7 +29,7 @@ final class GroupIdentityTrackerTest {
     Batcher batcher = new Batcher(1 << 10, 10);
     GroupIdentityTracker tracker =
         new GroupIdentityTracker(
-            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, false), batcher);
+            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, false), batcher, new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
     tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
     tracker.onApplied(GroupIdRecords.NONE);

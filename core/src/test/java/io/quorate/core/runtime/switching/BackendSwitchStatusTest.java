@@ -2,6 +2,11 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.group.GroupHistory;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.MemberDirectory;
+import io.quorate.core.identity.Roster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -16,26 +21,25 @@ import org.junit.jupiter.api.Test;
 
 class BackendSwitchStatusTest {
   @Test
-  void encodesTheLeaderAndTheStarts() {
-    BackendSwitchStatus status = leaderless(Map.of(NodeId.of("n2"), 7L));
+  void encodesTheReportOfTheReplica() {
+    var roster =
+        new Roster(
+            new GroupView(5, Configuration.ofVoters(List.of(NodeId.of("n2")))),
+            new TreeMap<>(Map.of(NodeId.of("n2"), new MemberDirectory(7, 6))));
+    var report =
+        new IdentityReport(
+            NodeId.of("n2"),
+            IdentityReport.Stage.OTHER,
+            GroupHistory.of(GroupIdentity.of(100)).child(GroupIdentity.of(200)),
+            7,
+            8,
+            9,
+            roster,
+            true,
+            List.of("b:1"));
+    var status =
+        new BackendSwitchStatus(report, 1, new BackendSpec("raft", ""), Phase.ACTIVE, null, roster.members(), null, "");
 
     assertThat(BackendSwitchStatus.decode(status.encode())).isEqualTo(status);
-  }
-
-  private static BackendSwitchStatus leaderless(Map<NodeId, Long> starts) {
-    return new BackendSwitchStatus(
-        GroupIdentity.of(1),
-        1,
-        new BackendSpec("raft", ""),
-        Phase.ACTIVE,
-        null,
-        Configuration.UNKNOWN,
-        null,
-        "",
-        List.of(),
-        0,
-        0,
-        false,
-        new TreeMap<>(starts));
   }
 }
