@@ -216,7 +216,6 @@ final class ClientMutantsTest implements MutantSuite {
         Simulation.of(RaftSimBackendFactory.backend())
             .features("rollback")
             .faults("none")
-            .level(1)
             .time(Duration.ofMillis(100));
 
     @Override

@@ -25,7 +25,6 @@ final class ClientRoutingMutantsTest implements MutantSuite {
       return Simulation.of(RaftWorlds.swarm())
           .features("discovery")
           .faults("move")
-          .level(1)
           .nodes(3)
           .time(Duration.ofSeconds(6))
           .seed(seed)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class MovedMembersScenariosTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Scenario s = Scenario.of(RaftWorlds.swarm().ordinarily()).level(1).start();
+  private final Scenario s = Scenario.of(RaftWorlds.swarm().ordinarily()).start();
   private final SimNode first = s.follower(1);
   private final SimNode second = s.follower(2);
   private final LogClient embedded;

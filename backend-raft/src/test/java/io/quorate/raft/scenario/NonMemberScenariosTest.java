@@ -23,7 +23,7 @@ public final class NonMemberScenariosTest {
 
   @Test
   void clientFollowsThePeersOfANonMember() {
-    Scenario s = Scenario.of(RaftWorlds.swarm().ordinarily()).level(1).start();
+    Scenario s = Scenario.of(RaftWorlds.swarm().ordinarily()).start();
     s.cluster().expectChanges();
     s.run(Duration.ofSeconds(1));
     s.happens("add n4");

@@ -5,7 +5,6 @@ package io.quorate.bench.faults;
 import io.quorate.api.SessionOptions;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.RunFailedException;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
@@ -65,7 +64,6 @@ final class SimulatedGroup {
             ClusterOptions.calm(replicas).withStore(STORE),
             backend.ordinarily(),
             workload::stateMachine);
-    cluster.settings().allowFeatureLevel(ControlState.LEVEL_MAX);
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
     cluster.start();

@@ -72,7 +72,7 @@ import picocli.CommandLine.ParseResult;
           + " and saved as a scenario file with an annotated trace.",
       "Each line of a scenario file is either a fault, such as 'at 2s crash leader"
           + " for 500ms', or a setting (seed, time, base, network, nodes, quorum,"
-          + " clients, errands, advanced, level, features)."
+          + " clients, errands, advanced, features)."
     })
 public final class SimCommand extends Subcommand {
   private static final Duration OPERATOR_TIME = Duration.ofSeconds(10);
@@ -127,11 +127,9 @@ public final class SimCommand extends Subcommand {
               + " comma-separated list such as sleep,bursts or random,-sleep.")
   private @Nullable String features;
 
-  @Option(
-      names = "--level",
-      paramLabel = "<n>",
-      description = "The replicas' max-feature-level; default: the highest for most seeds.")
-  private @Nullable Integer level;
+  @SuppressWarnings("UnusedVariable") // Scripts for earlier releases may still pass it.
+  @Option(names = "--level", hidden = true)
+  private @Nullable Integer ignoredLevel;
 
   @Option(
       names = "--switch",
@@ -250,16 +248,13 @@ public final class SimCommand extends Subcommand {
 
   private Simulation configure(Simulation simulation) {
     String names = operator ? withOperator(features) : features;
-    Integer max = level;
     Simulation switched =
         switching ? ArgumentUtils.parse("--switch: ", simulation::switching) : simulation;
     Simulation featured =
         names == null
             ? switched
             : ArgumentUtils.parse("--features: ", () -> switched.features(names));
-    Simulation leveled =
-        max == null ? featured : ArgumentUtils.parse("--level: ", () -> featured.level(max));
-    return audit ? leveled.audit() : leveled;
+    return audit ? featured.audit() : featured;
   }
 
   private static String withOperator(@Nullable String names) {
@@ -293,7 +288,7 @@ public final class SimCommand extends Subcommand {
     if (givenTime != null && givenTime.isZero()) {
       throw CommandException.usageError("--time must be positive");
     }
-    for (String other : List.of("--faults", "--features", "--level")) {
+    for (String other : List.of("--faults", "--features")) {
       if (scenario != null && spec().commandLine().getParseResult().hasMatchedOption(other)) {
         throw CommandException.usageError(
             other + " cannot be combined with --scenario. Set it in the file instead");
@@ -600,7 +595,6 @@ public final class SimCommand extends Subcommand {
     ObjectNode object = Json.object();
     object.put("backend", name);
     object.put("seed", result.plan().seed());
-    object.put("level", result.plan().level());
     result.plan().features().forEach(object.putArray("features")::add);
     object.put("passed", result.passed());
     object.put("verdict", result.verdict());

@@ -56,12 +56,11 @@ class SimCommandTest {
   }
 
   @Test
-  void jsonListsFeaturesAndLevel() throws IOException {
+  void jsonListsFeatures() throws IOException {
     CommandResult run =
-        CommandResult.of("sim", "--time", "1s", "--features", "watch", "--level", "0", "--json");
+        CommandResult.of("sim", "--time", "1s", "--features", "watch", "--json");
 
     assertThat(Json.parse(run.out()).get("features").toString()).isEqualTo("[\"watch\"]");
-    assertThat(Json.parse(run.out()).get("level").toString()).isEqualTo("0");
   }
 
   @Test
@@ -305,7 +304,6 @@ class SimCommandTest {
         "--features none,sleep     | --features: \"none\" cannot be combined with other features",
         "--features random,sleep,-sleep | --features: \"sleep\" is both selected and excluded",
         "--operator --faults switch-missed | --faults: the fault family \"switch-missed\" cannot",
-        "--operator --level 0      | level 0 cannot be combined with the operator",
         "--minimise soon           | Invalid value for option '--minimise': must be a duration",
         "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
         "--trace .                 | --trace: . is not a writable file",

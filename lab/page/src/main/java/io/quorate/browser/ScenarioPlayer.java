@@ -87,7 +87,6 @@ public final class ScenarioPlayer {
     world = new World(plan.seed(), EVENTS_MAX, new TraceLog(false));
     KvWorkload work = new KvWorkload(world, plan.workload());
     cluster = new SimCluster(world, plan.cluster(), watched, work::stateMachine);
-    cluster.settings().allowFeatureLevel(plan.level());
     session = new SessionTraffic(world);
     cluster.observeCommands(session);
     plan.faults().forEach(fault -> scripted.add(fault.kind()));

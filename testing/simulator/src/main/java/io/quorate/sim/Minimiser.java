@@ -63,9 +63,6 @@ public final class Minimiser {
       }
     }
     best = removeUnneededFeatures(best, kind);
-    if (best.level() > 0 && !best.has(SimFeature.OPERATOR)) {
-      best = keepIfFailing(best, best.withLevel(0), kind);
-    }
     best = keepIfFailing(best, best.withCalmNetwork(), kind);
     best = removeUnneededFaults(best, kind);
     return simulation.capture().run(best);

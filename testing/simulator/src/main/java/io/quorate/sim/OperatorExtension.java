@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.core.apply.ControlState;
 import io.quorate.sim.fault.BackendSwitchFaultInjector;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.OperatorStep;
@@ -54,7 +53,6 @@ record OperatorExtension(OperatorRun run) implements SimulationExtension {
     reject(
         plan.cluster().nodes() > Collections.max(OperatorRun.GROUP_SIZES),
         "a group of " + plan.cluster().nodes());
-    reject(plan.hasLevel() && plan.level() < ControlState.LEVEL_MAX, "level " + plan.level());
   }
 
   private static void check(String family) {

@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.session.SessionLimits;
@@ -192,12 +191,6 @@ final class RandomSimulationPlanGenerator {
     }
     int majority = nodes / 2 + 1;
     return random.chance(0.7) ? majority - 1 : majority + 1;
-  }
-
-  /** Returns the feature level that ships for most seeds, and a lower one for the rest. */
-  static int randomLevel(long seed) {
-    SimRandom random = new SimRandom(seed).child("level");
-    return random.chance(0.85) ? ControlState.LEVEL_MAX : random.below(ControlState.LEVEL_MAX);
   }
 
   /** Regenerates a plan from its seed and {@link SimPlan#base()}. */

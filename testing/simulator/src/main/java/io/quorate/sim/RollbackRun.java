@@ -76,7 +76,6 @@ final class RollbackRun {
   private SimCluster newGroup() {
     ClusterOptions options = ClusterOptions.calm(plan.cluster().nodes());
     SimCluster created = new SimCluster(world, options, backend, node -> clients.newStateMachine());
-    created.settings().allowFeatureLevel(plan.level());
     return created;
   }
 

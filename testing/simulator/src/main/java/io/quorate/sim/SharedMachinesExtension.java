@@ -54,7 +54,6 @@ final class SharedMachinesExtension implements SimulationExtension {
             ClusterOptions.calm(first.machines().size()),
             backend.ordinarily(),
             workload::stateMachine);
-    second.settings().allowFeatureLevel(run.plan().level());
     workload.connect(second);
     machines = new SimMachines(List.of(first, second));
     second.start();

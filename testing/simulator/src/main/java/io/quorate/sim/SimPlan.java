@@ -14,8 +14,7 @@ import java.util.List;
  * @param seed the seed of all random streams
  * @param base the source of the options: {@code swarm}, {@code none} or a list of fault families
  *     for random options, {@code calm} for fixed defaults, or {@code own} for options supplied by a
- *     test. The {@link #level} and the {@link #features} may follow, as in {@code
- *     swarm;1;sleep,bursts}
+ *     test. The {@link #features} may follow, as in {@code swarm;sleep,bursts}
  * @param timeNanos the virtual duration of the fault phase, after which faults are healed
  * @param proofNanos the virtual time within which the group must then recover
  * @param faults the fault schedule
@@ -34,9 +33,6 @@ public record SimPlan(
   /** The {@code base} value of a plan that has no random faults or options. */
   static final String CALM = "calm";
 
-  /** The first seed that activates feature level 1 in a plan that names no level. */
-  private static final long FIRST_ACTIVATING_SEED = 1_000_000;
-
   /**
    * Creates a plan with custom cluster and workload options. These options cannot be saved in a
    * scenario file.
@@ -51,32 +47,18 @@ public record SimPlan(
     this(seed, "own", timeNanos, proofNanos, cluster, workload, faults, 0);
   }
 
-  /** Returns the highest feature level that the replicas may activate. */
-  public int level() {
-    return basePart(1).isEmpty() ? impliedLevel() : Integer.parseInt(basePart(1));
-  }
-
   /** Returns the names of the run's {@linkplain Simulation#features features}. */
   public List<String> features() {
-    return basePart(2).isEmpty() ? List.of() : List.of(basePart(2).split(","));
+    return basePart(1).isEmpty() ? List.of() : List.of(basePart(1).split(","));
   }
 
-  /** Returns the base without the level and the features. */
+  /** Returns the base without the features. */
   String source() {
     return basePart(0);
   }
 
-  /** Returns true if the level is set explicitly, and not implied by the seed. */
-  boolean hasLevel() {
-    return !basePart(1).isEmpty();
-  }
-
   boolean has(SimFeature feature) {
     return features().contains(feature.word());
-  }
-
-  SimPlan withLevel(int level) {
-    return withBase(Integer.toString(level), features());
   }
 
   SimPlan with(SimFeature feature, boolean enabled) {
@@ -86,11 +68,7 @@ public record SimPlan(
         words.add(each.word());
       }
     }
-    return withBase(basePart(1), words);
-  }
-
-  private int impliedLevel() {
-    return seed >= FIRST_ACTIVATING_SEED ? 1 : 0;
+    return withFeatures(words);
   }
 
   private String basePart(int index) {
@@ -98,9 +76,8 @@ public record SimPlan(
     return index < parts.length ? parts[index] : "";
   }
 
-  private SimPlan withBase(String level, List<String> features) {
-    String suffix = features.isEmpty() ? level : level + ";" + String.join(",", features);
-    String other = suffix.isEmpty() ? source() : source() + ";" + suffix;
+  private SimPlan withFeatures(List<String> features) {
+    String other = features.isEmpty() ? source() : source() + ";" + String.join(",", features);
     return new SimPlan(seed, other, timeNanos, proofNanos, cluster, workload, faults, quorum);
   }
 

@@ -64,7 +64,6 @@ final class SimRun {
                 : plan.cluster(),
             configureBackend(backend),
             workload::stateMachine);
-    cluster.settings().allowFeatureLevel(plan.level());
     extensionFactory.prepare(plan, cluster);
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);

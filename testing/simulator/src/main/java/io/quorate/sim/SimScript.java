@@ -2,7 +2,6 @@
 
 package io.quorate.sim;
 
-import io.quorate.core.apply.ControlState;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultKind;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * clients 2
  * errands yes        # some commands set timers and emit effects
  * advanced yes       # tickets, watches, submitAs; settings may differ between replicas
- * level 1            # the feature level; without this line, 0 for seeds below 1,000,000
  * features sleep,bursts
  * at 2s isolate leader for 3s
  * at 4s crash n2 for 500ms
@@ -62,7 +60,6 @@ public final class SimScript {
   private int clients = -1;
   private boolean timersAndEffects;
   private boolean advanced;
-  private int level = -1;
   private final List<SimFeature> features = new ArrayList<>();
 
   private record Setting(int line, String value) {}
@@ -142,7 +139,7 @@ public final class SimScript {
       case "clients" -> clients = parseInt("clients", value, 0, CLIENTS_MAX);
       case "errands" -> timersAndEffects = parseYesNo("errands", value);
       case "advanced" -> advanced = parseYesNo("advanced", value);
-      case "level" -> level = parseInt("level", value, 0, ControlState.LEVEL_MAX);
+      case "level" -> {} // Earlier releases wrote the feature level.
       case "features" -> {
         features.clear();
         for (String word : value.split(",", -1)) {
@@ -159,7 +156,7 @@ public final class SimScript {
               "\""
                   + words[0]
                   + "\" is not a valid keyword; use seed, time, base, network, nodes, quorum,"
-                  + " clients, errands, advanced, level, features, at or when");
+                  + " clients, errands, advanced, features, at or when");
     }
     warnIfRepeated(keyword, new Setting(number, value));
   }
@@ -245,9 +242,6 @@ public final class SimScript {
     // Always read the "errands" and "advanced" settings from the script, even if the other options
     // are random. Older scripts do not set them and must behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(timersAndEffects).withAdvanced(advanced));
-    if (level >= 0) {
-      plan = plan.withLevel(level);
-    }
     for (SimFeature feature : features) {
       plan = plan.with(feature, true);
     }
@@ -384,9 +378,6 @@ public final class SimScript {
     }
     if (plan.workload().advanced()) {
       text.append("advanced yes\n");
-    }
-    if (plan.hasLevel()) {
-      text.append("level ").append(plan.level()).append('\n');
     }
     if (!plan.features().isEmpty()) {
       text.append("features ").append(String.join(",", plan.features())).append('\n');

@@ -4,7 +4,6 @@ package io.quorate.sim;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.sim.RandomSimulationPlanGenerator.StorageModel;
 import io.quorate.sim.cluster.ConfigurableBackendFactory;
@@ -56,7 +55,6 @@ public final class Simulation {
     boolean operable; // whether the operator, which loads all plugins, would run this backend
 
     int nodes; // 0 for a random size
-    int level = -1; // -1 if the seed selects it
     @Nullable FeatureSelection features;
     @Nullable String command;
     SimWorkload.@Nullable Factory workloadFactory; // null for the simulator's own state machine
@@ -73,7 +71,6 @@ public final class Simulation {
       copy.maySwitch = maySwitch;
       copy.operable = operable;
       copy.nodes = nodes;
-      copy.level = level;
       copy.features = features;
       copy.command = command;
       copy.workloadFactory = workloadFactory;
@@ -167,7 +164,6 @@ public final class Simulation {
    * default is {@code random} for Raft, VSR, Paxos and S3, and {@code none} for other backends.
    *
    * <p>With {@code none}, a seed keeps its plan when later versions add features or fault families.
-   * Seeds below 1,000,000 then default to {@link #level} 0.
    *
    * @param names {@code none}, or a list such as {@code sleep,bursts}. In a list, {@code random}
    *     lets the seed select further features, and {@code -sleep} excludes one of them
@@ -176,20 +172,6 @@ public final class Simulation {
   public Simulation features(String names) {
     FeatureSelection selection = FeatureSelection.parse(names);
     return with(copy -> copy.features = selection);
-  }
-
-  /**
-   * Returns a copy whose replicas have the given {@code max-feature-level}. By default, most seeds
-   * use the highest level.
-   *
-   * @throws IllegalArgumentException if there is no such level
-   */
-  public Simulation level(int level) {
-    if (level < 0 || level > ControlState.LEVEL_MAX) {
-      throw new IllegalArgumentException(
-          "the feature level must be from 0 to " + ControlState.LEVEL_MAX + ", was " + level);
-    }
-    return with(copy -> copy.level = level);
   }
 
   /** Returns a copy that keeps the full trace. */
@@ -311,13 +293,6 @@ public final class Simulation {
     for (SimFeature feature : features) {
       plan = plan.with(feature, true);
     }
-    if (options.level >= 0) {
-      plan = plan.withLevel(options.level);
-    } else if (operated) {
-      plan = plan.withLevel(ControlState.LEVEL_MAX);
-    } else if (!selection.isNone()) {
-      plan = plan.withLevel(RandomSimulationPlanGenerator.randomLevel(options.seed));
-    }
     if (operated) {
       plan = OperatorExtension.addSteps(withSwitches(plan), options.faults, options.nodes);
       check(plan);
@@ -355,8 +330,7 @@ public final class Simulation {
         && options.faults.equals("swarm")
         && options.nodes == 0
         && !options.switching
-        && Rule.option().isEmpty()
-        && (options.level < 0 || options.level == ControlState.LEVEL_MAX);
+        && Rule.option().isEmpty();
   }
 
   private SimPlan withSwitches(SimPlan plan) {
@@ -485,7 +459,6 @@ public final class Simulation {
         + " --faults "
         + options.faults
         + featuresOption()
-        + (options.level < 0 ? "" : " --level " + options.level)
         + (options.audit ? " --audit" : "")
         + Rule.option();
   }

@@ -43,7 +43,6 @@ class FeatureMutantsTest implements MutantSuite {
     return Simulation.of(backend)
         .features(features)
         .faults(faults)
-        .level(1)
         .nodes(3)
         .time(Duration.ofSeconds(6))
         .seed(seed)

@@ -46,7 +46,7 @@ public class LivenessScenariosTest {
   @Test
   public void aCompletedRecoverySurvivesAPowerFailure() {
     for (String backend : List.of("raft", "vsr", "paxos")) {
-      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).start();
       s.puts(1, 3, 0);
       SimNode lost = s.follower(1);
       lost.loseDisk();
@@ -71,7 +71,7 @@ public class LivenessScenariosTest {
   @Test
   public void aRestartedReplicaKeepsTheNewAddressOfAPeer() {
     for (String backend : List.of("raft", "vsr", "paxos")) {
-      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).start();
       s.cluster().expectChanges();
       s.run(Duration.ofSeconds(1));
       SimNode leader = s.leader();
@@ -98,7 +98,7 @@ public class LivenessScenariosTest {
   @Test
   public void aSnapshotReplacesEntriesThatASlowReplicaHasNotReadYet() {
     for (String backend : List.of("raft", "vsr", "paxos")) {
-      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).level(1).start();
+      Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).start();
       s.puts(1, 30, 0);
       s.run(Duration.ofSeconds(1));
       SimNode slow = s.follower(1);
@@ -122,7 +122,7 @@ public class LivenessScenariosTest {
 
   @Test
   public void aClientKeepsItsMembersIfOnlyAnEmptyReplicaResponds() {
-    Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).nodes(1).level(1).start();
+    Scenario s = Scenario.of(Backends.simulated("raft").ordinarily()).nodes(1).start();
     for (int i = 2; i <= 10; i++) {
       s.happens("add-learner n" + i);
       s.run(Duration.ofSeconds(1));
@@ -146,7 +146,7 @@ public class LivenessScenariosTest {
 
   @Test
   public void aClientKeepsItsRoutesIfOnlyAnOutdatedReplicaResponds() {
-    Scenario s = Scenario.of(Backends.simulated("s3").ordinarily()).nodes(1).level(1).start();
+    Scenario s = Scenario.of(Backends.simulated("s3").ordinarily()).nodes(1).start();
     for (int i = 2; i <= 13; i++) {
       s.cluster().join(NodeId.of("n" + i));
       s.run(Duration.ofSeconds(1));
@@ -171,7 +171,7 @@ public class LivenessScenariosTest {
   }
 
   private static void assertPasses(String backend, String script) {
-    SimResult result = Simulation.of(backend).run(SimScript.parse("level 1\n" + script));
+    SimResult result = Simulation.of(backend).run(SimScript.parse(script));
 
     assertThat(result.failure()).as(result::report).isNull();
   }

@@ -25,7 +25,6 @@ class ProgressMutantsTest implements MutantSuite {
           .time(Duration.ofSeconds(1))
           .features("minority")
           .faults("none")
-          .level(1)
           .run()
           .failure();
     }

@@ -47,7 +47,6 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
   private static @Nullable String run(Simulation simulation, long seed) {
     return simulation
         .features("none")
-        .level(1)
         .seed(seed)
         .time(Duration.ofSeconds(10))
         .run()

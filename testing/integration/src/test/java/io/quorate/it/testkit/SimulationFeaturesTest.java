@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.core.apply.ControlState;
 import io.quorate.sim.Backends;
 import io.quorate.sim.Minimiser;
 import io.quorate.sim.SimPlan;
@@ -22,7 +21,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests how seeds select features and the feature level, and what the features reach. */
+/** Tests how seeds select features, and what the features reach. */
 class SimulationFeaturesTest {
   private static final String COMBINED =
       "defaults,sleep,groups,bursts,reworded,preferred,submit,watch,leader-tasks";
@@ -33,12 +32,9 @@ class SimulationFeaturesTest {
   }
 
   @Test
-  void mostSeedsUseTheShippedLevelAndManyTheDefaults() {
+  void manySeedsUseTheDefaults() {
     List<SimPlan> plans = plans(RAFT);
 
-    assertThat(plans)
-        .filteredOn(plan -> plan.level() == ControlState.LEVEL_MAX)
-        .hasSizeBetween(75, 95);
     assertThat(plans)
         .filteredOn(plan -> plan.features().contains("defaults"))
         .hasSizeBetween(20, 45);
@@ -75,20 +71,18 @@ class SimulationFeaturesTest {
   }
 
   @Test
-  void aScenarioFileKeepsTheLevelAndTheFeatures() {
+  void aScenarioFileKeepsTheFeatures() {
     for (SimPlan plan : plans(RAFT.alike())) {
       assertThat(SimScript.parse(SimScript.text(plan))).isEqualTo(plan);
     }
   }
 
   @Test
-  void withoutFeaturesTheSeedImpliesTheLevel() {
-    assertThat(SimScript.parse("seed 999999\nbase swarm").level()).isZero();
-    assertThat(SimScript.parse("seed 1000000\nbase swarm").level()).isOne();
-    assertThat(SimScript.parse("seed 1000000\nlevel 0").level()).isZero();
+  void oldScenarioFilesStillParse() {
+    assertThat(SimScript.parse("level 0\nbase swarm")).isEqualTo(SimScript.parse("base swarm"));
     assertThat(SimScript.parse("base swarm").features()).isEmpty();
     assertThat(plans(RAFT.features("none")))
-        .allMatch(plan -> plan.level() == 0 && plan.base().equals("repaired:swarm"));
+        .allMatch(plan -> plan.base().equals("repaired:swarm"));
   }
 
   @Test
@@ -96,10 +90,8 @@ class SimulationFeaturesTest {
     assertThatThrownBy(() -> RAFT.features("nap"))
         .hasMessageContainingAll("\"nap\" is unknown", "sleep");
     assertThatThrownBy(() -> RAFT.features("-sleep")).hasMessageContaining("random,-sleep");
-    assertThatThrownBy(() -> RAFT.level(99)).hasMessageContaining("was 99");
     assertThatThrownBy(() -> SimScript.parse("features nap"))
         .hasMessageStartingWith("line 1: feature");
-    assertThatThrownBy(() -> SimScript.parse("level 99")).hasMessageStartingWith("line 1: level");
   }
 
   @Test
@@ -132,12 +124,11 @@ class SimulationFeaturesTest {
   void theMinimizerDropsUnneededFeatures() {
     // Raft has no object store, so this fault fails the run.
     SimResult failed =
-        RAFT.run(SimScript.parse("level 1\nfeatures " + COMBINED + "\nat 10ms store-outage"));
+        RAFT.run(SimScript.parse("features " + COMBINED + "\nat 10ms store-outage"));
 
     SimPlan smallest = new Minimiser(RAFT, 50).minimise(failed).plan();
 
     assertThat(smallest.features()).isEmpty();
-    assertThat(smallest.level()).isZero();
   }
 
   @Test

@@ -34,7 +34,6 @@ class SnapshotCodeMutantsTest implements MutantSuite {
     return Simulation.of(backend)
         .features("snapshot-code")
         .faults("crash")
-        .level(1)
         .nodes(3)
         .time(Duration.ofSeconds(6));
   }

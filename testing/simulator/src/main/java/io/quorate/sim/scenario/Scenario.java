@@ -72,7 +72,6 @@ public final class Scenario {
             ClusterOptions.calm(builder.nodes).withLimits(builder.limits).withStore(builder.store),
             builder.backend,
             workload::stateMachine);
-    cluster.settings().allowFeatureLevel(builder.level);
     workload.connect(cluster);
     if (effects != null) {
       receiver().begin(effects);
@@ -86,7 +85,6 @@ public final class Scenario {
     private final SimBackend backend;
     private int nodes = 3;
     private long seed = 1;
-    private int level;
     private boolean capture = TRACE_FILE != null;
     private RuntimeLimits limits = RuntimeLimits.DEFAULT;
     private StoreOptions store = StoreOptions.CALM;
@@ -105,12 +103,6 @@ public final class Scenario {
     /** Sets the seed for delays and timeouts. The default is 1. */
     public Builder seed(long value) {
       seed = value;
-      return this;
-    }
-
-    /** Sets {@code max-feature-level}. The default is 0, because an activation takes log slots. */
-    public Builder level(int value) {
-      level = value;
       return this;
     }
 
