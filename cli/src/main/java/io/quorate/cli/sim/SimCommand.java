@@ -127,10 +127,6 @@ public final class SimCommand extends Subcommand {
               + " comma-separated list such as sleep,bursts or random,-sleep.")
   private @Nullable String features;
 
-  @SuppressWarnings("UnusedVariable") // Scripts for earlier releases may still pass it.
-  @Option(names = "--level", hidden = true)
-  private @Nullable Integer ignoredLevel;
-
   @Option(
       names = "--switch",
       description =

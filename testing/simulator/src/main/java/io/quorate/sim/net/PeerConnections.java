@@ -198,7 +198,10 @@ public final class PeerConnections {
           locates(sender)
               && (isMember(sender.self) || !sender.locates(this))
               && !(sender.isClosed() && sender.closedAtNanos < createdAtNanos);
-      if (dials ? dial(sender.self, sender) : sender.locates(this) && sender.dial(self, this)) {
+      // Both ends dial until they are connected. A leader records a new member only in its own call.
+      boolean isDialed = !dials || (sender.isOpen() && sender.isMember(self));
+      if ((dials && dial(sender.self, sender))
+          || (isDialed && sender.locates(this) && sender.dial(self, this))) {
         admitted.add(sender);
       }
     }
@@ -232,7 +235,20 @@ public final class PeerConnections {
     if (routes.isExclusive() && result.acceptorEstablished()) {
       other.breakConnection(self);
     }
+    if (!routes.isExclusive()) {
+      dropPredecessorOf(other);
+      other.dropPredecessorOf(this);
+    }
     return false;
+  }
+
+  /** Ends the connection to a stopped process, which keeps a new directory from getting its name. */
+  private void dropPredecessorOf(PeerConnections rejected) {
+    PeerConnections earlier = latest.get(rejected.self);
+    if (rejected.isOpen() && earlier != null && earlier.isClosed()) {
+      admitted.remove(latest.remove(rejected.self));
+      breakConnection(rejected.self);
+    }
   }
 
   /** Reports the connections that have ended. */
