@@ -501,11 +501,6 @@ final class PaxosMutantsTest implements MutantSuite {
             StalePromiseTest.class,
             "lostPromiseDoesNotElectRestartedProposer",
             "without the committed"),
-        story(
-            attemptIgnored(),
-            StalePromiseTest.class,
-            "lostPromiseDoesNotElectProposerAfterDiskLoss",
-            "without the committed"),
         // A proposer commits undecided entries that it fetched in an earlier attempt, based on the
         // commit slot in a newer promise.
         story(

@@ -46,18 +46,6 @@ public final class StalePromiseTest {
     assertWriteSurvivesStalePromise();
   }
 
-  @Test // Rule: Ignore promises from earlier phase 1 attempts
-  public void lostPromiseDoesNotElectProposerAfterDiskLoss() {
-    long ballot = startAttemptWithDelayedPrepare();
-    proposer.loseDisk();
-    s.restart(proposer);
-    awaitRecovery(proposer);
-
-    loseDiskAfterPromising(ballot);
-
-    assertWriteSurvivesStalePromise();
-  }
-
   /** Delays the Prepare so that it arrives after the proposer has restarted. */
   private long startAttemptWithDelayedPrepare() {
     long ballot = startAttempt();

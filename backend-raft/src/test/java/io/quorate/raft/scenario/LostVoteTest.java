@@ -78,14 +78,17 @@ public final class LostVoteTest {
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
     s.until(() -> status(candidate).epoch() == term, TIMEOUT, "the candidate campaigns");
     s.run(Duration.ofMillis(20));
-    loseDiskAndRecover(candidate, leader);
+    // The voter would reject the request of a directory that was replaced.
+    s.happens("lose-marker " + candidate.id() + " by 1 for 1ms");
+    awaitRecovery(candidate, leader);
 
     link(voter, candidate).single(1, LONG_DELAY.toNanos());
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter gets the old request");
     long voteArrives = s.world().now() + LONG_DELAY.toNanos();
     link(voter, leader).cut();
     s.run(Duration.ofMillis(20));
-    loseDiskAndRecover(voter, leader);
+    voter.loseDisk();
+    awaitRecovery(voter, leader);
 
     // Delay a TimeoutNow message so that the candidate starts another election in the same term
     // just before the stale vote arrives.
@@ -104,8 +107,7 @@ public final class LostVoteTest {
     s.check();
   }
 
-  private void loseDiskAndRecover(SimNode node, SimNode leader) {
-    node.loseDisk();
+  private void awaitRecovery(SimNode node, SimNode leader) {
     link(node, leader).mend();
     s.restart(node);
     s.run(Duration.ofMillis(10));

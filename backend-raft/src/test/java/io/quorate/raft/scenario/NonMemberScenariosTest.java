@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client finds its group through a replica whose addition was never committed. */
+/** A client finds its group through a replica that has not received its own addition. */
 public final class NonMemberScenariosTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -35,13 +35,10 @@ public final class NonMemberScenariosTest {
     SimNode listed = s.node(4);
     SimNode nonMember = s.node(5);
     NodeLocation location = NodeLocation.of(nonMember);
-    s.partition(old, nonMember);
     s.happens("add n5");
     s.until(() -> location.known().containsKey(listed.id()), TIMEOUT, "n5 lists n4");
     s.cutOneWay(old, nonMember);
     s.run(Duration.ofSeconds(3));
-    s.heal();
-    s.run(Duration.ofSeconds(2));
     listed.retire();
     assertThat(location.known()).containsOnlyKeys(listed.id());
 

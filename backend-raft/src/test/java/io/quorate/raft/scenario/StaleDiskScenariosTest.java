@@ -50,16 +50,22 @@ public final class StaleDiskScenariosTest {
     loseData.accept(stale, copy);
     s.restart(stale);
     s.restart(lagging);
-    s.until(stale::isAside, TIMEOUT, "the replica detects its data loss");
+    s.until(() -> isExcluded(stale), TIMEOUT, "the replica is excluded");
     s.crash(stale);
     s.restart(stale);
     s.run(Duration.ofSeconds(3));
-    assertThat(stale.isAside()).as("still excluded after a restart").isTrue();
+    assertThat(isExcluded(stale)).as("still excluded after a restart").isTrue();
     assertThat(s.cluster().leader()).as("one of three is not a quorum").isNull();
 
     s.restart(leader);
     Pending read = s.client(2).get(1);
     s.await(read);
     assertThat(read.value()).isEqualTo(11);
+    s.until(stale::isAside, TIMEOUT, "the replica detects its data loss");
+  }
+
+  /** An empty directory waits until a majority with a leader has reported the group id. */
+  private static boolean isExcluded(SimNode node) {
+    return node.isAside() || node.isRejoiningAfterWipe();
   }
 }

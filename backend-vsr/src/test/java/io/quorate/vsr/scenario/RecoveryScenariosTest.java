@@ -175,9 +175,7 @@ public final class RecoveryScenariosTest {
         .isNull();
     assertThat(third.isLive()).isTrue();
     assertThat(role(third)).isEqualTo(Role.RECOVERING);
-    assertThat(reason(third))
-        .contains("the disk was lost")
-        .contains("replies so far: " + second.id());
+    assertThat(reason(third)).contains("the disk was lost", "replies so far: none");
     t.healNetwork();
     s.until(() -> role(third) == Role.FOLLOWER, TIMEOUT, "the replica has recovered");
     s.crash(old);

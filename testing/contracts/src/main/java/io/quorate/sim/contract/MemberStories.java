@@ -2,6 +2,7 @@
 
 package io.quorate.sim.contract;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -65,10 +66,10 @@ public interface MemberStories {
     SimNode leader = s.leader();
     SimNode removed = s.follower(1);
     s.happens("replace " + removed.id() + " n4");
-    s.isolate(node(s, "n4"));
-    s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
-    s.untilCommitted(leader);
-    s.cluster().network().heal();
+    s.until(
+        () -> requireNonNull(leader.membership()).roster().holderOf(NodeId.of("n4")) != 0,
+        SOON,
+        "the directory of n4 is recorded");
     s.partition(leader, node(s, "n4"));
     awaitNextConfiguration(s, "the promotion of n4 is proposed");
     s.run(AT_ONCE);

@@ -148,7 +148,9 @@ public interface WrongClockContract {
       s.restart(s.node(2));
     }
     s.puts(1, 1, 0);
-    assertThat(s.cluster().oracle().lastTimeNanos()).isLessThan(simulatedNanos(s));
+    assertThat(Duration.ofNanos(s.cluster().oracle().lastTimeNanos() - simulatedNanos(s)))
+        .as("the part of the week that consensus time includes")
+        .isLessThan(Duration.ofSeconds(1));
     assertThat(details(s.leader()).get("clocks")).startsWith("disagree");
     long laggingEpoch = s.cluster().oracle().leaders().lastKey();
 

@@ -11,10 +11,10 @@ public final class MembershipMutants {
   public static final String PEER_CHECK = "io.quorate.core.identity.AdmissionPolicy";
 
   /** The source text of the membership check in the handshake. */
-  public static final String ADMIT = "Verdict verdict = checkMembers();";
+  public static final String ADMIT = "!ours.hasDirectory() || !theirs.hasDirectory()";
 
-  /** A replacement for {@link #ADMIT} that skips the check. */
-  public static final String ADMIT_ALL = "Verdict verdict = null;";
+  /** A replacement for {@link #ADMIT} that accepts any replica of the same group. */
+  public static final String ADMIT_ALL = "true";
 
   private MembershipMutants() {}
 
@@ -31,10 +31,7 @@ public final class MembershipMutants {
   public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
         .replace(
-            "io.quorate.core.identity.MembershipState",
-            "return admission.slot() > Math.max(certainSlot, expectedAfter) ?"
-                + " NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;",
-            "return NonMemberOutcome.AHEAD;");
+            "io.quorate.core.identity.Claim", "|| !witnessIsLater", "|| true");
   }
 
   /**
@@ -44,9 +41,10 @@ public final class MembershipMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            "io.quorate.core.identity.HistoryCheck",
-            "Relation byId = ours.history().relationTo(theirs.history());",
-            "Relation byId = Relation.SAME;");
+            PEER_CHECK,
+            "ours.history().relationTo(theirs.history())",
+            "ours.history().relationTo(ours.history())")
+        .replace(PEER_CHECK, ADMIT, ADMIT_ALL);
   }
 
   /**

@@ -108,8 +108,6 @@ public final class RuntimeMutants {
   public static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
-            "io.quorate.core.identity.DataLossDetector",
-            "if (replica.greeting().starts().isEmpty()) {",
-            "if (replica != null) {");
+            "io.quorate.core.identity.Claim", "claim.checkCopy();", "null;");
   }
 }

@@ -286,7 +286,7 @@ public final class PeerConnections {
 
   /** Lets process heartbeats cover the connection to a peer, which is opened if necessary. */
   void monitor(NodeId peer, PeerConnections other) {
-    if (monitored.containsKey(peer) || other.isClosed() || !isMember(peer)) {
+    if (!isOpen() || monitored.containsKey(peer) || other.isClosed() || !isMember(peer)) {
       return;
     }
     if (!routes.isExclusive()) {
