@@ -227,11 +227,10 @@ public final class QuorateStorage {
    * Records that the whole group has moved to the addresses in the configuration. Call this for
    * each stopped member, and never start the group at its old addresses again. This call blocks.
    *
-   * @return the group id, which stays the same
    * @throws StartException if the replica is running, or a member keeps its recorded address
    */
-  public static String declareMoved(QuorateConfig config) {
-    return GroupRelocation.declare(config, /* copy= */ false).toString();
+  public static void declareMoved(QuorateConfig config) {
+    var _ = GroupRelocation.declare(config, /* copy= */ false);
   }
 
   /**

@@ -239,13 +239,14 @@ public final class RecoverCommand extends Subcommand {
           "--moved and --copy can be combined only with --config, --set and --node");
     }
     QuorateConfig effective = loadNode();
-    String id =
-        copy ? QuorateStorage.declareCopy(effective) : QuorateStorage.declareMoved(effective);
     PrintWriter out = out();
-    out.println(
-        effective.node()
-            + (copy ? " now belongs to a copy with group id " : " has moved with group id ")
-            + id);
+    if (copy) {
+      String id = QuorateStorage.declareCopy(effective);
+      out.println(effective.node() + " now belongs to a copy with group id " + id);
+    } else {
+      QuorateStorage.declareMoved(effective);
+      out.println(effective.node() + " has moved with its group");
+    }
     out.println(
         "run this command for every member, and start each with: "
             + serveCommandLine(effective.node()));

@@ -2,6 +2,8 @@
 
 package io.quorate.cli.recovery;
 
+import org.junit.jupiter.api.AfterEach;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -21,12 +23,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@code recover --lost-disk}. */
+/** Tests {@code recover --lost-disk}, {@code --moved} and {@code --copy}. */
 class RecoverCommandTest {
   @TempDir private Path tempDir;
+  private @Nullable LocalCluster running;
 
   private Path config(String backend, int members) {
     return new LocalCluster(tempDir, backend, members).configFile();
+  }
+
+  private Path startGroupWithoutFirstDisk() {
+    running = new LocalCluster(tempDir, "vsr", 3, KvStateMachine::new).startAll();
+    running.awaitReady();
+ running.wipe("n1");
+    return running.configFile();
+  }
+
+  @AfterEach
+  void stopGroup() {
+    if (running != null) {
+      running.close();
+    }
   }
 
   private static CommandResult recover(Path config) {
@@ -54,8 +71,14 @@ class RecoverCommandTest {
   }
 
   @Test
+  void needsTheRunningGroup() {
+    recover(config("raft", 3)).assertFails(2).contains("no member of the group responds").hasLineCount(1);
+    assertThat(data("n1")).doesNotExist();
+  }
+
+  @Test
   void preservesExistingFiles() throws IOException {
-    Path config = config("vsr", 3);
+    Path config = startGroupWithoutFirstDisk();
     Files.createDirectories(data("n1").resolve("lost+found"));
     Files.writeString(data("n1").resolve(".backup-tool"), "stray");
 
@@ -86,8 +109,7 @@ class RecoverCommandTest {
             "recover",
             "--lost-disk",
             "--config",
-            config("vsr", 3),
-            "--node",
+            startGroupWithoutFirstDisk(), "--node",
             "n1",
             "--set",
             "data-dir=" + other);
@@ -116,6 +138,30 @@ class RecoverCommandTest {
           .filteredOn(change -> change.role() == Role.RECOVERING)
           .anyMatch(change -> change.reason().contains("the disk was lost"));
     }
+  }
+
+  @Test
+  void copyGetsAnotherIdThanAMovedGroup() {
+    try (LocalCluster group = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
+      group.awaitReady();
+ String id = group.node("n1").status().protocol().details().get("group_id");
+      group.killAll();
+
+      CommandResult.on(group, "recover", "--copy", "--node", "n1").assertFails(2).contains("has not moved");
+      CommandResult.on(group, "recover", "--copy", "--moved", "--node", "n1").assertFails(2).contains("can be combined only with");
+      declare(group, "--moved", "n1");
+ assertThat(group.data("n1").resolve("members")).content().contains("id=" + id);
+      assertThat(declare(group, "--copy", "n2")).isNotEqualTo(id).isEqualTo(declare(group, "--copy", "n3"));
+    }
+  }
+
+  /** Declares new addresses for all members, and returns the group id that the command prints. */
+  private static String declare(LocalCluster group, String option, String node) {
+    CommandResult run =
+        CommandResult.on(
+            group, "recover", option, "--node", node, "--set", "members.n1=127.0.0.9:1", "--set", "members.n2=127.0.0.9:2", "--set", "members.n3=127.0.0.9:3");
+    run.assertSucceeds();
+    return run.out().lines().findFirst().orElseThrow().replaceAll(".* ", "");
   }
 
   private static boolean hasAll(ReplicaStatus status) {

@@ -49,9 +49,7 @@ final class ReplicaLogLinesTest {
       cluster.startAll();
       awaitLine("leader task for epoch");
       cluster.stop("n2");
-      cluster.wipe("n2");
-      cluster.start("n2");
-      awaitLine("n1: no connection to n2: n2 has an empty or outdated data directory");
+      awaitLine("n1: no connection to n2");
 
       assertThat(lines).allMatch(line -> line.matches("(?s)[\\w.-]+/n\\d[: ].*"));
     } finally {

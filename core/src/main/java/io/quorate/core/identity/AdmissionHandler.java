@@ -29,7 +29,7 @@ final class AdmissionHandler {
 
   private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
 
-  /** The new directories that have asked this leader for a record, and its epoch at that time. */
+  /** The new directories that have asked this leader for a record. */
   private final Map<NodeId, Candidate> candidates = new ConcurrentHashMap<>();
 
   private volatile Tombstone tombstone = Tombstone.NONE;
@@ -39,7 +39,7 @@ final class AdmissionHandler {
   private volatile @Nullable String waitReason;
   private volatile boolean logRetired;
 
-  private record Candidate(PeerState state, long epoch) {}
+  private record Candidate(LocalDirectory directory, long epoch, long commitSlot) {}
 
   AdmissionHandler(NodeId self, MembersStore store) {
     this.self = self;
@@ -145,6 +145,7 @@ final class AdmissionHandler {
     }
     if (isAccepted) {
       accepted.put(from, theirs);
+      candidates.remove(from);
       setConnected(from, true);
       waitReason = null;
     } else if (compatible && verdict.trusted()) {
@@ -152,8 +153,7 @@ final class AdmissionHandler {
           store.record().directory().hasHeldName()
               ? null
               : requireNonNull(verdict.rejection()).reason();
-      offer(theirs, dialed);
-    }
+      }
   }
 
   /** An S3 replica has only the group id, so it relies on that only after its log has ended. */
@@ -167,34 +167,42 @@ final class AdmissionHandler {
   }
 
   /**
-   * A vacant name goes to the directory at the member's address. A connected one keeps its name.
+   * Lets the leader record a rejected directory, if an operator has asked for that. A vacant name
+   * goes to the directory at the member's address.
+   *
+   * <p>A replacement that asks again before anything was committed is admitted ahead of its record,
+   * because a pending membership change may need its vote. That is safe: it votes only after it has
+   * recovered from a quorum, each member of which has then dropped the old directory.
+   *
+   * @return the roster, with that admission if there is one
    */
-  private void offer(PeerState theirs, boolean dialed) {
+  Roster offer(PeerState theirs, boolean dialed) {
+    Roster roster = store.record().roster();
     ReplicaStatus now = status();
-    boolean asked = dialed || theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
-    if (asked
-        && now.role() == Role.LEADER
-        && !isConnected(theirs.sender())
-        && Claim.mayBeRecorded(theirs, store.record().roster())) {
-      candidates.put(theirs.sender(), new Candidate(theirs, now.epoch()));
+    NodeId name = theirs.sender();
+    boolean replaces = theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
+    if (!(dialed || replaces) || now.role() != Role.LEADER || !Claim.mayBeRecorded(theirs, roster)) {
+      return roster;
     }
+    var candidate = new Candidate(theirs.directory(), now.epoch(), now.commitSlot());
+    boolean isStuck = candidate.equals(candidates.put(name, candidate)) && now.lastSlot() > now.commitSlot();
+    return replaces && isStuck && roster.members().quorumHolds(voter -> !voter.equals(name))
+        ? roster.with(name, theirs.directory().id(), now.commitSlot())
+        : roster;
   }
 
   /** Returns the directory that a leader should have recorded for a peer, or 0 if it knows none. */
   long directoryToRecord(NodeId peer, long epoch) {
+    Candidate candidate = candidates.get(peer);
+    if (candidate != null && candidate.epoch == epoch) {
+      return candidate.directory.id();
+    }
     Roster roster = store.record().roster();
     PeerState state = isConnected(peer) ? accepted.get(peer) : null;
-    if (state != null
-        && (roster.isUnrecordedVoter(peer) || roster.holderOf(peer) == state.directory().id())) {
-      return state.directory().id();
-    }
-    Candidate candidate = candidates.get(peer);
-    return candidate != null
-            && candidate.epoch == epoch
-            && Claim.mayBeRecorded(candidate.state, roster)
-        ? candidate.state.directory().id()
-        : 0;
+    long id = state == null ? 0 : state.directory().id();
+    return roster.isUnrecordedVoter(peer) || roster.holderOf(peer) == id ? id : 0;
   }
+
 
   /** Returns true if the handshake with a peer must be repeated, because its record has changed. */
   boolean onRecordChanged(NodeId peer) {

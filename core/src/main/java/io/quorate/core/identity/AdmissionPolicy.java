@@ -2,6 +2,7 @@
 
 package io.quorate.core.identity;
 
+import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Transport.Rejection;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport;
@@ -121,10 +122,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
     return switch (ours.history().relationTo(theirs.history())) {
       // Only a replica that stores nothing can lack its id. Its bucket decides where it belongs.
       case SAME, UNKNOWN -> null;
-      case ANCESTOR ->
-          mayExclude(otherId)
-              ? excluded(new Exclusion(StopReason.SUPERSEDED, supersededMessage(), otherId))
-              : rejectedAsOutdated(self());
+      case ANCESTOR -> mayExclude(otherId) ? superseded() : rejectedAsOutdated(self());
       case DESCENDANT -> rejectedAsOutdated(peer());
       case UNRELATED -> rejected( "%s", otherGroupMessage());
     };
@@ -133,6 +131,20 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   /** A caller stops nothing, because it may be a test system that was restored from a backup. */
   private boolean mayExclude(long history) {
     return dialed && !stored.ignored().contains(history);
+  }
+
+  private Verdict superseded() {
+    if (!ours.hasDirectory() || ours.directory().hasHeldName() || !ours.roster().members().members().isEmpty()) {
+      return excluded(new Exclusion(StopReason.SUPERSEDED, supersededMessage(), theirs.history().id().value()));
+    }
+    // A new member has nothing to lose. Its group-id may name the group from before a recovery.
+    MembershipRecord following =
+        stored.edit(next -> {
+          next.history = theirs.history();
+          next.creation = theirs.creation();
+          next.roster = Roster.of(0, Configuration.UNKNOWN);
+        });
+    return new Verdict(following, new Transport.Rejection(self() + " follows a recovery of its group", true), false);
   }
 
   private String supersededMessage() {

@@ -84,7 +84,7 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
     return new Step(stored.edit(next -> next.history = GroupHistory.of(survey.given())), null);
   }
 
-  /** An empty directory can take only a name that no other directory has held. */
+  /** Without {@code --join}, an empty directory follows only a switch that has skipped it. */
   private Step joinAsEmpty(IdentityReport member) {
     Roster roster = member.roster();
     if (roster.members().has(own.node()) && !roster.isVacant(own.node())) {
@@ -93,8 +93,14 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
               .formatted(member.history().id(), member.node());
       return new Step(stored.with(Exclusion.dataLost(evidence)), null);
     }
-    MembershipRecord joining =
-        adopt(member)
+    if (!roster.members().members().isEmpty() && !roster.members().isVoter(own.node())) {
+      return new Step(
+          stored,
+          ("group %s already exists with the members %s. To add this replica, restart it with --join, and"
+                  + " run 'quorate admin add'")
+              .formatted(member.history().id(), roster.members()));
+    }
+    MembershipRecord joining = adopt(member)
             .record()
             .edit(next -> {
               next.directory =
@@ -105,6 +111,9 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
   }
 
   private Step create() {
+    if (survey.destroyed().contains(survey.given())) {
+      return new Step(stored, PeerSurvey.REUSED_ID);
+    }
     List<IdentityReport> all = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     for (NodeId name : own.roster().members().voters()) {

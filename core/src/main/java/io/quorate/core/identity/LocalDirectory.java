@@ -20,7 +20,7 @@ record LocalDirectory(long id, Origin origin, long replaces, boolean recorded, l
     INITIAL,
     /** It came to an existing group, and takes only a vacant name. */
     JOINED,
-    /** An operator has prepared it to take the place of a lost disk. */
+    /** An operator has prepared it to take the place of a lost disk, and it is still doing so. */
     REPLACEMENT
   }
 
@@ -34,6 +34,11 @@ record LocalDirectory(long id, Origin origin, long replaces, boolean recorded, l
 
   LocalDirectory recordedAt(long slot) {
     return new LocalDirectory(id, origin, replaces, true, Math.max(since, slot));
+  }
+
+  /** Returns this directory after it has applied its record, which follows all earlier holders. */
+  LocalDirectory afterOwnRecord() {
+    return origin == Origin.REPLACEMENT ? new LocalDirectory(id, Origin.JOINED, 0, true, since) : this;
   }
 
   /** Returns true if this directory has held its name, so that it may have voted. */

@@ -2,6 +2,8 @@
 
 package io.quorate.core.identity;
 
+import java.util.function.Predicate;
+import io.quorate.core.port.Transport.Rejection;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.NodeId;
@@ -302,9 +304,9 @@ public final class Membership {
     return own.hasHeldName() && own.since() <= slot;
   }
 
-  /** Returns true if this directory replaces one that may still have voted after a slot. */
-  public boolean replacesHolderAt(long slot) {
-    return record().directory().origin() == LocalDirectory.Origin.REPLACEMENT && !heldNameBy(slot);
+  /** Returns true if this directory replaces a lost disk, and its own log has not recorded it yet. */
+  public boolean isReplacement() {
+    return record().directory().origin() == LocalDirectory.Origin.REPLACEMENT;
   }
 
   /** Returns true if a configuration's only voter is another holder of this replica's name. */
@@ -339,6 +341,10 @@ public final class Membership {
       return; // A replay must not bring back the records of removed members.
     }
     MembershipRecord changed = record().with(self, roster().afterApplied(slot, logged));
+    MemberDirectory own = logged.get(self);
+    if (own != null && own.id() == directoryId()) {
+      changed = changed.edit(next -> next.directory = next.directory.afterOwnRecord());
+    }
     MemberDirectory holder = changed.roster().holders().get(self);
     boolean displaced = exclusion() == null && changed.directory().isDisplacedBy(holder);
     update(displaced ? changed.with(Exclusion.displacedBy(requireNonNull(holder))) : changed);
@@ -427,8 +433,12 @@ public final class Membership {
     AdmissionPolicy.Verdict verdict = policy.decide(compatible);
     update(verdict.record());
     admissions.onVerdict(theirs, verdict, dialed, compatible);
+    if (compatible && verdict.trusted() && verdict.rejection() != null) {
+      update(record().with(self, admissions.offer(theirs, dialed)));
+    }
     return verdict.rejection();
   }
+
 
   /**
    * Returns false if another group at a peer's address proves nothing. A machine that an operator

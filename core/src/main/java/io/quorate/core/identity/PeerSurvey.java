@@ -24,6 +24,10 @@ public record PeerSurvey(
     GroupIdentity given,
     Tombstone destroyed) {
 
+  static final String REUSED_ID =
+      "group-id names a group that was destroyed, and a member that was down could still have its"
+          + " data. Give the new group another id";
+
   /**
    * Returns the best informed replica of the group that the configuration means, or null if that is
    * in doubt. The rule is that of a client.
@@ -73,6 +77,9 @@ public record PeerSurvey(
 
   /** Returns why an operator must not prepare an initial member, or null. */
   public @Nullable String objectionToInitializing(NodeId self) {
+    if (destroyed.contains(given)) {
+      return REUSED_ID;
+    }
     for (IdentityReport report : current()) {
       GroupIdentity id = report.history().id();
       boolean isLate = id.equals(given) && report.roster().isUnrecordedVoter(self);

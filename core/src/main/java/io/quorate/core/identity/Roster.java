@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /**
  * The members that a replica has applied, and the directories that hold their names.
  *
- * <p>A record comes from the replica's own log, or from a peer that has applied it. Either way it
- * is committed, so the record with the later slot wins. A replica learns of removals only from its
+ * <p>A record comes from the replica's own log or from a peer, and the one with the later slot wins.
+ * A replica learns of removals only from its
  * log, because it may still need the removed member to find out that the removal was committed.
  *
  * @param view the last applied membership change. Its slot is 0 for the initial members
@@ -75,7 +75,7 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
     next.entrySet()
         .removeIf(each -> !logged.containsKey(each.getKey()) && each.getValue().slot() <= slot);
-    logged.forEach((name, holder) -> next.merge(name, holder, Roster::later));
+    logged.forEach((name, holder) -> next.merge(name, holder, (known, _) -> later(holder, known)));
     return new Roster(view, next);
   }
 
@@ -87,6 +87,13 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
         next.merge(name, holder, Roster::later);
       }
     });
+    return new Roster(view, next);
+  }
+
+  /** Returns this roster with a record that is later than a slot, and than any that it has. */
+  Roster with(NodeId name, long directory, long afterSlot) {
+    SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
+    next.put(name, new MemberDirectory(directory, Math.max(afterSlot, lastChange()) + 1));
     return new Roster(view, next);
   }
 

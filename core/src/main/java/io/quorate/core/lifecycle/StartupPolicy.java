@@ -2,6 +2,7 @@
 
 package io.quorate.core.lifecycle;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
@@ -219,19 +220,29 @@ public final class StartupPolicy {
    * @throws StartRefusedException if the directory must be prepared first
    */
   public void checkMayStartEmpty() {
-    if (config.bootstrap() == Bootstrap.NEVER && !config.joins()) {
+    if (!mayCreateAutomatically() && !config.joins()) {
       throw new StartRefusedException(
           Reason.UNINITIALIZED,
           config.directory()
-              + " is not initialized, and quorate.bootstrap is 'never', which is the default unless"
-              + " all members are on loopback. Check that the right disk is mounted. If this member"
+              + " is not initialized, and " + whyNotAutomatic() + ". Check that the right disk is mounted. If this member"
               + " has lost its disk, run 'quorate recover --lost-disk'. To start a new member, pass"
               + " --join. To create a new group, run 'quorate init' for each member");
     }
   }
 
+  /** A lost disk or a wrong prefix must not give a second group the id that clients rely on. */
+  private boolean mayCreateAutomatically() {
+    return config.bootstrap() == Bootstrap.AUTO && !config.groupId().isKnown();
+  }
+
+  private String whyNotAutomatic() {
+    return config.groupId().isKnown()
+        ? "a group with a group-id is never created automatically"
+        : "quorate.bootstrap is 'never', which is the default unless all members are on loopback";
+  }
+
   private Decision bootstrapInObjectStore() {
-    boolean mayCreate = config.bootstrap() == Bootstrap.AUTO;
+    boolean mayCreate = mayCreateAutomatically();
     if (mayCreate && config.peers().isEmpty()) {
       return Decision.BOOTSTRAP;
     }
@@ -254,8 +265,7 @@ public final class StartupPolicy {
             + config.group()
             + " has no log in "
             + describe(config.backend())
-            + ", and quorate.bootstrap is 'never', which is the default unless all members are on"
-            + " loopback. Check the backend, bucket and prefix. To create a new group, run 'quorate"
+            + ", and " + whyNotAutomatic() + ". Check the backend, bucket and prefix. To create a new group, run 'quorate"
             + " init' once");
   }
 
@@ -265,7 +275,7 @@ public final class StartupPolicy {
    * @throws StartRefusedException if a peer reports a backend switch, or uses another store
    */
   public void checkMayInitializeLog() {
-    var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO), probe);
+    var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO).withGroupId(GroupIdentity.UNKNOWN), probe);
     Decision decision = explicit.bootstrapInObjectStore();
     if (decision == Decision.FOLLOW_SWITCH) {
       throw new StartRefusedException(
@@ -316,7 +326,8 @@ public final class StartupPolicy {
   public List<NodeId> initialVoters(DirectoryState directory) {
     Configuration stored = directory.members().configuration();
     if (!directory.usesObjectStore()) {
-      return stored.members().isEmpty() ? defaultMembers(directory.generation()) : stored.voters();
+      boolean unknown = stored.members().isEmpty() && directory.kind() != DirectoryState.Kind.NON_MEMBER;
+      return unknown ? defaultMembers(directory.generation()) : stored.voters();
     }
     SortedSet<NodeId> voters = new TreeSet<>(config.members());
     if (directory.generation() > 0) {

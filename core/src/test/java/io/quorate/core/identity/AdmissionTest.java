@@ -92,11 +92,9 @@ final class AdmissionTest {
 
   @Test
   void recoveredGroupStopsOnlyAReplicaThatDialsIt() {
-    byte[] alone = Configuration.ofVoters(List.of(N1)).encode();
-    DirectoryTools.forceSingleMember(
-        n1.replica, Entry.control(EntryKind.CONFIGURATION, 9, 3, 1, 0, ChainHash.ROOT, alone), 77, true);
+    forceRecovery(n1);
 
-    assertThat(n1.dial(n2)).isFalse();
+assertThat(n1.dial(n2)).isFalse();
     assertThat(n2.stopReason()).isNull();
     assertThat(n2.dial(n1)).isFalse();
     assertThat(n2.restart().stopReason()).isEqualTo(StopReason.SUPERSEDED);
@@ -195,13 +193,45 @@ final class AdmissionTest {
   void abandonedReplacementTakesTheNameNeitherFromAConnectedMemberNorFromItsSuccessor() {
     TestDirectory abandoned = replacement(N3, n1);
     assertThat(n1.dial(n3)).isTrue();
-    assertThat(abandoned.dial(n1)).isFalse();
-    n1.replica.setConnected(N3, false);
-    assertThat(n1.replica.directoryToRecord(N3, 1)).isZero();
+    var _ = n1.replica.admit(N3, abandoned.replica.handshake(N1), false, /* compatible= */ false);
+    assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(n3.replica.directoryId());
 
     n1.applyRecords(5, replacement(N3, n1));
     assertThat(abandoned.dial(n1)).isFalse();
     assertThat(n1.replica.directoryToRecord(N3, 1)).isZero();
+  }
+
+  @Test
+  void leaderAdmitsAReplacementAheadOfARecordThatDoesNotCommit() {
+    n1.lastSlot++;
+    TestDirectory next = replacement(N3, n1);
+
+    assertThat(next.dial(n1)).isFalse();
+    assertThat(next.dial(n2)).isFalse();
+    var _ = next.dial(n1);
+    assertThat(next.dial(n1)).isTrue();
+    assertThat(next.dial(n2)).isTrue();
+    assertThat(n3.dial(n2)).isFalse();
+    assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(next.replica.directoryId());
+  }
+
+  @Test
+  void handshakeThatLedToNoConnectionDoesNotBlockAReplacement() {
+    assertThat(n1.dial(n3)).isTrue();
+    TestDirectory next = replacement(N3, n1);
+
+    assertThat(next.dial(n1)).isFalse();
+    assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(next.replica.directoryId());
+  }
+
+  @Test
+  void newMemberWithTheIdOfAnAncestorFollowsTheRecoveredGroup() {
+    TestDirectory added = joining(N4, n1);
+    forceRecovery(n1);
+
+    assertThat(added.dial(n1)).isFalse();
+    assertThat(added.stopReason()).isNull();
+    assertThat(added.replica.identity()).isEqualTo(n1.replica.identity());
   }
 
   @Test
@@ -219,5 +249,11 @@ final class AdmissionTest {
       assertThat(n1.replica.admit(N2, Arrays.copyOf(whole, length), true, true).reason())
           .contains("invalid handshake");
     }
+  }
+
+  private static void forceRecovery(TestDirectory survivor) {
+    byte[] alone = Configuration.ofVoters(List.of(survivor.name)).encode();
+    Entry entry = Entry.control(EntryKind.CONFIGURATION, 9, 3, 1, 0, ChainHash.ROOT, alone);
+    DirectoryTools.forceSingleMember(survivor.replica, entry, 77, true);
   }
 }

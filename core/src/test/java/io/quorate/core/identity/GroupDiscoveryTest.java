@@ -129,6 +129,24 @@ final class GroupDiscoveryTest {
     assertThat(survey(GROUP, first).objectionToInitializing(N3)).contains("--lost-disk");
   }
 
+  @Test
+  void idOfADestroyedGroupIsNotUsedAgain() {
+    PeerSurvey all = survey(GROUP, n2, n3);
+    var reused = new PeerSurvey(all.configured(), all.reports(), GROUP, Tombstone.NONE.with(GROUP));
+
+    assertThat(n1.replica.discover(false, reused)).isFalse();
+    assertThat(n1.replica.waitReason()).isEqualTo(reused.objectionToInitializing(N1)).contains("another id");
+  }
+
+  @Test
+  void emptyDirectoryThatIsNoMemberNeedsJoin() {
+    TestDirectory only = initial(N1, GROUP);
+    only.applyMembers(5, List.of(N1));
+
+    assertThat(n2.replica.discover(false, survey(GROUP, only))).isFalse();
+    assertThat(n2.replica.waitReason()).contains("--join");
+  }
+
   private static void settle(GroupIdentity given, TestDirectory... running) {
     for (int round = 0; round < 3; round++) {
       for (TestDirectory each : running) {

@@ -2,6 +2,7 @@
 
 package io.quorate.core.lifecycle;
 
+import io.quorate.core.group.GroupIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -91,6 +92,15 @@ EMPTY_CACHE | false | own | RESUME            | RESUME
 
     assertThat(outcomes(config, log, policy -> policy.decide(directory)))
         .isEqualTo((expected + " ").repeat(2) + ifSwitched);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EMPTY, raft", "EMPTY_CACHE, s3"})
+  void groupWithAGivenIdNeedsInit(Kind kind, String backend) {
+    StartupConfig config = config(backend).withGroupId(GroupIdentity.of(100));
+
+    assertThat(outcomes(config, "-", policy -> policy.decide(directory(kind, 0, "n1"))))
+        .startsWith("UNINITIALIZED UNINITIALIZED");
   }
 
   @Test

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
@@ -178,7 +179,8 @@ final class BackendDirectoryManager {
       LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot, GroupHistory history)
       throws IOException {
     Membership old = membersFile();
-    boolean lostDisk = old.replacesHolderAt(seal.slot());
+    // The directory that it replaces may have voted in the new backend.
+    boolean lostDisk = old.isReplacement();
     GroupView members =
         snapshot == null
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)

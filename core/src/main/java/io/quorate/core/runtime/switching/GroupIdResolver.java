@@ -58,7 +58,7 @@ final class GroupIdResolver implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (!members.awaitsGroupId() || replica.haltReason() != null) {
+    if (!members.awaitsGroupId() || members.exclusion() != null || replica.haltReason() != null) {
       replica.onGroupIdResolved();
       onResolved.run();
       return Long.MAX_VALUE;

@@ -307,7 +307,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    */
   public boolean hasForgotten() {
     Membership known = backend.members();
-    return known != null && known.replacesHolderAt(Long.MAX_VALUE);
+    return known != null && known.isReplacement() && !known.heldNameBy(Long.MAX_VALUE);
   }
 
   /** Returns true if the disk was wiped, and no peer has admitted the replica since. */
