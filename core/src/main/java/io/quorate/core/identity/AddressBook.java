@@ -92,6 +92,12 @@ record AddressBook(List<Address> listed, List<Address> retired, List<Address> fo
         listed, Stream.concat(retired.stream(), known.stream()).distinct().toList(), former);
   }
 
+  /** Returns this book with the addresses by which a member's clients recognize the group. */
+  AddressBook inherit(IdentityReport member) {
+    return leave(
+        member.addresses().stream().map(value -> new Address(member.node(), value)).toList(), List.of());
+  }
+
   /** Returns the book of a copy, which must not attract the clients of its original. */
   AddressBook withoutFormer() {
     return new AddressBook(listed, retired, List.of());

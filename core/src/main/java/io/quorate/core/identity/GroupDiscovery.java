@@ -76,6 +76,7 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
         stored.edit(next -> {
           next.history = member.history();
           next.creation = member.creation();
+ next.addresses = next.addresses.inherit(member);
         }),
         null);
   }

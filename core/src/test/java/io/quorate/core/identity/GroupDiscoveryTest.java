@@ -104,6 +104,7 @@ final class GroupDiscoveryTest {
     first.role = Role.LEADER;
     joining.replica.discover(false, survey(GroupIdentity.UNKNOWN, first, second, foreign));
     assertThat(joining.replica.identity()).isEqualTo(GROUP);
+    assertThat(joining.restart().replica.formerAddresses()).contains("n1:1");
   }
 
   @Test
