@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
@@ -18,41 +17,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The files of a new group disagree, and the replicas cannot compare them when they start. */
 final class InitialMembersTest extends OperatorFixture {
   @Test
-  void raftReplicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected() {
-    replicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected("raft");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"vsr", "paxos"})
-  void replicaWithDifferentVotersJoinsOnlyAfterItsFileIsCorrected(String backend) {
-    ConfigFile file = provision(backend, "n1", "n2", "n3");
+  void groupIsCreatedOnlyWhenAllFilesAgree() {
+    ConfigFile file = provision("raft", "n1", "n2", "n3");
     SimNode wrong = fleet.provision(NodeId.of("n3"), "host-n3", withFourthVoter(file));
-    fleet.start(wrong);
-    admin.sleep(Fleet.SECOND);
-    fleet.stop(wrong);
-    inventory.inTransit = inventory.members.get(wrong.id());
-    admin.awaitCaughtUp(inventory.intact().subList(0, 2));
-
+    List<SimNode> right = inventory.intact().subList(0, 2);
+    right.forEach(fleet::start);
     fleet.start(wrong);
     admin.sleep(5 * Fleet.SECOND);
 
-    assertThat(wrong.isUp()).isTrue();
-    assertThat(wrong.haltReason()).isNull();
-    assertThat(wrong.commitSlot()).as("commits with different voters").isZero();
-    inventory.inTransit = null;
+    assertThat(right.getFirst().membership().waitReason())
+        .as("the reason to wait")
+        .contains("n3 lists the members");
     admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
-  void raftReplacementWithFewerVotersDoesNotRecover() throws Backend.CannotRecover {
-    replacementWithFewerVotersDoesNotRecover("raft");
+  void emptyMajorityDoesNotCreateASecondGroup() {
+    provision("raft", "n1", "n2", "n3");
+    admin.awaitCaughtUp(inventory.intact());
+    List<SimNode> originals = inventory.intact();
+    originals.forEach(fleet::stop);
+    List<SimNode> empty = originals.stream().limit(2).map(this::substitute).toList();
+
+    empty.forEach(fleet::start);
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(empty).as("a second group").allMatch(each -> each.membership().awaitsGroupId());
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"vsr", "paxos"})
-  void replacementWithFewerVotersDoesNotRecover(String backend) throws Backend.CannotRecover {
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void replacementTakesItsVotersFromTheGroup(String backend) {
     ConfigFile file = provision(backend, "n1", "n2", "n3", "n4", "n5");
-    inventory.intact().subList(0, 3).forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
     SimNode lost =
         inventory.intact().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
@@ -66,12 +62,10 @@ final class InitialMembersTest extends OperatorFixture {
     damage.recoverLostDisk(wrong);
 
     fleet.start(wrong);
-    admin.sleep(30 * Fleet.SECOND);
+    admin.sleep(5 * Fleet.SECOND);
 
-    assertThat(wrong.status().role())
-        .as("the role with different voters")
-        .isEqualTo(Role.RECOVERING);
-    assertThat(loseDisk(wrong).membership().configuration().voters()).hasSize(5);
+    assertThat(wrong.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(wrong.membership().configuration().voters()).hasSize(5);
   }
 
   @Test
@@ -95,8 +89,7 @@ final class InitialMembersTest extends OperatorFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "paxos"})
-  void recoveredLeaderOfASwitchedGroupAdmitsTheNextReplacement(String backend)
-      throws Backend.CannotRecover {
+  void recoveredLeaderOfASwitchedGroupAdmitsTheNextReplacement(String backend) {
     create("vsr");
     SimNode second = add("n2", "b");
     SimNode third = add("n3", "c");
@@ -104,7 +97,7 @@ final class InitialMembersTest extends OperatorFixture {
     add("n4", "d");
     SimNode fifth = add("n5", "e");
     inventory.intact().forEach(admin::backUp);
-    fleet.stop(fifth); // The first replacement takes its voters from the file, not from the seal.
+    fleet.stop(fifth);
     SimNode recovered = loseDisk(third);
     fleet
         .machines(SimNode::isLeader)

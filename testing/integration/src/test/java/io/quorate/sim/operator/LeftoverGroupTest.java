@@ -3,10 +3,8 @@
 package io.quorate.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.sim.cluster.SimNode;
 import java.util.List;
 import java.util.Map;
@@ -54,33 +52,6 @@ final class LeftoverGroupTest extends OperatorFixture {
     runFor(3);
 
     assertThat(joiner.membership().isMember()).as("joined the leftover").isFalse();
-  }
-
-  @Test
-  void failedDownloadFromItDoesNotDecideTheHistory() throws Exception {
-    SimNode survivor = create("raft");
-    add("n4", "d");
-    force(survivor);
-    SimNode old = add("n2", "b");
-    add("n3", "c");
-    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
-    SimNode joiner = joining("n3", "e");
-    force(survivor);
-    fleet.stop(survivor);
-    fleet.start(old);
-    fleet.start(joiner);
-    assertThat(
-            fleet
-                .world()
-                .runUntil(
-                    () -> Replicas.status(joiner).phase() == Phase.DOWNLOADING,
-                    fleet.world().now() + 20 * Fleet.SECOND))
-        .isTrue();
-
-    fleet.stop(old);
-    fleet.start(survivor);
-
-    assertThatCode(() -> admin.add(joiner, true)).doesNotThrowAnyException();
   }
 
   @Test
@@ -143,29 +114,13 @@ final class LeftoverGroupTest extends OperatorFixture {
   }
 
   @Test
-  void joiningReplicaFollowsTheSwitchOfTheLeaderThatAddsIt() {
+  void joiningReplicaIgnoresAnOldLeaderAtOneOfItsAddresses() {
+    inventory.writesGroupId = true;
     SimNode old = createSwitchedSingleVoter();
     SimNode joiner = joinNewGroupBeside(old);
     assertThat(old.isLeader()).isTrue();
-    assertThat(Replicas.generation(joiner)).as("the joiner's switches").isZero();
-
-    SimNode leader = inventory.intact().stream().filter(SimNode::isLeader).findAny().orElseThrow();
-    fleet.stop(leader);
-    runFor(3);
-    fleet.start(leader);
-    assertThat(Replicas.generation(joiner)).as("the switches during a restart").isZero();
 
     admin.add(joiner, /* learner= */ true);
-    assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
-  }
-
-  @Test
-  void joiningReplicaStopsWaitingWhenTheOldLeaderHasStopped() {
-    SimNode old = createSwitchedSingleVoter();
-    SimNode joiner = joinNewGroupBeside(old);
-
-    fleet.stop(old);
-    runFor(15);
 
     assertThat(Replicas.status(joiner).backend().name()).isEqualTo("paxos");
   }

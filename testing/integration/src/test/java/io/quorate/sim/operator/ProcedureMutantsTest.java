@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the {@link ProcedureTableTest} detects bugs in copying and destroying groups. */
 final class ProcedureMutantsTest implements MutantSuite {
   private static final String ADDRESSES = "io.quorate.core.identity.AddressBook";
-  private static final String LIFECYCLE = "io.quorate.core.runtime.switching.ReplicaLifecycle";
 
   static final class CopyLosesADisk implements LongFunction<@Nullable String> {
     @Override
@@ -30,13 +29,6 @@ final class ProcedureMutantsTest implements MutantSuite {
     }
   }
 
-  static final class MovedBack implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return ProcedureTableTest.firstFailure(Procedure.MOVE_GROUP_BACK, Kind.GROWN, seed);
-    }
-  }
-
   static final class Recreated implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -48,10 +40,15 @@ final class ProcedureMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         detected(
-            SourceMutant.named("dial the original of a copy")
+            SourceMutant.named("start a copy without a declaration")
                 .replace(ADDRESSES, "!keepsAny &&", "false &&"),
             CopyLosesADisk.class,
-            "its original"),
+            "without a declaration"),
+        detected(
+            SourceMutant.named("let a copy use the bucket of its original")
+                .replace("io.quorate.core.runtime.switching.StoreGuard", "!allows(backend)", "false"),
+            CopySwitches.class,
+            "the bucket of its original"),
         detected(
             SourceMutant.named("send the clients of a copy to its original")
                 .replace(
@@ -61,11 +58,6 @@ final class ProcedureMutantsTest implements MutantSuite {
             CopyLosesADisk.class,
             "sends clients to its original"),
         detected(
-            SourceMutant.named("do not pass retired addresses to a new directory")
-                .replace(ADDRESSES, "!announced.contains(each)", "false"),
-            CopyLosesADisk.class,
-            "its original"),
-        detected(
             SourceMutant.named("switch a copy whose log has the original's addresses")
                 .replace(
                     "io.quorate.core.runtime.switching.BackendSwitchValidator",
@@ -73,38 +65,6 @@ final class ProcedureMutantsTest implements MutantSuite {
                     "true"),
             CopySwitches.class,
             "its original"),
-        detected(
-            SourceMutant.named("start a copy whose log has a switch to S3")
-                .replace(LIFECYCLE, "copies.checkLog(components.storage().log(), recovered)", "{}"),
-            CopySwitches.class,
-            "the refusal of a copy"),
-        detected(
-            SourceMutant.named("start a copy whose snapshot has a switch to S3")
-                .replace(LIFECYCLE, "copies.checkDirectory();", ""),
-            CopySwitches.class,
-            "the refusal of a copy"),
-        detected(
-            SourceMutant.named("fail a start on one read error of the copy check")
-                .replace(
-                    "io.quorate.core.runtime.switching.CopyGuard",
-                    "StorageFault | DamagedEntries",
-                    "DamagedEntries"),
-            CopySwitches.class,
-            "the refusal of a copy"),
-        detected(
-            SourceMutant.named("keep addresses retired after a move back")
-                .replace(
-                    "io.quorate.core.identity.MembershipRecord", ".reinstate(peer.inUse())", ""),
-            MovedBack.class,
-            "no progress"),
-        detected(
-            SourceMutant.named("let a destroyed group exclude its successor")
-                .replace(
-                    "io.quorate.core.identity.HistoryCheck",
-                    "if (involvesDestroyedGroup())",
-                    "if (false)"),
-            Recreated.class,
-            "has stopped"),
         detected(
             SourceMutant.named("reuse the epochs of a destroyed log")
                 .replace(

@@ -59,7 +59,7 @@ final class ProcedureTableTest {
         case COPIED -> {
           group.replaceMachine();
           group.verify();
-          group.copyGroup(disk -> {});
+          group.copyGroup(/* withMembersFiles= */ true);
         }
       }
     }
@@ -79,8 +79,8 @@ final class ProcedureTableTest {
       case MOVE_MEMBER -> group.moveMember();
       case MOVE_GROUP -> group.moveGroup();
       case MOVE_GROUP_BACK -> group.moveGroupAndBack();
-      case COPY_GROUP -> group.copyGroup(disk -> {});
-      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(SimDisk::deleteMembers);
+      case COPY_GROUP -> group.copyGroup(/* withMembersFiles= */ true);
+      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(/* withMembersFiles= */ false);
       case RESTORE_COPIES -> group.restoreCopies(disk -> {});
       case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> {
         group.updateFiles(); // Without its members file, a replica relies on the configuration.

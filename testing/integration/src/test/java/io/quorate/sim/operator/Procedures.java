@@ -15,7 +15,6 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.identity.DirectoryTools;
-import io.quorate.core.identity.Membership;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
@@ -56,6 +55,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     }
     updateFiles();
     startAll();
+    inventory.writesGroupId = random.coin();
     applications = new Applications(fleet, inventory, admin.checker());
     applications.enableWatches();
     applications.start();
@@ -150,8 +150,21 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     members().forEach(admin::shutDown);
     members().forEach(member -> fleet.relocate(member, newAddress()));
     updateFiles();
+    declare(new RecoveryTools(fleet, random)::declareMoved);
     startAll();
     applications.restartRemotes();
+  }
+
+  /** Checks that no member starts at its new address, and then declares why it is there. */
+  private void declare(Consumer<SimNode> command) {
+    for (SimNode member : usesObjectStore() ? List.<SimNode>of() : members()) {
+      fleet.start(member);
+      assertThat(member.startRefusal())
+          .as("the start without a declaration")
+          .hasMessageContaining("recover --moved");
+      fleet.stop(member);
+      command.accept(member);
+    }
   }
 
   /** Undoes an unannounced move with the earlier files, which may omit members. */
@@ -173,6 +186,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
       fleet.relocate(members.get(i), oldAddresses.get(i));
       fleet.setFile(members.get(i), oldFiles.get(i));
     }
+    declare(new RecoveryTools(fleet, random)::declareMoved);
     startAll();
     applications.restartRemotes();
     for (SimNode absent : members) {
@@ -185,7 +199,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   /** Continues with a copy at other addresses, while the original keeps running. */
-  void copyGroup(Consumer<SimDisk> edit) {
+  void copyGroup(boolean withMembersFiles) {
     List<SimNode> copied = members();
     List<SimNode> voters = inventory.voters();
     copied.forEach(admin::shutDown);
@@ -195,9 +209,13 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
       SimDisk disk = provision(original.id(), newAddress()).disk();
       disk.putBack(original.disk().copy());
       disk.setLogBackend(inventory.backend.name());
-      edit.accept(disk);
     }
     updateFiles();
+    if (withMembersFiles) {
+      declare(new RecoveryTools(fleet, random)::declareCopy);
+    } else {
+      members().forEach(member -> member.disk().deleteMembers());
+    }
     originals.addAll(copied);
     copied.forEach(fleet::start);
     startAll();
@@ -292,9 +310,10 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     admin.await("the exclusions", () -> old.stream().allMatch(SimNode::isAside));
     fleet.stop(survivor);
     inventory.history++;
+    inventory.groupId = Replicas.status(old.getFirst()).identity();
     for (SimNode member : old) {
       fleet.stop(member);
-      DirectoryTools.readmit(Membership.read(member.disk().members(), member.id(), List.of(), 0));
+      DirectoryTools.readmit(Replicas.stored(member));
       inventory.members.put(member.id(), member);
     }
     old.forEach(fleet::start);
@@ -347,6 +366,13 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     tombstones.forEach((member, left) ->
         SimProvisioner.setTombstone(provision(member.id(), address(member)), left));
     updateFiles();
+    if (log == null) { // Only then can a majority create the group.
+      inventory.groupId = GroupIdentity.of(random.nextLong());
+      for (SimNode member : members()) {
+        fleet.setFile(member, inventory.currentFile().withGroupId(inventory.groupId));
+        new RecoveryTools(fleet, random).initialize(member);
+      }
+    }
     SimNode last = inventory.members.remove(absent.id());
     fleet.setPartitioned(absent, random.coin());
     applications.restartRemotes();
@@ -387,7 +413,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
         });
     switchTo("s3");
     assertThat(copies).containsKeys(BackendSwitchStep.STOPPED, BackendSwitchStep.STARTING);
-    copies.values().forEach(copy -> assertRefused(original.id(), copy, before));
+    copies.values().forEach(copy -> assertLeavesBucketAlone(original.id(), copy, before));
   }
 
   /** Switches from S3, and starts a copy from before the old log was deleted. */
@@ -402,25 +428,24 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
           }
         });
     switchTo(backend);
-    assertRefused(original.id(), copies.getFirst(), inventory.currentFile());
+    assertLeavesBucketAlone(original.id(), copies.getFirst(), inventory.currentFile());
   }
 
-  private void assertRefused(NodeId name, SimDisk.Copy copy, ConfigFile original) {
+  /** Starts a copy at other addresses, with a file that names no bucket. */
+  private void assertLeavesBucketAlone(NodeId name, SimDisk.Copy copy, ConfigFile original) {
     var listed = new TreeMap<>(original.members());
     listed.replaceAll((member, old) -> newAddress());
     var file = new ConfigFile(listed, false, original.backend(), original.history());
     SimNode machine = fleet.provision(name, listed.get(name), file);
+    SimProvisioner.nameOnlySelectedStore(machine);
     machine.disk().putBack(copy);
     machine.disk().setLogBackend(original.backend().name());
-    // Neither a damaged entry well before the seal nor a read error may hide it.
-    if (machine.disk().lastSlot() > machine.disk().base().slot() + 20) {
-      var _ = machine.disk().rotEntry(machine.disk().base().slot() + 1, 0);
-    }
-    machine.disk().failNextRead();
+    new RecoveryTools(fleet, random).declareCopy(machine);
+    var requests =
+        fleet.cluster().objectStore().holdNext(sent -> sent.node().equals(machine.machine()));
     fleet.start(machine);
-    assertThat(machine.startRefusal())
-        .as("the refusal of a copy")
-        .hasMessageContaining("its original");
+    admin.sleep(2 * SECOND);
+    assertThat(requests.holds()).as("the copy uses the bucket of its original").isFalse();
     fleet.stop(machine);
   }
 

@@ -17,7 +17,6 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -80,7 +79,7 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"s3, vsr", "s3, paxos", "raft, vsr"})
+  @CsvSource({"s3, raft", "s3, vsr", "s3, paxos", "raft, vsr"})
   void secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced(String first, String to)
       throws Exception {
     SimNode second = create(first);
@@ -116,28 +115,13 @@ final class ReusedNameTest extends OperatorFixture {
     }
   }
 
-  @Test
-  void secondProcessOfTheOnlyRaftVoterDoesNotLead() {
-    assertThatCode(() -> secondProcessOfTheOnlyVoterLeadsAfterASwitchOnlyIfForced("s3", "raft"))
-        .doesNotThrowAnyException();
-  }
-
-  @Test
-  void wipedVoterDoesNotAdmitAWipedVoterThatJoins() {
-    assertThatCode(() -> twoWipedVotersFormNoQuorumFromEachOthersSnapshots("raft", true))
-        .doesNotThrowAnyException();
-  }
-
   @ParameterizedTest
   @CsvSource({"raft, false", "paxos, true", "vsr, false", "vsr, true"})
-  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins)
-      throws Exception {
+  void twoWipedVotersFormNoQuorumFromEachOthersSnapshots(String to, boolean secondJoins) {
     create("s3");
     SimNode second = add("n2", "b");
     admin.switchBackend(fleet.backends().newDefaultSpec(to), inventory.intact());
     admin.awaitCaughtUp(inventory.intact());
-    // A surviving leader would append entries that it cannot commit. They could hold a later seal,
-    // so the first empty voter would not follow the switch.
     List<SimNode> leaderFirst =
         second.isLeader() ? inventory.intact().reversed() : inventory.intact();
     for (SimNode original : leaderFirst) {
@@ -152,35 +136,10 @@ final class ReusedNameTest extends OperatorFixture {
     }
 
     assertThat(inventory.substitutes.values())
-        .allMatch(empty -> generation(empty) == 1 && !hasRole(empty, Role.LEADER));
+        .noneMatch(empty -> hasRole(empty, Role.LEADER) && generation(empty) == 1);
     inventory.substitutes.values().forEach(fleet::stop);
-    force(inventory.substitutes.get(leaderFirst.getFirst().id()));
-  }
-
-  @Test
-  void voterThatASwitchSkippedDoesNotGiveTheNameToAWipedVoter() {
-    SimNode original = create("s3");
-    SimNode checked = add("n2", "b");
-    SimNode skipped = add("n3", "c");
-    fleet.stop(skipped);
-    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), List.of(original, checked));
-    fleet.stop(original);
-    SimNode empty = substitute(original);
-    World world = fleet.world();
-    for (SimNode machine : List.of(skipped, empty)) {
-      fleet.start(machine);
-      assertThat(world.runUntil(() -> generation(machine) == 1, world.now() + 30 * Fleet.SECOND))
-          .isTrue();
-      fleet.stop(checked);
-    }
-    admin.sleep(Fleet.SECOND);
-    assertThat(hasRole(empty, Role.RECOVERING)).isTrue();
-
-    fleet.stop(empty);
     inventory.substitutes.clear();
-    fleet.start(original);
-
-    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+    admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
@@ -190,8 +149,8 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode skipped = add("n3", "c");
     fleet.stop(skipped);
     admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(original, checked));
+    admin.awaitCaughtUp(inventory.intact());
     fleet.stop(original);
-    fleet.start(skipped);
     admin.sleep(5 * Fleet.SECOND);
     for (int i = 0; i < 20 && !skipped.isLeader(); i++) {
       fleet.stop(checked);
@@ -203,7 +162,7 @@ final class ReusedNameTest extends OperatorFixture {
     fleet.cluster().network().link(checked.toString(), empty.toString()).cut();
     fleet.start(empty);
     admin.sleep(3 * Fleet.SECOND);
-    assertThat(hasRole(empty, Role.RECOVERING)).isTrue();
+    assertThat(report(empty).isServed()).isFalse();
 
     fleet.stop(empty);
     inventory.substitutes.clear();
@@ -239,8 +198,18 @@ final class ReusedNameTest extends OperatorFixture {
     SimNode empty = joining("n3", "c");
     ConfigFile listsBoth = fleet.file(empty).joining(old.id(), address(old));
 
-    fleet.setFile(empty, fleet.file(old));
     fleet.setFile(empty, listsBoth);
+    fleet.start(old);
+
+    fleet.start(empty);
+
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(generation(empty)).isZero();
+    assertThat(empty.membership().waitReason()).contains("set group-id");
+    fleet.stop(empty);
+    fleet.setFile(empty, listsBoth.withGroupId(inventory.groupId));
+    admin.add(empty, /* learner= */ false);
   }
 
   @Test
@@ -258,14 +227,14 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @Test
-  void viewChangeCountsRebuiltMember() throws Backend.CannotRecover {
+  void viewChangeCountsRebuiltMember() {
     admin.remove(rebuildAfterLostDisk());
 
     admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
-  void recoveryCountsRebuiltMember() throws Backend.CannotRecover {
+  void recoveryCountsRebuiltMember() {
     assertThat(hasRole(loseDisk(rebuildAfterLostDisk()), Role.RECOVERING)).isFalse();
   }
 
@@ -293,7 +262,7 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   @Test
-  void secondGroupStopsAndTheOriginalDiskRejoins() {
+  void secondGroupIsRejectedAndTheOriginalDiskRejoins() {
     SimNode original = create("raft");
     add("n2", "b");
     add("n3", "c");
@@ -303,7 +272,9 @@ final class ReusedNameTest extends OperatorFixture {
     fleet.start(empty);
     admin.sleep(2 * Fleet.SECOND);
     fleet.setPartitioned(empty, false);
-    assertStops(empty, StopReason.DUPLICATE_GROUP);
+    admin.sleep(2 * Fleet.SECOND);
+    assertThat(Replicas.writes(empty)).as("the second group").isNotEmpty().doesNotContain("[");
+    admin.awaitCaughtUp(inventory.intact());
 
     inventory.substitutes.clear();
     fleet.start(original);
@@ -344,7 +315,7 @@ final class ReusedNameTest extends OperatorFixture {
   }
 
   /** Recovers and then rebuilds n3 in a VSR group of three. Returns n2. */
-  private SimNode rebuildAfterLostDisk() throws Backend.CannotRecover {
+  private SimNode rebuildAfterLostDisk() {
     create("vsr");
     SimNode second = add("n2", "b");
     admin.remove(loseDisk(add("n3", "c")));

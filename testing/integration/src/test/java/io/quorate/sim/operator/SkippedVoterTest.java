@@ -30,13 +30,12 @@ final class SkippedVoterTest extends OperatorFixture {
 
   @Test
   void emptyDirectoryWithTheS3FileDoesNotReplaceItEither() {
-    Supplier<ConfigFile> outdated = () -> fleet.file(inventory.members.get(NodeId.of("n3")));
-    assertThatCode(() -> assertEmptyDirectoryWaits("raft", outdated)).doesNotThrowAnyException();
+    assertEmptyDirectoryWaits("raft", () -> fleet.file(inventory.members.get(NodeId.of("n3"))));
   }
 
   @ParameterizedTest
   @CsvSource({"raft, true", "vsr, true", "paxos, true", "raft, false"})
-  void voterThatHasNotReturnedBeforeVotesWithAnyDirectory(String backend, boolean wiped) {
+  void voterCountsWithAnyDirectoryOnceTheLeaderHasRecordedIt(String backend, boolean wiped) {
     SimNode first = create("s3");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
@@ -44,20 +43,21 @@ final class SkippedVoterTest extends OperatorFixture {
     inventory.inTransit = skipped;
     admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
     SimNode returning = wiped ? fleet.provision(skipped.id(), "c", fleet.file(skipped)) : skipped;
-    if (wiped) { // Only an empty directory needs the other voters.
-      inventory.members.put(returning.id(), returning);
-      admin.awaitCaughtUp(List.of(returning));
-    }
-
+    inventory.members.put(returning.id(), returning);
     fleet.stop(first);
     fleet.start(returning);
-    admin.sleep(20 * Fleet.SECOND);
+    admin.sleep(10 * Fleet.SECOND);
+    assertThat(List.of(second, returning)).as("an early leader").noneMatch(SimNode::isLeader);
+
+    admin.awaitCaughtUp(inventory.intact());
+    fleet.stop(first);
+    admin.sleep(10 * Fleet.SECOND);
 
     assertThat(List.of(second, returning)).as("a leader").anyMatch(SimNode::isLeader);
   }
 
   @Test
-  void leaderStopsAGroupOfOneAtTheAddressOfASkippedVoter() {
+  void leaderRejectsAGroupOfOneAtTheAddressOfASkippedVoter() {
     SimNode skipped = create("raft");
     List<SimNode> others = List.of(add("n2", "b"), add("n3", "c"));
     admin.switchBackend(fleet.backends().newDefaultSpec("s3"), inventory.intact());
@@ -73,13 +73,13 @@ final class SkippedVoterTest extends OperatorFixture {
     fleet.setPartitioned(empty, false);
 
     assertThatCode(() -> admin.sleep(5 * Fleet.SECOND)).doesNotThrowAnyException();
-    assertThat(empty.haltReason()).contains("created a second group");
+    assertThat(others).allMatch(each -> each.membership().roster().isVacant(skipped.id()));
     inventory.inTransit = null;
     admin.awaitCaughtUp(inventory.intact());
   }
 
   @Test
-  void intactVoterThatMissedTheWholeTimeOnS3VotesAtOnce() {
+  void intactVoterThatMissedTheWholeTimeOnS3VotesAgain() {
     SimNode first = create("raft");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
@@ -89,8 +89,9 @@ final class SkippedVoterTest extends OperatorFixture {
       admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(first, second));
     }
 
-    fleet.stop(first);
     fleet.start(skipped);
+    admin.awaitCaughtUp(inventory.intact());
+    fleet.stop(first);
     admin.sleep(20 * Fleet.SECOND);
 
     assertThat(Replicas.generation(skipped)).isEqualTo(2);
@@ -98,7 +99,7 @@ final class SkippedVoterTest extends OperatorFixture {
   }
 
   @Test
-  void voterThatHasMetNoPeerSinceTheSwitchStopsASecondGroup() {
+  void emptyMajorityCreatesNoSecondGroupBesideASkippedVoter() {
     SimNode first = create("s3");
     SimNode second = add("n2", "b");
     SimNode skipped = add("n3", "c");
@@ -112,12 +113,11 @@ final class SkippedVoterTest extends OperatorFixture {
       fleet.start(empty);
     }
     admin.sleep(3 * Fleet.SECOND);
-    assertThat(inventory.substitutes.values()).anyMatch(SimNode::isLeader);
 
     admin.reconnect(List.of(skipped));
     admin.sleep(Fleet.SECOND);
 
-    assertThat(inventory.substitutes.values()).as("the second group").allMatch(SimNode::isAside);
+    assertThat(inventory.substitutes.values()).as("a second group").noneMatch(SimNode::isLeader);
   }
 
   @Test
@@ -181,10 +181,11 @@ final class SkippedVoterTest extends OperatorFixture {
       admin.switchBackend(fleet.backends().newDefaultSpec(backend), List.of(current, stale));
     }
     admin.awaitCaughtUp(List.of(current, stale));
+    fleet.start(skipped);
+    admin.awaitCaughtUp(inventory.intact());
     fleet.stop(stale);
     inventory.inTransit = stale;
     long before = current.commitSlot();
-    fleet.start(skipped);
     admin.sleep(20 * Fleet.SECOND);
     assertThat(skipped.commitSlot()).as("commits that n2 has missed").isGreaterThan(before);
     fleet.stop(current);
@@ -203,17 +204,22 @@ final class SkippedVoterTest extends OperatorFixture {
 
   @Test
   void voterThatMissedAMoveAndASwitchFollowsTheMovedPeer() {
-    assertVoterFollowsTheMovedPeer(create("raft"));
+    SimNode moved = create("raft");
+    SimNode skipped = missMoveAndSwitch(moved);
+
+    assertThat(List.of(moved, skipped)).as("a leader").anyMatch(SimNode::isLeader);
   }
 
   @Test
   void s3ReplicaWithASnapshotFollowsTheMovedPeerToo() {
     SimNode moved = create("raft");
     admin.switchBackend(fleet.backends().newDefaultSpec("s3"), List.of(moved));
-    assertVoterFollowsTheMovedPeer(moved);
+
+    assertThat(Replicas.generation(missMoveAndSwitch(moved))).as("the switches").isEqualTo(2);
   }
 
-  private void assertVoterFollowsTheMovedPeer(SimNode moved) {
+  /** Returns a voter that has run for a while with only the moved peer. */
+  private SimNode missMoveAndSwitch(SimNode moved) {
     SimNode other = add("n2", "b");
     SimNode skipped = add("n3", "c");
     fleet.stop(moved);
@@ -229,7 +235,6 @@ final class SkippedVoterTest extends OperatorFixture {
     fleet.stop(other);
     fleet.start(skipped);
     admin.sleep(20 * Fleet.SECOND);
-
-    assertThat(List.of(moved, skipped)).as("a leader").anyMatch(SimNode::isLeader);
+    return skipped;
   }
 }

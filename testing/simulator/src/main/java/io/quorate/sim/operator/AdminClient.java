@@ -173,6 +173,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     }
     fleet.start(machine);
     if (!fleet.backends().usesObjectStore(inventory.backend)) {
+      new NewDirectories(fleet, inventory).watch(machine);
       changeMembers(new MemberChange.Add(machine.id(), address(machine), learner));
     }
     awaitCaughtUp(List.of(machine));
@@ -283,9 +284,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                 responses.getFirst().currentLog())
             .withDirectories(directories);
     if (fleet.backends().usesObjectStore(status.backend())) {
-      inventory.intact().stream()
-          .filter(member -> !checked.contains(member))
-          .forEach(member -> checker.onSkippedBySwitch(member, seal.generation()));
+      checker.onSwitchFromS3(checked, seal.generation());
     }
     leaders().forEach(each -> fleet.provisioner().onSwitchStep(each, BackendSwitchStep.REQUESTED));
     long stopNanos = fleet.world().now() + 10 * ESCALATE_NANOS;

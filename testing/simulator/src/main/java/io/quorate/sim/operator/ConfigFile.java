@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import java.util.List;
@@ -13,9 +14,18 @@ import java.util.TreeMap;
  *
  * @param members the address of each listed member
  * @param history the number of the history for which the operator wrote the file
+ * @param groupId the value of {@code group-id}, which may be unknown
  */
 record ConfigFile(
-    SortedMap<NodeId, String> members, boolean joins, BackendSpec backend, int history) {
+    SortedMap<NodeId, String> members,
+    boolean joins,
+    BackendSpec backend,
+    int history,
+    GroupIdentity groupId) {
+  ConfigFile(SortedMap<NodeId, String> members, boolean joins, BackendSpec backend, int history) {
+    this(members, joins, backend, history, GroupIdentity.UNKNOWN);
+  }
+
   List<NodeId> names() {
     return List.copyOf(members.keySet());
   }
@@ -24,6 +34,14 @@ record ConfigFile(
   ConfigFile joining(NodeId name, String address) {
     SortedMap<NodeId, String> all = new TreeMap<>(members);
     all.put(name, address);
-    return new ConfigFile(all, true, backend, history);
+    return new ConfigFile(all, true, backend, history, groupId);
+  }
+
+  ConfigFile withBackend(BackendSpec changed) {
+    return new ConfigFile(members, joins, changed, history, groupId);
+  }
+
+  ConfigFile withGroupId(GroupIdentity changed) {
+    return new ConfigFile(members, joins, backend, history, changed);
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.operator;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.quorate.core.port.Backend;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.sim.cluster.ClusterOperator;
@@ -25,7 +27,7 @@ final class DiskDamage implements ClusterOperator {
   private final Fleet fleet;
   private final Inventory inventory;
   private final RecoveryTools tools;
-
+  private final Set<SimNode> awaitingGroup = new HashSet<>();
   private Tolerance tolerance = Tolerance.NONE;
   private @Nullable SimNode damaged;
 
@@ -95,9 +97,14 @@ final class DiskDamage implements ClusterOperator {
     machine.disk().heal();
     try {
       tools.recoverLostDisk(machine);
+      if (!new NewDirectories(fleet, inventory).confirm(machine)) {
+        tools.recoverLostDisk(machine);
+      }
       SimProvisioner.setAwaitsRecovery(machine, false);
+      awaitingGroup.remove(machine);
     } catch (LostDiskRecovery.GroupUnavailable e) {
       SimProvisioner.setAwaitsRecovery(machine, true);
+      awaitingGroup.add(machine);
       fleet.world().after(Fleet.SECOND / 2, () -> retry(machine));
     } catch (Backend.CannotRecover e) {
       fleet.world().fail("cannot recover " + machine + ": " + e.getMessage());
@@ -105,7 +112,7 @@ final class DiskDamage implements ClusterOperator {
   }
 
   private void retry(SimNode machine) {
-    if (inventory.members.containsValue(machine)) {
+    if (awaitingGroup.contains(machine) && inventory.members.containsValue(machine)) {
       recoverLostDisk(machine);
       machine.start();
     }

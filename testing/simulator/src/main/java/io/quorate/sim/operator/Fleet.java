@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.StartupConfig;
@@ -112,15 +113,17 @@ final class Fleet implements AutoCloseable {
             "the disk of " + machine,
             file.names(),
             file.joins(),
-            file.backend()));
+            file.backend(),
+            Bootstrap.AUTO,
+            file.groupId(),
+            /* loopback= */ false));
   }
 
   /** Puts the backend with which a directory was created back into its machine's file. */
   void restoreFirstBackend(SimNode machine) {
-    ConfigFile file = file(machine);
     BackendSpec first = Objects.requireNonNull(firstBackends.get(machine));
     trace(machine, "gets its first backend back: " + first);
-    setFile(machine, new ConfigFile(file.members(), file.joins(), first, file.history()));
+    setFile(machine, file(machine).withBackend(first));
   }
 
   /** Returns true if the machine is on the far side of the operator's network partition. */

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import java.util.List;
 import static io.quorate.sim.operator.Replicas.generation;
 import static io.quorate.sim.operator.Replicas.hasRole;
 import static io.quorate.sim.operator.Replicas.report;
@@ -51,8 +52,9 @@ final class HistoryChecker {
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
 
-  private final Map<SimNode, Integer> connectedGenerations = new HashMap<>();
-  private final Map<SimNode, Integer> skippedGenerations = new HashMap<>();
+  /** The voters that a switch from S3 has left without a record, and its generation. */
+  private final Map<SimNode, Integer> unrecorded = new HashMap<>();
+
   private final LoadProfile profile;
   private long quietUntilNanos;
   private boolean awaitsWrite;
@@ -120,25 +122,31 @@ final class HistoryChecker {
     return acknowledged.contains(marker(history));
   }
 
-  private void onConnected(SimNode dialer, SimNode acceptor) {
-    Integer generation = generation(dialer);
-    // Two voters that a forced switch from S3 has skipped are known only to each other.
-    if (!generation.equals(skippedGenerations.get(dialer))
-        || !generation.equals(skippedGenerations.get(acceptor))) {
-      connectedGenerations.put(dialer, generation);
-      connectedGenerations.put(acceptor, generation);
+  private void onConnected(SimNode one, SimNode other) {
+    if (!fleet.backends().usesObjectStore(status(one).backend())) {
+      checkAdmitted(one, other);
+      checkAdmitted(other, one);
     }
   }
 
-  void onSkippedBySwitch(SimNode member, int generation) {
-    skippedGenerations.put(member, generation);
+  /** Records a switch from S3, whose seal lists the directories of the checked members. */
+  void onSwitchFromS3(List<SimNode> checked, int generation) {
+    unrecorded.clear();
+    inventory.voters().forEach(voter -> unrecorded.put(voter, generation));
+    checked.forEach(unrecorded::remove);
   }
 
-  /** Fails the run if an empty disk was admitted in the place of one that had data. */
-  void checkAdmitted(SimNode substitute, SimNode original) {
-    // A member that has reached no peer since a switch has no votes or entries to lose.
-    if (connectedGenerations.getOrDefault(original, -1) == generation(substitute)) {
-      world.fail(substitute + " was admitted although it has lost its data");
+  /** Fails the run if a member accepts an empty disk in the place of one that may have voted. */
+  private void checkAdmitted(SimNode machine, SimNode peer) {
+    if (generation(machine) >= unrecorded.getOrDefault(machine, Integer.MAX_VALUE)) {
+      unrecorded.remove(machine);
+    }
+    SimNode original = inventory.members.get(machine.id());
+    if (machine.equals(inventory.substitutes.get(machine.id()))
+        && !machine.equals(original)
+        && !unrecorded.containsKey(original)
+        && inventory.intact().contains(peer)) {
+      world.fail(machine + " was admitted although it has lost its data");
     }
   }
 
@@ -164,6 +172,7 @@ final class HistoryChecker {
       // progress.
       if (member.haltReason() != null
           && !hasMissedSwitch(member)
+          && !inventory.unconfirmed.contains(member)
           && !SimProvisioner.mayHalt(member)) {
         world.fail("the intact member " + member + " has stopped: " + member.haltReason());
       }
@@ -207,6 +216,8 @@ final class HistoryChecker {
     onAcknowledged(leader.toString(), state);
     if (historyOf(state) != inventory.history) {
       checkRival(leader, historyOf(state));
+    } else if (leader.isUp() && status(leader).identity().isKnown()) {
+      inventory.groupId = status(leader).identity();
     }
   }
 
@@ -235,8 +246,13 @@ final class HistoryChecker {
         .coverage()
         .hit(
             history == ACCIDENTAL ? "operator.second group serves" : "operator.old history serves");
-    // Only a bucket ties a file to a history. Otherwise an empty disk joins whichever group
-    // answers.
+    if (history == ACCIDENTAL
+        && inventory.groupId.isKnown()
+        && leader.isUp()
+        && status(leader).identity().equals(inventory.groupId)) {
+      world.fail(leader + " serves a second group under the id of the first");
+    }
+    // A file that names a bucket ties its machine to that history.
     if (history != ACCIDENTAL
         && fleet.backends().usesObjectStore(fleet.file(leader).backend())
         && history < fleet.file(leader).history()) {
@@ -255,11 +271,7 @@ final class HistoryChecker {
         watch(contact, member.membership(), leader.membership());
       } else if (world.now() - sinceNanos > GRACE_NANOS) {
         world.fail(
-            leader
-                + " keeps serving "
-                + (history == ACCIDENTAL ? "a second group" : "a superseded history")
-                + " although it can reach "
-                + member);
+            leader + " keeps serving a superseded history although it can reach " + member);
       }
     }
   }

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.group.GroupIdentity;
+import java.util.HashSet;
 import static io.quorate.sim.operator.Replicas.address;
 
 import io.quorate.api.NodeId;
@@ -23,6 +25,15 @@ final class Inventory {
 
   /** The machines that were started without a member's data, in that member's place. */
   final SortedMap<NodeId, SimNode> substitutes = new TreeMap<>();
+
+  /** The new members whose group id the operator has not checked yet. */
+  final Set<SimNode> unconfirmed = new HashSet<>();
+
+  /** The id of the current history, which is unknown until that has acknowledged a write. */
+  GroupIdentity groupId = GroupIdentity.UNKNOWN;
+
+  /** Whether new and updated files get {@code group-id}. */
+  boolean writesGroupId;
 
   /** The member that is being moved, and cannot be started, or null. */
   @Nullable SimNode inTransit;
@@ -62,11 +73,13 @@ final class Inventory {
   ConfigFile currentFile() {
     SortedMap<NodeId, String> addresses = new TreeMap<>();
     members.forEach((name, machine) -> addresses.put(name, address(machine)));
-    return new ConfigFile(addresses, false, backend, history);
+    return new ConfigFile(
+        addresses, false, backend, history, writesGroupId ? groupId : GroupIdentity.UNKNOWN);
   }
 
   void beginHistory() {
     history++;
+    groupId = GroupIdentity.UNKNOWN;
     changeSlot = 0;
     members.clear();
     learners.clear();

@@ -136,7 +136,8 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
                     step.kind() == FaultKind.OPERATE && step.isFor(fleet.cluster().protocol()))
                 .filter(step -> step.atNanos() <= faultsEndNanos)
                 .sorted(Comparator.comparingLong(Fault::atNanos))
-                .toList());
+                .toList(),
+            parts().applications);
     parts().applications.checkProgress();
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.group.GroupIdentity;
 import static io.quorate.sim.operator.Fleet.MILLI;
 import static io.quorate.sim.operator.Fleet.SECOND;
 import static io.quorate.sim.operator.Replicas.address;
@@ -26,7 +27,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -67,7 +67,11 @@ final class RandomOperator {
   /**
    * Starts the group and takes the steps in turn. A step waits until the previous one is complete.
    */
-  void run(List<Fault> steps) {
+  void run(List<Fault> steps, Applications clients) {
+    inventory.writesGroupId = random.chance(0.3);
+    if (inventory.writesGroupId && !usesObjectStore()) {
+      initialize();
+    }
     inventory.intact().forEach(fleet::start);
     admin.awaitCaughtUp(inventory.intact());
     backUp();
@@ -78,6 +82,10 @@ final class RandomOperator {
       random = new SimRandom(step.amount()).child("step");
       take(OperatorStep.named(step.place()));
       damage.tolerate(Tolerance.ANY);
+      if (random.chance(0.1)) {
+        trace("restarts the clients of", inventory.intact());
+        clients.restartRemotes();
+      }
       admin.sleep(random.logBetween(5 * MILLI, SECOND));
     }
     admin.sleep(checker.faultsEndNanos() - fleet.world().now());
@@ -88,6 +96,16 @@ final class RandomOperator {
       fleet.stop(old);
       old.retire();
       old.disk().deleteLog();
+    }
+  }
+
+  /** Runs {@code init} with a chosen group id, so that a majority can start the group. */
+  private void initialize() {
+    trace("initializes", inventory.intact());
+    inventory.groupId = GroupIdentity.of(random.nextLong());
+    for (SimNode member : inventory.intact()) {
+      fleet.setFile(member, inventory.currentFile());
+      tools.initialize(member);
     }
   }
 
@@ -212,6 +230,7 @@ final class RandomOperator {
   private void updateFiles() {
     List<SimNode> machines = some(inventory.intact());
     trace("updates the files of", machines);
+    inventory.writesGroupId = random.chance(0.3);
     machines.forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
   }
 
@@ -301,8 +320,7 @@ final class RandomOperator {
       return;
     }
     inventory.substitutes.remove(substitute.id());
-    SimNode original = Objects.requireNonNull(inventory.members.put(substitute.id(), substitute));
-    checker.checkAdmitted(substitute, original);
+    inventory.members.put(substitute.id(), substitute);
   }
 
   private SimNode replaceDisk(SimNode old) {

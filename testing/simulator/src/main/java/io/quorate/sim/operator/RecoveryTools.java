@@ -2,11 +2,12 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.core.identity.DirectoryTools;
 import static io.quorate.sim.operator.Replicas.snapshots;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.identity.Membership;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -61,6 +62,26 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     return machine.clock().now().wallNanos() / Fleet.SECOND;
   }
 
+  /** Runs {@code init} for a member of a group that uses disks. */
+  void initialize(SimNode machine) {
+    ConfigFile file = fleet.file(machine);
+    DirectoryTools.initialize(machine.disk().members(), file.names(), file.groupId());
+  }
+
+  /** Runs {@code recover --moved}. */
+  void declareMoved(SimNode machine) {
+    DirectoryTools.declareMoved(Replicas.stored(machine), fleet.file(machine).members());
+  }
+
+  /** Runs {@code recover --copy}. */
+  void declareCopy(SimNode machine) {
+    byte[] switched = machine.disk().backend().read();
+    if (switched != null && !BackendMetadata.decode(switched).oldLogDeleted()) {
+      machine.disk().backend().replace(BackendMetadata.decode(switched).withoutOldLog().encode());
+    }
+    DirectoryTools.declareCopy(Replicas.stored(machine), fleet.file(machine).members());
+  }
+
   /** Runs {@code recover --lost-disk}. */
   void recoverLostDisk(SimNode machine)
       throws Backend.CannotRecover, LostDiskRecovery.GroupUnavailable {
@@ -80,12 +101,10 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
   /** Runs {@code recover --force-members}. */
   void forceMembers(SimNode survivor, BackendSpec backend) throws Backend.CannotRecover {
     survivor.disk().heal();
-    Membership members =
-        Membership.read(survivor.disk().members(), survivor.id(), fleet.file(survivor).names(), 0);
     ForcedRecovery.plan(
             fleet.backends().backend(backend),
             survivor.id(),
-            members,
+            Replicas.stored(survivor),
             openLog(survivor),
             snapshots(survivor),
             wallSecond(survivor),

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.identity.Membership;
 import io.quorate.api.Role;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SnapshotStore;
@@ -47,6 +48,11 @@ final class Replicas {
   static int generation(SimNode node) {
     byte[] stored = node.disk().backend().read();
     return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
+  }
+
+  /** Reads the members file of a stopped machine. */
+  static Membership stored(SimNode node) {
+    return Membership.read(node.disk().members(), node.id(), node.configFile().members(), 0);
   }
 
   static SnapshotStore snapshots(SimNode node) {

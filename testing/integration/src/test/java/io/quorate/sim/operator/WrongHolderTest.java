@@ -1,0 +1,498 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.operator;
+
+import java.util.function.BooleanSupplier;
+import io.quorate.core.protocol.StopReason;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.port.Backend;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.sim.cluster.NodeLocation;
+import io.quorate.sim.cluster.SimAddresses;
+import io.quorate.sim.cluster.SimMachines;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.net.PeerConnections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The wrong machine reaches a replica that does not know the right holder of its name yet. */
+final class WrongHolderTest extends OperatorFixture {
+  private final List<PeerConnections.Connected> connections = new ArrayList<>();
+
+  WrongHolderTest() {
+    fleet
+        .world()
+        .subscribe((kind, at, what) -> {
+          if (what instanceof PeerConnections.Connected made) {
+            connections.add(made);
+          }
+        });
+  }
+
+  @Test
+  void laggingReplicaDropsTheOldMachineWhenItCatchesUp() {
+    create("vsr");
+    add("n2", "b");
+    SimNode old = add("n3", "c");
+    SimNode lagging = joining("n4", "d");
+    admin.add(lagging, true);
+    fleet.stop(old);
+    fleet.stop(lagging);
+    admin.remove(old);
+    SimNode successor = add("n3", "e");
+
+    connections.clear();
+    startApart(old, lagging);
+    assertThat(haveConnected(old, lagging)).isTrue();
+    fleet.setPartitioned(lagging, false);
+    fleet.cluster().network().link(old.toString(), lagging.toString()).mend();
+    fleet.cluster().network().link(lagging.toString(), old.toString()).mend();
+    admin.sleep(2 * Fleet.SECOND);
+
+    assertThat(haveConnected(successor, lagging)).as("the successor is locked out").isTrue();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void removedMachineDoesNotKeepItsSuccessorFromAReplacement() {
+    SimNode first = create("vsr");
+    SimNode old = add("n2", "b");
+    SimNode lost = add("n3", "c");
+    fleet.stop(old);
+    admin.remove(old);
+    SimNode successor = add("n2", "d");
+    SimNode recovering = replaceDisk(lost);
+    damage.recoverLostDisk(recovering);
+    List.of(first, successor, lost).forEach(fleet::stop);
+    fleet.start(old);
+    fleet.start(recovering);
+    run(Fleet.SECOND);
+
+    fleet.start(successor);
+    run(2 * Fleet.SECOND);
+
+    admin.awaitCaughtUp(inventory.intact());
+    assertThat(haveConnected(old, recovering)).as("the removed machine is admitted").isFalse();
+  }
+
+  @Test
+  void recoveringReplicaRejectsALeftoverJoiningDirectory() {
+    create("raft");
+    add("n2", "b");
+    SimNode lost = add("n3", "c");
+    SimNode leftover = joining("n2", "e");
+    SimNode recovering = prepare(lost);
+
+    startApart(leftover, recovering);
+
+    assertThat(Replicas.hasRole(recovering, Role.RECOVERING)).isTrue();
+    assertThat(NodeLocation.of(leftover).reach("c")).isSameAs(recovering);
+    assertThat(haveConnected(leftover, recovering)).as("the leftover is admitted").isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void memberThatGetsThePreviousIpAddressOfAnotherKeepsRunning() {
+    SimNode caller = create("raft");
+    SimNode previous = add("n2", "b");
+    SimNode next = add("n3", "c");
+    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    fleet.stop(previous);
+    fleet.stop(next);
+    addresses.publish("c", addresses.publishedIp("b"), 2 * Fleet.SECOND);
+    addresses.publish("b", addresses.newIp(), 2 * Fleet.SECOND);
+    fleet.start(next);
+    admin.sleep(Fleet.SECOND);
+
+    assertThat(NodeLocation.of(caller).reach("b")).isSameAs(next);
+    assertThat(next.haltReason()).isNull();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  /** {@link HistoryChecker} cannot demand the opposite of a superseded group in this position. */
+  @Test
+  void restoredTestSystemAtThePreviousIpAddressOfARunningMemberStopsNothing() throws Exception {
+    SimNode first = create("raft");
+    SimNode moved = add("n2", "b");
+    add("n3", "c");
+    var file =
+        new ConfigFile(new TreeMap<>(Map.of(moved.id(), "test")), false, inventory.backend, 0);
+    SimNode test = fleet.provision(moved.id(), "test", file);
+    new RecoveryTools(fleet, random).restore(admin.backUp(first), List.of(test));
+    SimAddresses addresses = SimAddresses.of(fleet.cluster());
+    fleet.stop(moved);
+    addresses.publish("test", addresses.publishedIp("b"), 0);
+    addresses.publish("b", addresses.newIp(), 10 * Fleet.SECOND);
+    fleet.start(moved);
+    run(Fleet.SECOND);
+
+    admin.checker().stayQuietUntil(Long.MAX_VALUE); // It would write to the test system too.
+    fleet.start(test);
+    run(5 * Fleet.SECOND);
+
+    assertThat(NodeLocation.of(first).reach("b")).isSameAs(test);
+    assertThat(test.membership().history().ancestors()).contains(first.membership().identity());
+    fleet.stop(test);
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void recoveringReplicaRejectsTheLeaderOfAnOldHistoryThatCallsIt() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "d"), add("n3", "e"));
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = prepare(lost);
+
+    startApart(recovering, old.getFirst(), old.getLast());
+    run(5 * Fleet.SECOND);
+
+    assertThat(old).allMatch(SimNode::isAside);
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void oneCurrentMemberInAnOutdatedFileConfirmsTheHistory() {
+    SimNode lost = create("raft");
+    add("n2", "b");
+    SimNode replaced = add("n3", "c");
+    SimNode recovering = prepare(lost);
+    inventory.members.put(lost.id(), lost);
+    add("n4", "d");
+    admin.remove(replaced);
+    fleet.stop(replaced);
+    inventory.members.put(lost.id(), recovering);
+
+    fleet.start(recovering);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void recoveryWithoutARunningMemberInItsFileFollowsTheLeader(String backend) {
+    SimNode recovering = prepareAndReplaceTheOthers(create(backend));
+
+    fleet.start(recovering);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  /** Returns a prepared directory whose file lists only n2 and n3, which n4 and n5 replace. */
+  private SimNode prepareAndReplaceTheOthers(SimNode lost) {
+    List<SimNode> replaced = List.of(add("n2", "b"), add("n3", "c"));
+    SimNode recovering = prepare(lost);
+    inventory.members.put(lost.id(), lost);
+    add("n4", "d");
+    add("n5", "e");
+    replaced.forEach(admin::remove);
+    replaced.forEach(fleet::stop);
+    fleet.stop(lost);
+    inventory.members.put(lost.id(), recovering);
+    return recovering;
+  }
+
+  @Test
+  void replacementFindsTheMembersThatWereAddedAfterASwitch() {
+    SimNode lost = create("raft");
+    admin.switchBackend(fleet.backends().newDefaultSpec("paxos"), inventory.intact());
+    add("n2", "b");
+    add("n3", "c");
+
+    assertThatCode(() -> loseDisk(lost)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void recoveryIgnoresTheSwitchOfAnOldMachineWithoutALeader() throws Exception {
+    SimNode first = create("raft");
+    SimNode old = add("n2", "b");
+    add("n3", "c");
+    RecoveryTools.Backup backup = admin.backUp(first);
+    admin.switchBackend(fleet.backends().newDefaultSpec("vsr"), inventory.intact());
+    inventory.intact().forEach(fleet::stop);
+    inventory.backend = fleet.backends().newDefaultSpec("raft");
+    SimNode restored = restoreAlone(backup, "n1", "a");
+    add("n2", "b");
+    add("n3", "c");
+    inventory.intact().forEach(fleet::stop);
+    fleet.start(old);
+    run(Fleet.SECOND);
+    SimNode recovering = replaceDisk(restored);
+
+    damage.recoverLostDisk(recovering);
+    List.of(old, recovering).forEach(fleet::start);
+    run(20 * Fleet.SECOND);
+
+    assertThat(Replicas.generation(recovering)).as("follows the old switch").isZero();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void recoveringReplicaFollowsASwitchThatOneMemberInItsFileReports(String backend) {
+    SimNode lost = create("raft");
+    add("n2", "b");
+    SimNode replaced = add("n3", "c");
+    SimNode recovering = fleet.provision(lost.id(), "a", inventory.currentFile());
+    add("n4", "d");
+    admin.remove(replaced);
+    fleet.stop(replaced);
+    admin.switchBackend(fleet.backends().newDefaultSpec(backend), inventory.intact());
+    fleet.stop(lost);
+    inventory.members.put(lost.id(), recovering);
+
+    damage.recoverLostDisk(recovering);
+    fleet.start(recovering);
+
+    assertThatCode(() -> admin.awaitCaughtUp(inventory.intact())).doesNotThrowAnyException();
+  }
+
+  @Test
+  void replacementRejectsAnOldMajorityAtItsConfiguredAddresses() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    SimNode recovering = replaceDisk(lost);
+    damage.recoverLostDisk(recovering);
+
+    startApart(recovering, old.getFirst(), old.getLast());
+    run(5 * Fleet.SECOND);
+
+    assertThat(old).as("joins the old history").noneMatch(each -> haveConnected(each, recovering));
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void oldMachinesWithoutAQuorumDoNotConfirmTheHistory() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    add("n4", "d");
+
+    recoverAmong(lost, old);
+  }
+
+  @Test
+  void oldMajorityDoesNotMisleadAFileWithGroupId() throws Backend.CannotRecover {
+    SimNode lost = create("raft");
+    List<SimNode> old = List.of(add("n2", "b"), add("n3", "c"));
+    inventory.writesGroupId = true;
+
+    recoverAmong(lost, old);
+  }
+
+  @Test
+  void oldCopyOfADirectoryStops() {
+    create("raft");
+    add("n2", "b");
+    SimNode original = add("n3", "c");
+    fleet.stop(original);
+    SimDisk.Copy copy = original.disk().copy();
+    fleet.start(original);
+    admin.awaitCaughtUp(inventory.intact());
+    SimNode outdated = fleet.provision(original.id(), "c", fleet.file(original));
+    outdated.disk().putBack(copy);
+
+    fleet.start(outdated);
+    run(2 * Fleet.SECOND);
+
+    assertThat(outdated.isAside()).as("the old copy stops").isTrue();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @Test
+  void emptyDirectoryWithJoinDoesNotGetTheNameOfAVoter() {
+    create("raft");
+    add("n2", "b");
+    SimNode original = add("n3", "c");
+    SimNode empty = substitute(original);
+    fleet.setFile(empty, fleet.file(original));
+
+    fleet.start(empty);
+    run(5 * Fleet.SECOND);
+
+    assertThat(empty.membership().waitReason()).contains("the name is in use");
+  }
+
+  @Test
+  void emptyDirectoryWithoutJoinStops() {
+    create("raft");
+    add("n2", "b");
+    SimNode empty = substitute(add("n3", "c"));
+
+    fleet.start(empty);
+    run(5 * Fleet.SECOND);
+
+    assertThat(Replicas.report(empty).stopReason())
+        .as("the stop reason of the empty directory")
+        .contains(StopReason.DATA_LOST);
+  }
+
+  @Test
+  void memberThatMissedAnAdditionFormsAQuorumWithTheNewMember() {
+    SimNode first = create("raft");
+    SimNode lagging = add("n2", "b");
+    SimNode replaced = add("n3", "c");
+    fleet.stop(lagging);
+    inventory.inTransit = lagging;
+    SimNode added = add("n4", "d");
+    admin.remove(replaced);
+    admin.awaitCaughtUp(List.of(first, added));
+    List.of(first, replaced).forEach(fleet::stop);
+
+    fleet.start(lagging);
+    run(10 * Fleet.SECOND);
+
+    assertThat(List.of(lagging, added)).as("a leader").anyMatch(SimNode::isLeader);
+  }
+
+  @Test
+  void newMemberWithAnIncompleteLogAvoidsAPeerThatMissedItsAddition() {
+    create("raft");
+    add("n2", "b");
+    SimNode lagging = add("n3", "c");
+    SimNode predecessor = add("n4", "d");
+    fleet.stop(lagging);
+    inventory.inTransit = lagging;
+    admin.remove(predecessor);
+    SimNode added = joining("n4", "d");
+    fleet.start(added);
+    var change = new ChangeRequest(new MemberChange.Add(added.id(), "d", false), null, true);
+    AdminClient.send(admin.leaders().getFirst(), new AdminCommand.ChangeMembers(change));
+    long deadlineNanos = fleet.world().now() + 5 * Fleet.SECOND;
+    BooleanSupplier isRecorded = () -> Replicas.status(added).report().roster().holderOf(added.id()) != 0;
+    assertThat(fleet.world().runUntil(isRecorded, deadlineNanos)).isTrue();
+
+    startApart(added, lagging);
+    run(2 * Fleet.SECOND);
+
+    assertThat(haveConnected(added, lagging)).as("counts as its predecessor").isFalse();
+  }
+
+  /** Recovers a disk of a new history while old machines hold the addresses of both peers. */
+  private void recoverAmong(SimNode lost, List<SimNode> old) throws Backend.CannotRecover {
+    force(lost);
+    add("n2", "b");
+    add("n3", "c");
+    fleet.stop(lost);
+    SimNode recovering = replaceDisk(lost);
+    inventory.intact().forEach(fleet::stop);
+    old.forEach(fleet::start);
+    run(Fleet.SECOND);
+
+    damage.recoverLostDisk(recovering);
+    fleet.start(recovering);
+    run(5 * Fleet.SECOND);
+
+    assertThat(recovering.isUp()).as("the recovery has found a group").isFalse();
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  private SimNode prepare(SimNode lost) {
+    SimNode empty = replaceDisk(lost);
+    damage.recoverLostDisk(empty);
+    return empty;
+  }
+
+  @Test
+  void survivorWhoseMembersFileIsAheadOfItsLogForgetsItsPeers() throws Backend.CannotRecover {
+    create("raft");
+    add("n2", "b");
+    SimNode survivor = add("n3", "c");
+    survivor.disk().stallUntil(fleet.world().now() + 10 * Fleet.SECOND);
+    admin.sleep(Fleet.SECOND);
+    admin.add(joining("n4", "d"), true);
+    assertThat(survivor.membership().configurationSlot())
+        .isGreaterThan(survivor.disk().lastSlot() + 1);
+
+    force(survivor);
+
+    assertThatCode(() -> add("n2", "b")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void leftoverThatTheLeaderRejectsDoesNotCountItselfAsAdmitted() {
+    SimNode leader = create("raft");
+    SimNode leftover = joining("n2", "e");
+    var change = new ChangeRequest(new MemberChange.Add(leftover.id(), "b", true), null, true);
+    SimMachines.runtimeOf(leader)
+        .gateway()
+        .admin(new AdminCommand.ChangeMembers(change), ReplyUtils.onReply(succeeded -> {}), 0);
+    SimMachines.runtimeOf(leader).gateway().flush();
+    run(Fleet.SECOND);
+    assertThat(leader.membership().configuration().has(leftover.id())).isTrue();
+
+    fleet.start(leftover);
+    run(Fleet.SECOND);
+
+    assertThat(leftover.membership().isMember()).as("the leftover is a member").isFalse();
+  }
+
+  @Test
+  void formerS3MemberIsNotDialed() {
+    create("s3");
+    SimNode former = add("n2", "b");
+    SimNode last = add("n3", "c");
+
+    admin.remove(former);
+    admin.sleep(5 * Fleet.SECOND);
+
+    assertThat(NodeLocation.of(last).known().values()).containsExactly("a", "c");
+  }
+
+  @Test
+  void initialVsrMemberThatIsStartedWithJoinCausesNoMessageStorm() {
+    inventory.backend = fleet.backends().newDefaultSpec("vsr");
+    inventory.beginHistory();
+    for (String name : List.of("n1", "n2", "n3")) {
+      inventory.members.put(NodeId.of(name), joining(name, name));
+    }
+    for (SimNode member : inventory.intact().subList(0, 2)) {
+      fleet.setFile(member, inventory.currentFile().withGroupId(GroupIdentity.of(1)));
+      new RecoveryTools(fleet, random).initialize(member);
+    }
+    inventory.intact().forEach(fleet::start);
+
+    assertThat(
+            fleet
+                .world()
+                .runUntil(() -> fleet.cluster().network().sent() > 2_000, 3 * Fleet.SECOND))
+        .as("message storm")
+        .isFalse();
+    assertThat(fleet.cluster().leader()).isNotNull();
+  }
+
+  private void startApart(SimNode... machines) {
+    for (SimNode machine : machines) {
+      fleet.setPartitioned(machine, true);
+      fleet.start(machine);
+    }
+    run(Fleet.SECOND);
+  }
+
+  private void run(long nanos) {
+    assertThatCode(() -> admin.sleep(nanos)).doesNotThrowAnyException();
+  }
+
+  private boolean haveConnected(SimNode one, SimNode other) {
+    return connections.contains(new PeerConnections.Connected(one.machine(), other.machine()))
+        || connections.contains(new PeerConnections.Connected(other.machine(), one.machine()));
+  }
+}
