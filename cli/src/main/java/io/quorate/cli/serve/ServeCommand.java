@@ -2,6 +2,7 @@
 
 package io.quorate.cli.serve;
 
+import io.quorate.core.protocol.StopReason;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
@@ -285,7 +286,9 @@ public final class ServeCommand extends Subcommand {
       boolean caughtUp = replica.isReady();
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
-      if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
+      // An empty directory has nothing that an operator could inspect or readmit.
+      boolean isEmptyAndExcluded = report.stopReason().equals(Optional.of(StopReason.DATA_LOST)) && !report.identity().isKnown();
+      if (status.role() == Role.HALTED || isEmptyAndExcluded || replica.belonging() == QuorateNode.Belonging.REMOVED) {
         return status.roleReason() + stopReasonSuffix(report);
       }
       if (!ready && caughtUp && report.isServed()) {

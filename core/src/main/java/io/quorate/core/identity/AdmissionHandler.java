@@ -169,25 +169,27 @@ final class AdmissionHandler {
   /**
    * Lets the leader record a rejected directory, if an operator has asked for that. A vacant name
    * goes to the directory at the member's address.
+   * <p>A membership change that does not commit may need the vote of a replacement, which is then
+   * admitted ahead of its record. That is safe: it votes only after it has recovered from a quorum,
+   * each member of which has then dropped the old directory. The admission has the slot of the last
+   * entry, so that no earlier record can undo it. A record after the change is void.
    *
-   * <p>A replacement that asks again before anything was committed is admitted ahead of its record,
-   * because a pending membership change may need its vote. That is safe: it votes only after it has
-   * recovered from a quorum, each member of which has then dropped the old directory.
+   * @param isChanging whether the log has a membership change that is not applied
    *
    * @return the roster, with that admission if there is one
    */
-  Roster offer(PeerState theirs, boolean dialed) {
+  Roster offer(PeerState theirs, boolean dialed, boolean isChanging) {
     Roster roster = store.record().roster();
     ReplicaStatus now = status();
     NodeId name = theirs.sender();
-    boolean replaces = theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
+    boolean replaces = Claim.replacesHolder(theirs, roster);
     if (!(dialed || replaces) || now.role() != Role.LEADER || !Claim.mayBeRecorded(theirs, roster)) {
       return roster;
     }
     var candidate = new Candidate(theirs.directory(), now.epoch(), now.commitSlot());
     boolean isStuck = candidate.equals(candidates.put(name, candidate)) && now.lastSlot() > now.commitSlot();
-    return replaces && isStuck && roster.members().quorumHolds(voter -> !voter.equals(name))
-        ? roster.with(name, theirs.directory().id(), now.commitSlot())
+    return replaces && isChanging && isStuck && roster.members().quorumHolds(voter -> !voter.equals(name))
+        ? roster.with(name, theirs.directory().id(), now.lastSlot())
         : roster;
   }
 

@@ -111,12 +111,17 @@ record Claim(PeerState claimant, PeerState witness, Roster known) {
 
   /** Returns true if an operator has asked for a new directory to get its name. */
   static boolean mayBeRecorded(PeerState candidate, Roster known) {
-    LocalDirectory directory = candidate.directory();
-    boolean replacesHolder =
-        directory.origin() == LocalDirectory.Origin.REPLACEMENT
-            && known.members().has(candidate.sender())
-            && known.holderOf(candidate.sender()) == directory.replaces();
-    return !directory.recorded() && (replacesHolder || known.isVacant(candidate.sender()));
+    return !candidate.directory().recorded()
+        && (replacesHolder(candidate, known) || known.isVacant(candidate.sender()));
+  }
+
+  /** Returns true if a directory was prepared to replace the one that still has its name. */
+  static boolean replacesHolder(PeerState candidate, Roster known) {
+    NodeId name = candidate.sender();
+    return candidate.directory().origin() == LocalDirectory.Origin.REPLACEMENT
+        && known.members().has(name)
+        && !known.isVacant(name)
+        && known.holderOf(name) == candidate.directory().replaces();
   }
 
   /** Decides whether a witness that lacks the name has missed its addition. */

@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * and never accepts another. The group exists once all of them have accepted the same list, and the
  * list determines its id. A directory that crashes in between finds that list on any member. See
  * {@code docs/protocol/models/Creation.pml}.
+ *
+ * @param logged the last group id that the replica has applied, which may be unknown or outdated
  */
-record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey survey) {
+record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
+  private static final String LOGGED_ID =
+      "the members file is missing, and the rest of the log may replace group id %s. Start a member"
+          + " that has its file, or set group-id to the id that the group last had";
+
 
   /**
    * The next step.
@@ -51,7 +57,10 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
     if (existing != null && !IdentityReport.differ(own.creation(), existing.creation())) {
       return adopt(existing);
     }
-    return migrated && survey.given().isKnown() ? takeGivenId() : create();
+    if (migrated && survey.given().isKnown()) {
+      return takeGivenId();
+    }
+    return logged.isKnown() ? new Step(stored, LOGGED_ID.formatted(logged)) : create();
   }
 
   private Step join() {
@@ -87,7 +96,8 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, PeerSurvey su
 
   /** Without {@code --join}, an empty directory follows only a switch that has skipped it. */
   private Step joinAsEmpty(IdentityReport member) {
-    Roster roster = member.roster();
+    // Only a member on an object store has no directory, and such a store admits any replica.
+    Roster roster = member.directory() == 0 ? Roster.of(0, Configuration.UNKNOWN) : member.roster();
     if (roster.members().has(own.node()) && !roster.isVacant(own.node())) {
       String evidence =
           "group %s already exists, according to %s"

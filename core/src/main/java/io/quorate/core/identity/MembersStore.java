@@ -17,6 +17,7 @@ final class MembersStore {
   private final boolean isNew;
   private final boolean historyDigests;
   private volatile MembershipRecord record;
+  private Roster written;
 
   private MembersStore(
       @Nullable SmallFile file, boolean isNew, boolean historyDigests, MembershipRecord record) {
@@ -24,6 +25,7 @@ final class MembersStore {
     this.isNew = isNew;
     this.historyDigests = historyDigests;
     this.record = record;
+    written = record.roster();
   }
 
   static MembersStore withoutFile() {
@@ -104,6 +106,7 @@ final class MembersStore {
       file.replace(MembersFileCodec.encode(changed, historyDigests));
     }
     record = changed;
+    written = changed.roster();
   }
 
   /** Replaces the record even if the write fails, so that a full disk does not block peers. */
@@ -116,5 +119,18 @@ final class MembersStore {
     } catch (StorageFault e) {
       record = changed; // The next change writes it again.
     }
+  }
+
+  /** Ensures that a restart cannot bring back an earlier directory of a peer, or returns false. */
+  boolean dropPredecessorOf(NodeId peer, boolean isReplacement) {
+    boolean hadOther = isReplacement || written.holderOf(peer) != 0;
+    if (hadOther && written.holderOf(peer) != record.roster().holderOf(peer)) {
+      try {
+        write(record);
+      } catch (StorageFault e) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -50,6 +50,7 @@ public final class Membership {
   private final Set<NodeId> changedPeers = new TreeSet<>();
 
   private volatile GroupIdentity given = GroupIdentity.UNKNOWN;
+  private volatile GroupIdentity loggedId = GroupIdentity.UNKNOWN;
   private volatile String location = "memory";
   private volatile @Nullable Configuration latestConfiguration;
 
@@ -211,7 +212,7 @@ public final class Membership {
       return false;
     }
     MembershipRecord before = record();
-    var step = new GroupDiscovery(before, report(hasData, false, List.of()), survey).decide();
+    var step = new GroupDiscovery(before, report(hasData, false, List.of()), loggedId, survey).decide();
     if (!step.record().equals(before)) {
       store.write(step.record());
     }
@@ -230,6 +231,11 @@ public final class Membership {
       return identity();
     }
     return given.isKnown() && !restored ? given : GroupIdentity.of(startId);
+  }
+
+  /** Prevents the creation of a group id, because the log has one that may be outdated. */
+  public void setLoggedId(GroupIdentity applied) {
+    loggedId = applied;
   }
 
   /**
@@ -429,12 +435,18 @@ public final class Membership {
     }
     var policy =
         new AdmissionPolicy(
-            record(), admissions.stateFor(from), theirs, dialed && hasOwnedAddress(from));
+            record(), admissions.stateFor(from), theirs, dialed && hasOwnedAddress(from, theirs.address()));
     AdmissionPolicy.Verdict verdict = policy.decide(compatible);
     update(verdict.record());
+    boolean replaces = theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
+    if (verdict.rejection() == null && !store.dropPredecessorOf(from, replaces)) {
+      return new Rejection(self + " cannot store the new data directory of " + from, true);
+    }
     admissions.onVerdict(theirs, verdict, dialed, compatible);
     if (compatible && verdict.trusted() && verdict.rejection() != null) {
-      update(record().with(self, admissions.offer(theirs, dialed)));
+      Configuration latest = latestConfiguration;
+      boolean isChanging = latest != null && !latest.equals(roster().members());
+      update(record().with(self, admissions.offer(theirs, dialed, isChanging)));
     }
     return verdict.rejection();
   }
@@ -442,15 +454,23 @@ public final class Membership {
 
   /**
    * Returns false if another group at a peer's address proves nothing. A machine that an operator
-   * has just added may have kept an old directory, and a former S3 member's address may be reused.
+   * has just added may have kept an old directory, and a former S3 member's address may be reused. A
+   * machine that announces another address may have been reached through an outdated DNS record.
    */
-  private boolean hasOwnedAddress(NodeId peer) {
+  private boolean hasOwnedAddress(NodeId peer, String announced) {
     Configuration members = configuration();
     if (!store.hasFile() || members.members().isEmpty()) {
       return members.members().isEmpty() || members.has(peer);
     }
-    return members.isVoter(peer)
-        || roster().holderOf(peer) != 0
+    List<String> known =
+        Stream.concat(record().knownAddresses().stream(), record().addresses().listed().stream())
+            .filter(each -> each.node().equals(peer))
+            .map(AddressBook.Address::value)
+            .toList();
+    if (!known.isEmpty() && !known.contains(announced)) {
+      return false;
+    }
+    return members.isVoter(peer) || roster().holderOf(peer) != 0
         || record().peers().containsKey(peer);
   }
 

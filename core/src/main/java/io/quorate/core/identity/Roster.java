@@ -90,10 +90,10 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     return new Roster(view, next);
   }
 
-  /** Returns this roster with a record that is later than a slot, and than any that it has. */
-  Roster with(NodeId name, long directory, long afterSlot) {
+  /** Returns this roster with a record at a slot, or else after all that it has. */
+  Roster with(NodeId name, long directory, long slot) {
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
-    next.put(name, new MemberDirectory(directory, Math.max(afterSlot, lastChange()) + 1));
+    next.put(name, new MemberDirectory(directory, Math.max(slot, lastChange() + 1)));
     return new Roster(view, next);
   }
 

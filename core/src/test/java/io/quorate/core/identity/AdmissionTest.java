@@ -203,16 +203,60 @@ assertThat(n1.dial(n2)).isFalse();
 
   @Test
   void leaderAdmitsAReplacementAheadOfARecordThatDoesNotCommit() {
-    n1.lastSlot++;
+    n1.lastSlot += 2;
     TestDirectory next = replacement(N3, n1);
+    for (int call = 0; call < 3; call++) {
+      assertThat(next.dial(n1)).as("no membership change is pending").isFalse();
+    }
+    n1.replica.setLatestConfiguration(Configuration.ofVoters(List.of(N2, N3)));
 
-    assertThat(next.dial(n1)).isFalse();
     assertThat(next.dial(n2)).isFalse();
     var _ = next.dial(n1);
     assertThat(next.dial(n1)).isTrue();
     assertThat(next.dial(n2)).isTrue();
     assertThat(n3.dial(n2)).isFalse();
+
+    n2.applyRecords(3, n3);
+    assertThat(n2.replica.roster().holderOf(N3)).as("after an earlier record").isEqualTo(next.replica.directoryId());
     assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(next.replica.directoryId());
+  }
+
+  @Test
+  void memberWithAFullDiskAcceptsOnlyTheDirectoriesThatItHasStored() {
+    TestDirectory next = replacement(N3, n1);
+    n1.applyRecords(5, next);
+    assertThat(next.dial(n1)).isTrue();
+
+    n2.isFull = true;
+    assertThat(next.dial(n2)).isFalse();
+    assertThat(n1.dial(n2)).isTrue();
+
+    n2.isFull = false;
+    assertThat(next.dial(n2)).isTrue();
+    assertThat(n3.dial(n2.restart())).isFalse();
+  }
+
+  @Test
+  void abandonedReplacementDoesNotTakeAVacantName() {
+    TestDirectory leader = initial(N1, GROUP);
+    leader.role = Role.LEADER;
+    TestDirectory abandoned = replacement(N3, leader);
+    leader.applyMembers(5, List.of(N1, N2));
+    leader.applyMembers(6, List.of(N1, N2), N3);
+
+    assertThat(abandoned.dial(leader)).isFalse();
+    assertThat(leader.replica.directoryToRecord(N3, 1)).isZero();
+  }
+
+  @Test
+  void recoveredGroupAtAnotherAddressStopsNothing() {
+    assertThat(n2.dial(n1)).isTrue();
+    TestDirectory staging = n1.copy();
+    forceRecovery(staging);
+    staging.address = "staging:1";
+
+    assertThat(n2.dial(staging.restart())).isFalse();
+    assertThat(n2.stopReason()).isNull();
   }
 
   @Test

@@ -2,6 +2,7 @@
 
 package io.quorate.core.identity;
 
+import io.quorate.core.port.LogStore.StorageFault;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import io.quorate.core.group.Configuration;
@@ -35,12 +36,15 @@ final class TestDirectory implements SmallFile {
   byte @Nullable [] disk;
   Membership replica;
   Role role = Role.FOLLOWER;
+  String address;
+  boolean isFull;
   long lastSlot;
   long commitSlot;
 
   /** Starts a replica after a tool has run on its empty directory. Without members, it joins. */
   TestDirectory(NodeId name, List<NodeId> members, Consumer<SmallFile> tool) {
     this.name = name;
+    address = name + ":1";
     tool.accept(this);
     replica = start(members);
   }
@@ -91,8 +95,7 @@ final class TestDirectory implements SmallFile {
   private Membership start(List<NodeId> members) {
     Membership started = Membership.read(this, name, members, START_IDS.incrementAndGet());
     started.recordStartup(
-        name + ":1",
-        () -> new ReplicaStatus(name, role, "", 1, null, "", 1, lastSlot, 0, commitSlot, List.of()));
+        address, () -> new ReplicaStatus(name, role, "", 1, null, "", 1, lastSlot, 0, commitSlot, List.of()));
     return started;
   }
 
@@ -137,6 +140,9 @@ final class TestDirectory implements SmallFile {
 
   @Override
   public void replace(byte[] bytes) {
+    if (isFull) {
+      throw new StorageFault("no space");
+    }
     disk = bytes;
   }
 }

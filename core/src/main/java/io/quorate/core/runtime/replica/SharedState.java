@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.replica;
 
+import io.quorate.core.group.LogSeal;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.RocksDigest;
@@ -77,7 +78,7 @@ final class SharedState {
     batcher.recordRocksDigest(knownRocksDigest(components).orElse(RocksDigest.CONTENTS).number());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
-    var replay = StartupReplay.of(applier, head);
+    var replay = StartupReplay.of(applier, restored == null ? null : LogSeal.of(restored), head);
     identity = new GroupIdentityTracker(storage.members(), replay, batcher, halt);
     control =
         new ControlStateTracker(

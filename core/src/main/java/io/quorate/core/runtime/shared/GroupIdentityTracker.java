@@ -55,6 +55,8 @@ public final class GroupIdentityTracker implements ReplySink {
         || members.identity().isKnown()
         || replay.isComplete(applier)) {
       onApplied(applier.sessions().identity());
+    } else {
+      members.setLoggedId(applier.sessions().identity().current());
     }
   }
 

@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.shared;
 
+import org.jspecify.annotations.Nullable;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.RecoveryStartPosition;
@@ -14,11 +16,15 @@ import io.quorate.core.log.RecoveryStartPosition;
  * @param mayIncludeRecovery whether the epochs jump as they do in a forced recovery
  */
 public record StartupReplay(long lastSlot, long lastEpoch, boolean mayIncludeRecovery) {
-  /** Returns the replay from a newly restored state to the end of the log. */
-  public static StartupReplay of(Applier applier, LogHead head) {
+  /**
+   * Returns the replay from a newly restored state to the end of the log.
+   *
+   * @param seal the last backend switch, which also makes the epochs jump, or null
+   */
+  public static StartupReplay of(Applier applier, @Nullable LogSeal seal, LogHead head) {
     long range = RecoveryStartPosition.PER_SECOND;
-    return new StartupReplay(
-        head.slot(), head.epoch(), applier.appliedEpoch() / range < head.epoch() / range);
+    long epoch = Math.max(applier.appliedEpoch(), seal == null ? 0 : seal.epochFloor());
+    return new StartupReplay(head.slot(), head.epoch(), epoch / range < head.epoch() / range);
   }
 
   /** Returns true once the entries have been applied, or replaced by those of a later leader. */

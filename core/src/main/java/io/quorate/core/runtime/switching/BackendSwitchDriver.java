@@ -395,11 +395,13 @@ final class BackendSwitchDriver implements Actor {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
     LogSeal seal = offeredSeal(status);
     if (replica != null && !directory.usesObjectStore()) {
-      boolean heldName = replica.components().storage().members().heldNameBy(seal.slot());
+      Membership members = replica.components().storage().members();
+      boolean heldName = members.heldNameBy(seal.slot());
       boolean remote = environment.remoteLog(status.backend()) != null;
       boolean empty = replica.lastSlot() == 0 && directory.newestSnapshot() == null;
       // An object store admits any replica, and lists only those that are running.
-      if (heldName && !status.members().has(self) && !(remote && seal.members().has(self))) {
+      boolean listed = status.members().has(self) || (remote && seal.members().has(self));
+      if (!listed && (heldName || members.isReplacement())) {
         replica.halt(
             StopReason.REMOVED,
             "this replica was removed from the group, which has switched to "

@@ -74,9 +74,8 @@ final class GroupIdResolver implements Actor {
         intervalNanos,
         () -> waitedNanos < QUIET_NANOS ? 0 : replica.components().host().reservePoll());
     // A directory that has lost only its members file finds the id in its own log.
-    if (peers.hasPolledAll()
-        && replica.appliedSlot() >= replica.commitSlot()
-        && step(waitedNanos)) {
+    boolean replays = members.isNew() && replica.appliedSlot() < replica.commitSlot();
+    if (peers.hasPolledAll() && !replays && step(waitedNanos)) {
       changedNanos = nowNanos;
       return nowNanos;
     }

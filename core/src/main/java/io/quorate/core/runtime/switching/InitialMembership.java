@@ -32,14 +32,15 @@ public record InitialMembership(
     List<NodeId> contacts) {
   /**
    * Loads the members without modifying the data directory.
-   *
+   * @param afterSwitch whether the process has already run a backend with this configuration
    * @throws StartRefusedException if the group may have been moved or copied
    */
   static InitialMembership load(
       StartupConfig config,
       StartupPolicy policy,
       BackendDirectoryManager directory,
-      ReplicaEnvironment environment) {
+      ReplicaEnvironment environment,
+      boolean afterSwitch) {
     NodeId self = config.self();
     int generation = directory.generation();
     boolean remote = environment.usesObjectStore(directory.backend());
@@ -56,7 +57,8 @@ public record InitialMembership(
             : Membership.read(file, self, defaults, startId);
 
     if (!remote) {
-      if (!config.loopback() && stored.isMovedBy(environment.listedAddresses(), config.joins())) {
+      boolean needsDeclaration = !afterSwitch && !config.loopback();
+      if (needsDeclaration && stored.isMovedBy(environment.listedAddresses(), config.joins())) {
         throw policy.undeclaredMove();
       }
       stored.setListedAddresses(environment.listedAddresses(), config.joins());

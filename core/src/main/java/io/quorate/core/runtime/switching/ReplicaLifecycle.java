@@ -94,7 +94,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     this.policy = policy;
     this.directory = directory;
     this.members = members;
-    stores = new StoreGuard(config, environment);
+    stores = new StoreGuard(config, environment, directory);
     var worker = new BackendSwitchWorker(_ -> {});
     // Requests must not wait for the old store, which may be gone. Few replicas need this actor.
     var cleanup = new BackendSwitchWorker(used -> startWorker("switch-cleanup", used));
@@ -126,7 +126,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     var policy = new StartupPolicy(config, environment.probe());
     var directory = new BackendDirectoryManager(config.self(), config.backend(), environment);
     directory.load(policy);
-    InitialMembership members = InitialMembership.load(config, policy, directory, environment);
+    InitialMembership members = InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ false);
     return new ReplicaLifecycle(config, environment, host, observer, policy, directory, members);
   }
 
@@ -201,7 +201,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
   }
 
   private void startNextBackend(@Nullable Applier applier, boolean wasLeader) throws IOException {
-    members = InitialMembership.load(config, policy, directory, environment);
+    members = InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ true);
     startBackend(openStore(), applier, wasLeader);
   }
 

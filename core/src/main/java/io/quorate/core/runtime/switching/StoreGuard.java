@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.switching;
 
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
@@ -17,12 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StoreGuard {
   private final StartupConfig config;
   private final ReplicaEnvironment environment;
+  private final BackendDirectoryManager directory;
 
   /** The targets that an operator has asked this process to check for a switch. */
   private final Set<BackendSpec> checked = ConcurrentHashMap.newKeySet();
 
-  StoreGuard(StartupConfig config, ReplicaEnvironment environment) {
+  StoreGuard(StartupConfig config, ReplicaEnvironment environment, BackendDirectoryManager directory) {
     this.config = config;
+    this.directory = directory;
     this.environment = environment;
   }
 
@@ -37,9 +41,20 @@ final class StoreGuard {
         || environment.probe().namesStoreOf(backend);
   }
 
-  boolean allows(BackendSpec backend) {
+  private boolean allows(BackendSpec backend) {
     return checked.stream().anyMatch(target -> hasSameLog(target, backend))
-        || isConfigured(backend);
+        || isConfigured(backend)
+        || succeedsConfiguredStore(backend);
+  }
+
+  /** A replica that may write the old bucket is no copy, so it may follow the seal in that bucket. */
+  private boolean succeedsConfiguredStore(BackendSpec backend) {
+    SnapshotRef snapshot = directory.newestSnapshot();
+    LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);
+    return seal != null
+        && environment.usesObjectStore(seal.predecessor())
+        && isConfigured(seal.predecessor())
+        && hasSameLog(seal.successor(), backend);
   }
 
   /** Throws unless this replica may read and write a backend's object store. */
