@@ -36,10 +36,11 @@ final class AdmissionHandler {
   private volatile String address = "";
   private volatile @Nullable Supplier<ReplicaStatus> status;
   private volatile long startSlot;
+  private volatile long pendingChange;
   private volatile @Nullable String waitReason;
   private volatile boolean logRetired;
 
-  private record Candidate(LocalDirectory directory, long epoch, long commitSlot) {}
+  private record Candidate(LocalDirectory directory, long epoch) {}
 
   AdmissionHandler(NodeId self, MembersStore store) {
     this.self = self;
@@ -169,16 +170,14 @@ final class AdmissionHandler {
   /**
    * Lets the leader record a rejected directory, if an operator has asked for that. A vacant name
    * goes to the directory at the member's address.
+   *
    * <p>A membership change that does not commit may need the vote of a replacement, which is then
    * admitted ahead of its record. That is safe: it votes only after it has recovered from a quorum,
-   * each member of which has then dropped the old directory. The admission has the slot of the last
-   * entry, so that no earlier record can undo it. A record after the change is void.
-   *
-   * @param isChanging whether the log has a membership change that is not applied
+   * each member of which has then dropped the old directory. The admission has the slot of that change, so that no earlier record can undo it. A record after the change is void.
    *
    * @return the roster, with that admission if there is one
    */
-  Roster offer(PeerState theirs, boolean dialed, boolean isChanging) {
+  Roster offer(PeerState theirs, boolean dialed) {
     Roster roster = store.record().roster();
     ReplicaStatus now = status();
     NodeId name = theirs.sender();
@@ -186,11 +185,16 @@ final class AdmissionHandler {
     if (!(dialed || replaces) || now.role() != Role.LEADER || !Claim.mayBeRecorded(theirs, roster)) {
       return roster;
     }
-    var candidate = new Candidate(theirs.directory(), now.epoch(), now.commitSlot());
-    boolean isStuck = candidate.equals(candidates.put(name, candidate)) && now.lastSlot() > now.commitSlot();
-    return replaces && isChanging && isStuck && roster.members().quorumHolds(voter -> !voter.equals(name))
-        ? roster.with(name, theirs.directory().id(), now.lastSlot())
+    candidates.put(name, new Candidate(theirs.directory(), now.epoch()));
+    long change = pendingChange;
+    boolean isBlocked = replaces && change > now.commitSlot();
+    return isBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
+        ? roster.with(name, theirs.directory().id(), change)
         : roster;
+  }
+
+  void setPendingChange(long slot) {
+    pendingChange = slot;
   }
 
   /** Returns the directory that a leader should have recorded for a peer, or 0 if it knows none. */

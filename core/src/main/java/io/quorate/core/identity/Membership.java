@@ -393,6 +393,11 @@ public final class Membership {
     return admissions.directoryToRecord(member, epoch);
   }
 
+  /** Sets the slot of the membership change that a leader's records wait behind, or 0. */
+  public void setPendingChange(long slot) {
+    admissions.setPendingChange(slot);
+  }
+
   /** Returns this replica's exclusion, or null if it is not excluded. */
   public @Nullable Exclusion exclusion() {
     return record().exclusion();
@@ -444,9 +449,7 @@ public final class Membership {
     }
     admissions.onVerdict(theirs, verdict, dialed, compatible);
     if (compatible && verdict.trusted() && verdict.rejection() != null) {
-      Configuration latest = latestConfiguration;
-      boolean isChanging = latest != null && !latest.equals(roster().members());
-      update(record().with(self, admissions.offer(theirs, dialed, isChanging)));
+      update(record().with(self, admissions.offer(theirs, dialed)));
     }
     return verdict.rejection();
   }

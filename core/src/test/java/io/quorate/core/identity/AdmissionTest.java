@@ -208,7 +208,7 @@ assertThat(n1.dial(n2)).isFalse();
     for (int call = 0; call < 3; call++) {
       assertThat(next.dial(n1)).as("no membership change is pending").isFalse();
     }
-    n1.replica.setLatestConfiguration(Configuration.ofVoters(List.of(N2, N3)));
+    n1.replica.setPendingChange(n1.lastSlot);
 
     assertThat(next.dial(n2)).isFalse();
     var _ = next.dial(n1);

@@ -113,7 +113,7 @@ public final class MaintenanceTasks {
       if (needsIdentity(role) && progress.appliedEpoch() == role.epoch()) {
         due = identity.turn(nowNanos);
       }
-      due = Math.min(due, control.turn(nowNanos, role, log));
+      due = Math.min(due, control.turn(nowNanos, role, log, progress.appliedSlot()));
     }
     due = Math.min(due, shrinker.turn(log, nowNanos));
     return Math.min(due, versions.turn(nowNanos, role, log));

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.core.log.EntryKind;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ControlCommand;
@@ -126,19 +127,20 @@ public final class ControlStateTracker {
    *
    * @return the time of the next call
    */
-  public long turn(long nowNanos, RoleChange role, LogView log) {
+  public long turn(long nowNanos, RoleChange role, LogView log, long appliedSlot) {
     // The loop writes the role and then reads the state; other threads do the reverse. At least one
     // of them sees the other's write.
     epoch = role.epoch();
     leader = role.role() == Role.LEADER && !onObjectStore;
     Base base = applied;
-    // A new group has nothing to replay, so its first record can precede all other commands.
-    boolean isFirstBatch = leader && batcher.pendingCommands() > 0 && hasNoCommands(log);
-    if (!leader || base == null || (base.epoch != role.epoch() && !isFirstBatch)) {
+    List<ControlRecord> records = leader && base != null ? missingRecords(base, epoch) : List.of();
+    membership.setPendingChange(records.isEmpty() ? 0 : findChange(log, appliedSlot));
+    if (base == null || records.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    List<ControlRecord> records = missingRecords(base, role.epoch());
-    if (records.isEmpty()) {
+    // A new group has nothing to replay, so its first record can precede all other commands.
+    boolean isFirstBatch = batcher.pendingCommands() > 0 && hasNoCommands(log);
+    if (base.epoch != role.epoch() && !isFirstBatch) {
       return Long.MAX_VALUE;
     }
     // The reply to a command arrives before its effect is published, so do not repeat it at once.
@@ -166,6 +168,17 @@ public final class ControlStateTracker {
       records.addFirst(new ControlRecord.ActivateLevel(ControlState.LEVEL_MAX));
     }
     return records;
+  }
+
+  /** Returns the slot of the last membership change after a slot, or 0 if there is none. */
+  private static long findChange(LogView log, long afterSlot) {
+    for (long slot = log.lastSlot(); slot > afterSlot; slot--) {
+      Entry entry = log.get(slot);
+      if (entry == null || entry.kind() == EntryKind.CONFIGURATION) {
+        return entry == null ? 0 : slot;
+      }
+    }
+    return 0;
   }
 
   private static boolean hasNoCommands(LogView log) {
