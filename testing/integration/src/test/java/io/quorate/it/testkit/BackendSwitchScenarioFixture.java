@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -80,16 +81,21 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Checks the running members and requests the seal, without waiting for its commit. */
   void requestSwitch(String backend) {
-    requestSwitch(
-        backend,
-        scenario.cluster().bucket() == null
-            ? List.of()
-            : scenario.cluster().nodes().stream().filter(SimNode::isUp).toList());
+    var _ = requestSeal(checkSwitch(backend));
   }
 
   /** Requests a switch whose seal contains the directories that the given replicas report. */
   void requestSwitch(String backend, List<SimNode> checked) {
     var _ = requestSeal(checkSwitch(backend, checked));
+  }
+
+  /** Checks the running members if the seal needs their directories, and returns that seal. */
+  LogSeal checkSwitch(String backend) {
+    return checkSwitch(
+        backend,
+        scenario.cluster().bucket() == null
+            ? List.of()
+            : scenario.cluster().nodes().stream().filter(SimNode::isUp).toList());
   }
 
   /** Runs the checks on the given replicas, and returns a seal that contains their directories. */
@@ -137,8 +143,15 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Switches the backend, and waits until all running replicas have completed the switch. */
   void switchTo(String backend) {
+    switchWithout(backend, List.of());
+  }
+
+  /** Like {@link #switchTo}, but crashes some replicas between their checks and the seal. */
+  void switchWithout(String backend, List<SimNode> crashed) {
     int generation = scenario.leader().generation() + 1;
-    requestSwitch(backend);
+    LogSeal seal = checkSwitch(backend);
+    crashed.forEach(SimNode::crash);
+    var _ = requestSeal(seal);
     for (SimNode node : scenario.cluster().nodes()) {
       if (node.isUp()) {
         awaitGeneration(node, generation);
@@ -163,14 +176,17 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
    * Replaces a disk as {@code recover --lost-disk} does if the configuration is outdated and no
    * peer reports a switch.
    */
-  void recoverWithOriginalBackend(SimNode node) throws Backend.CannotRecover {
+  void recoverWithOriginalBackend(SimNode node, IdentityReport group) throws Backend.CannotRecover {
     List<NodeId> members = scenario.cluster().members();
-    IdentityReport group = scenario.leader().membership().report(true, true, List.of());
     node.crash();
     node.disk().lose(original.afterLostDisk(members.size()));
     node.disk().configure(0);
     DirectoryTools.replaceLostDisk(node.disk().members(), node.id(), group);
     node.start();
+  }
+
+  static IdentityReport reportOf(SimNode node) {
+    return Objects.requireNonNull(node.membership()).report(true, true, List.of());
   }
 
   static CompletableFuture<byte[]> send(SimNode node, BackendSwitchRequest request) {

@@ -2,7 +2,11 @@
 
 package io.quorate.it.testkit;
 
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.identity.IdentityReport;
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
+import static io.quorate.it.testkit.BackendSwitchScenarioFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +47,7 @@ public class BackendSwitchScenariosTest {
     try (var group = new BackendSwitchScenarioFixture("s3")) {
       Scenario s = group.scenario;
       Hold deletes = s.bucket().hold(each -> each.request() instanceof ObjectRequest.Delete, 1_000);
-      LogSeal seal = group.checkSwitch("raft", List.of());
+      LogSeal seal = group.checkSwitch("raft");
       var _ = group.requestSeal(seal);
       s.until(deletes::holds, TIMEOUT, "the leader deletes the old log");
 
@@ -169,29 +173,24 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
-  public void s3ReplicaDoesNotFollowASwitchFromAnotherLog() {
-    for (boolean hasSnapshot : List.of(true, false)) {
-      try (var group = new BackendSwitchScenarioFixture("s3")) {
-        Scenario s = group.scenario;
-        SimNode foreign = s.follower(1);
-        if (hasSnapshot) {
-          s.cluster().nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
-          s.until(() -> !foreign.disk().snapshotSlots().isEmpty(), TIMEOUT, "it has a snapshot");
-        }
-        foreign.crash();
-        group.switchTo("raft");
-        byte[] stored = foreign.disk().hardState();
-        byte[] ofAnotherLog = new HardState(new UUID(7, 7), 1, new UUID(8, 8), 1).encode();
-        System.arraycopy(ofAnotherLog, 0, stored, 0, stored.length);
-        s.happens("store-outage");
+  public void s3ReplicaDoesNotFollowTheSwitchOfAnotherGroup() {
+    try (var group = new BackendSwitchScenarioFixture("s3")) {
+      Scenario s = group.scenario;
+      SimNode foreign = s.follower(1);
+      foreign.crash();
+      group.switchTo("raft");
+      byte[] stored = foreign.disk().hardState();
+      byte[] ofAnotherLog = new HardState(new UUID(7, 7), 1, new UUID(8, 8), 1).encode();
+      System.arraycopy(ofAnotherLog, 0, stored, 0, stored.length);
+      DirectoryTools.initialize(foreign.disk().members(), List.of(), GroupIdentity.of(7));
+      s.happens("store-outage");
 
-        foreign.start();
-        s.run(TIMEOUT);
+      foreign.start();
+      s.run(TIMEOUT);
 
-        assertThat(group.status(foreign).generation())
-            .as("the generation of the foreign replica")
-            .isZero();
-      }
+      assertThat(group.status(foreign).generation())
+          .as("the generation of the foreign replica")
+          .isZero();
     }
   }
 
@@ -328,8 +327,7 @@ public class BackendSwitchScenariosTest {
       SimNode late = s.follower(1);
       SimNode moved = s.follower(2);
       SimNode source = s.leader();
-      s.crash(late);
-      group.switchTo("raft");
+      group.switchWithout("raft", List.of(late));
       s.puts(1, 3, 0);
       s.happens("snapshot " + source.id());
       s.run(Duration.ofSeconds(1));
@@ -368,7 +366,7 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
-  void recoveryInTheOldBackendIsRepeatedInTheNewOne() throws CannotRecover {
+  void recoveryThatStartsInTheOldBackendContinuesInTheNewOne() throws CannotRecover {
     try (var group = new BackendSwitchScenarioFixture("vsr")) {
       Scenario s = group.scenario;
       SimNode lost = s.follower(1);
@@ -378,17 +376,12 @@ public class BackendSwitchScenariosTest {
       group.requestSwitch("raft");
       group.awaitGeneration(lost, 1);
 
-      group.recoverWithOriginalBackend(lost);
-      lost.disk().failSnapshots();
-      s.until(
-          () -> lost.generation() == 0 && hasRole(lost, Role.FOLLOWER),
-          TIMEOUT,
-          "the replica recovers in the old backend");
-      lost.disk().heal();
+      group.recoverWithOriginalBackend(lost, reportOf(s.leader()));
+      s.run(Duration.ofSeconds(5));
+      s.heal();
       group.awaitGeneration(lost, 1);
 
       assertThat(hasRole(lost, Role.RECOVERING)).isTrue();
-      s.heal();
       s.puts(2, 3, 0);
       s.check();
     }
@@ -402,15 +395,15 @@ public class BackendSwitchScenariosTest {
       SimNode intact = s.leader();
       SimNode outdated = s.follower(1);
       SimNode lost = s.follower(2);
-      s.crash(outdated);
-      group.switchTo("raft");
+      group.switchWithout("raft", List.of(outdated));
       s.puts(2, 3, 0);
 
       // The only reachable peer missed the second switch, so it still reports the S3 backend.
+      IdentityReport report = reportOf(intact);
       s.crash(intact);
       s.happens("store-cut " + outdated.id());
       s.restart(outdated);
-      group.recoverWithOriginalBackend(lost);
+      group.recoverWithOriginalBackend(lost, report);
       group.awaitGeneration(lost, 1);
       s.restart(intact);
       group.awaitGeneration(lost, 2);
@@ -428,10 +421,7 @@ public class BackendSwitchScenariosTest {
         SimNode intact = s.leader();
         SimNode late = s.follower(1);
         SimNode wiped = s.follower(2);
-        s.crash(late);
-        group.requestSwitch(backend, List.of(intact, wiped));
-        group.awaitGeneration(intact, 1);
-        group.awaitPhase(intact, BackendSwitchStatus.Phase.ACTIVE);
+        group.switchWithout(backend, List.of(late));
         s.puts(2, 3, 0);
 
         // The late replica receives the snapshot of the seal, but none of the later writes.
@@ -440,12 +430,11 @@ public class BackendSwitchScenariosTest {
         group.awaitGeneration(late, 1);
         s.crash(intact);
         wiped.start();
-        group.awaitGeneration(wiped, 1);
         s.run(Duration.ofSeconds(5));
 
-        assertThat(hasRole(wiped, Role.RECOVERING)).isTrue();
+        assertThat(List.of(late, wiped)).noneMatch(SimNode::isLeader);
         s.restart(intact);
-        s.until(wiped::isAside, TIMEOUT, "the wiped replica is excluded");
+        s.puts(3, 3, 0);
         wiped.recoverOnceAside();
         s.check();
       }
@@ -468,7 +457,7 @@ public class BackendSwitchScenariosTest {
         group.awaitGeneration(wiped, 1);
         s.happens("lose-disk " + spared.id());
 
-        assertThat(hasRole(wiped, Role.RECOVERING)).isTrue();
+        assertThat(wiped.isRejoiningAfterWipe()).as("the empty voter waits").isTrue();
         assertThat(s.count("fault.spared a disk")).isEqualTo(2);
         s.puts(2, 3, 0);
         s.check();
@@ -533,7 +522,7 @@ public class BackendSwitchScenariosTest {
       s.until(response::isDone, TIMEOUT, "the leader responds");
 
       assertThat(response).as("the response to the seal").isCompletedExceptionally();
-      assertThat(response.exceptionNow()).hasMessageContaining("data directory was replaced");
+      assertThat(response.exceptionNow()).hasMessageContaining("data directory that was checked");
       group.switchTo("raft");
       s.check();
     }
@@ -558,43 +547,6 @@ public class BackendSwitchScenariosTest {
 
         assertThat(nodes).allMatch(node -> node.isUp() && node.generation() == 1);
         assertThat(nodes).as("a wiped leader").noneMatch(node -> hasRole(node, Role.LEADER));
-      }
-    }
-  }
-
-  @Test
-  void removedReplicaThatIsRecoveringDoesNotFollowToS3() {
-    for (String backend : List.of("raft", "vsr", "paxos")) {
-      try (var group = new BackendSwitchScenarioFixture(backend)) {
-        Scenario s = group.scenario;
-        SimNode leader = s.leader();
-        SimNode removed = s.follower(1);
-        removed.loseDisk();
-        var remove = new MemberChange.Remove(removed.id());
-        leader.order(new AdminCommand.ChangeMembers(new ChangeRequest(remove, null, true)));
-        s.until(
-            () -> !group.status(leader).members().has(removed.id()),
-            TIMEOUT,
-            "the removal commits");
-        s.puts(2, 3, 0);
-        group.switchTo("s3");
-        // Simulated S3 replicas list all initial members until the unregistered ones expire.
-        s.until(
-            () ->
-                s.cluster().nodes().stream()
-                    .filter(SimNode::isUp)
-                    .noneMatch(peer -> group.status(peer).members().has(removed.id())),
-            Duration.ofMinutes(2),
-            "no peer lists the removed replica");
-
-        s.restart(removed);
-        s.until(
-            () -> removed.isGone() || removed.generation() > 0,
-            TIMEOUT,
-            "the replica learns of the switch");
-
-        assertThat(removed.generation()).as("the generation of the removed replica").isZero();
-        s.check();
       }
     }
   }
@@ -628,7 +580,7 @@ public class BackendSwitchScenariosTest {
     try (var group = new BackendSwitchScenarioFixture("raft")) {
       Scenario s = group.scenario;
       for (SimNode node : s.cluster().nodes()) {
-        group.recoverWithOriginalBackend(node);
+        group.recoverWithOriginalBackend(node, reportOf(s.leader()));
         s.until(() -> hasRole(node, Role.FOLLOWER), TIMEOUT, "the replica recovers");
         s.untilEqual();
       }

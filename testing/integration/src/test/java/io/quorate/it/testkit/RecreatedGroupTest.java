@@ -59,8 +59,8 @@ public class RecreatedGroupTest {
     world.runUntil(index::isDone, world.now() + 10_000_000_000L);
 
     assertThat(index)
-        .as("the index after the id and the state machine's name")
-        .isCompletedWithValue(3L);
+        .as("the index after the id, the directories and the state machine's name")
+        .isCompletedWithValue(4L);
   }
 
   private static ReplySink indexTo(CompletableFuture<Long> future) {
@@ -112,11 +112,6 @@ public class RecreatedGroupTest {
   private void recreate() {
     group.nodes().forEach(SimNode::crash);
     group = newGroup();
-    // The same machine and start number would give the same random group id.
-    for (int i = 0; i < 2; i++) {
-      group.nodes().forEach(SimNode::start);
-      group.nodes().forEach(SimNode::crash);
-    }
   }
 
   private SimCluster newGroup() {

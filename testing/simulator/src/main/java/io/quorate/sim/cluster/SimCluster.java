@@ -114,7 +114,8 @@ public final class SimCluster {
     generation = new SimBackendGeneration(0, created, protocolInvariants, oracle);
     if (bucket == null) {
       // As after "quorate init" with a group id. Operator runs create their groups without one.
-      var groupId = GroupIdentity.of(world.random("group id").nextLong());
+      // The time distinguishes a group that replaces another one in the same simulation.
+      var groupId = GroupIdentity.of(world.random("group id").nextLong() + world.now());
       disks.values().forEach(disk -> DirectoryTools.initialize(disk.members(), members, groupId));
     }
     disks.forEach(
