@@ -129,7 +129,7 @@ final class CommandRetryTest {
   @Test
   void retryWaitsForCommandInFlight() {
     long session = openSession();
-    s.untilEqual();
+    s.run(Duration.ofSeconds(1)); // The leader records the directory of the last follower.
     SimNode leader = s.leader();
     long logged = appliedIndex(leader);
     s.stallDisk(s.follower(1), Duration.ofMillis(1500));
@@ -146,8 +146,8 @@ final class CommandRetryTest {
     }
     assertThat(s.leader()).isSameAs(leader);
     assertThat(appliedIndex(leader))
-        .as("two commands")
-        .isEqualTo(logged + 2);
+        .as("two commands and the state machine's name")
+        .isEqualTo(logged + 3);
     assertThat(retriesAnswered(leader)).isEqualTo(8);
     s.check();
   }

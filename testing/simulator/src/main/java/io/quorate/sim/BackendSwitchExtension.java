@@ -45,7 +45,7 @@ record BackendSwitchExtension(SimBackendSwitchManager switching, BackendSwitchSc
     BackendSwitchScheduler.Checks checks =
         run.plan().source().contains(FaultScheduleGenerator.SWITCH_SKIPPED)
             ? new SkippedVoterInjector(cluster, run.injector(), switching)
-            : (leader, members) -> List.of(leader);
+            : (leader, members) -> BackendSwitchScheduler.runningMembers(cluster, leader, members);
     var operator = new BackendSwitchScheduler(cluster, switching, checks);
     operator.start();
     return new BackendSwitchExtension(switching, operator);

@@ -78,10 +78,7 @@ final class ReplacedDiskScenariosTest {
       s.run(PAUSE.multipliedBy(2));
 
       assertThat(s.count(RECORDS)).as("directory records").isEqualTo(records);
-      assertThat(node.membership().waitReason()).contains("the name is in use");
-      // A follower without records would accept it, which must not hide the objection.
-      node.membership().setConnected(s.follower(2).id(), true);
-      assertThat(node.membership().waitReason()).as("the objection").isNotNull();
+      assertThat(node.isAside()).as("the abandoned directory is excluded").isTrue();
       node.putBack(current);
       s.check();
     }
@@ -140,8 +137,7 @@ final class ReplacedDiskScenariosTest {
         SimNode late = s.follower(1);
         SimNode peer = s.follower(2);
         late.writeConfigFile(late.configFile()); // Otherwise its startup probes are lost.
-        late.crash();
-        group.switchTo("raft");
+        group.switchWithout("raft", List.of(late));
         s.happens("store-outage");
         s.cluster().nodes().forEach(SimNode::crash);
 
@@ -190,7 +186,7 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void emptyS3ReplicaDoesNotFollowAPeerThatIsOlderThanItsRetiredLog() {
+  void emptyS3ReplicaDoesNotElectAPeerThatIsOlderThanItsRetiredLog() {
     for (boolean peerStartsFirst : List.of(true, false)) {
       try (var group = new BackendSwitchScenarioFixture("vsr")) {
         Scenario s = group.scenario;
@@ -210,9 +206,7 @@ final class ReplacedDiskScenariosTest {
         }
         s.run(TIMEOUT);
 
-        assertThat(group.status(wiped).generation())
-            .as("the generation of the empty replica")
-            .isZero();
+        assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
         s.heal();
         group.awaitGeneration(outdated, 3);
         group.awaitGeneration(wiped, 3);
@@ -221,7 +215,7 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void voterThatWasWipedOnS3DoesNotFollowAnOutdatedPeerThatHasMetIt() {
+  void voterThatWasWipedOnS3DoesNotElectAnOutdatedPeerThatHasMetIt() {
     for (String backend : BACKENDS) {
       for (boolean peerStartsFirst : List.of(false, true)) {
         try (var group = new BackendSwitchScenarioFixture("vsr")) {
@@ -243,7 +237,7 @@ final class ReplacedDiskScenariosTest {
           s.run(TIMEOUT);
 
           assertThat(wiped.isAside()).as("the empty replica is excluded").isFalse();
-          assertThat(group.status(wiped).problem()).contains("no quorum has confirmed");
+          assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
           s.heal();
           s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
           s.check();
@@ -259,9 +253,8 @@ final class ReplacedDiskScenariosTest {
       SimNode current = s.leader();
       SimNode outdated = s.follower(1);
       SimNode wiped = s.follower(2);
-      wiped.crash();
-      group.switchTo("raft");
-      outdated.crash(); // It has no record of the voter that will be wiped.
+      group.switchWithout("raft", List.of(wiped));
+      outdated.crash(); // It has not met the voter that will be wiped.
       wiped.start();
       group.awaitGeneration(wiped, 1);
       s.puts(2, 3, 0);
@@ -284,7 +277,7 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void voterThatWasWipedOnS3CompletesAQuorumAfterTheSwitch() {
+  void voterThatWasWipedOnS3CompletesAQuorumOnceItIsRecorded() {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("s3")) {
         Scenario s = group.scenario;
@@ -292,12 +285,13 @@ final class ReplacedDiskScenariosTest {
         SimNode down = s.follower(2);
         wiped.wipe();
         group.switchTo(backend);
-        down.crash();
         wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
 
         wiped.start();
 
         group.awaitGeneration(wiped, 1);
+        s.untilEqual();
+        down.crash();
         s.puts(2, 3, 0);
         s.check();
       }
@@ -313,8 +307,9 @@ final class ReplacedDiskScenariosTest {
         SimNode outdated = s.leader();
         SimNode current = s.follower(1);
         List<SimNode> wiped = List.of(s.follower(2), s.follower(3));
+        LogSeal seal = group.checkSwitch(backend);
         wiped.forEach(SimNode::crash);
-        group.requestSwitch(backend);
+        var _ = group.requestSeal(seal);
         group.awaitGeneration(outdated, 1);
         group.awaitGeneration(current, 1);
         s.run(PAUSE);
@@ -334,7 +329,7 @@ final class ReplacedDiskScenariosTest {
   }
 
   @Test
-  void skippedVoterThatJoinsEmptyDoesNotElectAVoterWithoutPeerRecords() {
+  void skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt() {
     for (String backend : BACKENDS) {
       try (var group = new BackendSwitchScenarioFixture("s3")) {
         Scenario s = group.scenario;
@@ -342,19 +337,18 @@ final class ReplacedDiskScenariosTest {
         SimNode outdated = s.follower(1);
         SimNode skipped = s.follower(2);
         skipped.crash();
-        LogSeal seal = group.checkSwitch(backend, List.of(current, outdated));
-        cut(s, current, outdated);
-        var _ = group.requestSeal(seal);
-        group.awaitGeneration(current, 1);
-        group.awaitGeneration(outdated, 1);
-        s.run(PAUSE);
-        outdated.crash();
+        group.switchTo(backend);
+        s.leader().order(new AdminCommand.TransferLeadership(current.id()));
+        s.until(current::isLeader, TIMEOUT, current + " leads");
+        cut(s, skipped, outdated);
         skipped.start();
         s.run(Duration.ofSeconds(10));
+        outdated.crash();
         s.puts(2, 3, 0);
         s.run(Duration.ofSeconds(10));
         current.crash();
         skipped.wipe();
+        s.cluster().network().heal();
 
         outdated.start();
         startWithJoin(s.cluster(), skipped);
@@ -549,18 +543,9 @@ final class ReplacedDiskScenariosTest {
         wiped.forEach(SimNode::start);
         outdated.start();
         assertThat(wiped).allMatch(node -> node.state() == expected);
-        for (SimNode node : wiped) {
-          s.until(
-              () ->
-                  group.status(node).generation() > 0
-                      || group.status(node).problem().contains("has no snapshot"),
-              Duration.ofMinutes(2),
-              "the replica hears from the outdated peer");
-          assertThat(group.status(node).generation())
-              .as("the generation of the empty replica")
-              .isZero();
-        }
+        s.run(TIMEOUT);
 
+        assertThat(wiped).as("the empty replicas").allMatch(node -> node.generation() == 0);
         assertThat(group.status(outdated).backend().name()).isEqualTo(backend);
         s.heal();
         s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));

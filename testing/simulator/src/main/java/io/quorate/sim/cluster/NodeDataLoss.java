@@ -24,6 +24,7 @@ final class NodeDataLoss {
   private boolean dead;
   private boolean rolledBack;
   private boolean wiped;
+  private boolean replacedOnS3;
   private boolean stoppedEmpty;
   private boolean awaitsRecovery;
   private int losses;
@@ -40,7 +41,37 @@ final class NodeDataLoss {
   }
 
   boolean isRolledBack() {
-    return rolledBack;
+    return rolledBack || hasLostCheckedDirectory();
+  }
+
+  /** Returns true if a switch from S3 has recorded a directory that was replaced after its check. */
+  private boolean hasLostCheckedDirectory() {
+    if (!replacedOnS3 || cluster.bucket() != null || cluster.isOperated()) {
+      return false;
+    }
+    IdentityReport own = report();
+    IdentityReport group = cluster.bestReport();
+    long holder = group == null ? 0 : group.roster().holderOf(node.id());
+    return own != null && holder != 0 && holder != own.directory();
+  }
+
+  private void onReplaced() {
+    rolledBack = cluster.bucket() == null;
+    dead = false;
+    if (!rolledBack && !replacedOnS3 && cluster.isSwitchable() && !cluster.isOperated()) {
+      replacedOnS3 = true;
+      recoverIfSealListsLostDirectory();
+    }
+  }
+
+  private void recoverIfSealListsLostDirectory() {
+    if (!rolledBack && node.isUp() && hasLostCheckedDirectory()) {
+      rolledBack = true;
+      recoverOnceAside();
+    }
+    if (replacedOnS3) {
+      world.after(NodeProcess.RESTART_MEAN_NANOS, this::recoverIfSealListsLostDirectory);
+    }
   }
 
   boolean isRejoiningAfterWipe() {
@@ -76,16 +107,14 @@ final class NodeDataLoss {
       // The leader of a sealed log may still count an acknowledgement from before the switch.
       disk.wipeAndRecordLostEntries();
     }
-    rolledBack = cluster.bucket() == null;
-    dead = false;
+    onReplaced();
   }
 
   void putBack(SimDisk.Copy copy) {
     node.crash();
     world.coverage().hit("node.old copy");
     disk.putBack(copy);
-    rolledBack = cluster.bucket() == null;
-    dead = false;
+    onReplaced();
   }
 
   void recoverOnceAside() {
@@ -119,6 +148,7 @@ final class NodeDataLoss {
     node.crash();
     world.coverage().hit("node.disk lost");
     rolledBack = false;
+    replacedOnS3 = false;
     dead = false;
     if (cluster.isOperated()) {
       disk.putBack(new SimDisk().copy());

@@ -60,6 +60,27 @@ public final class BackendSwitchScheduler {
     meanGapNanos = random.logBetween(200 * MILLI, 1_500 * MILLI);
   }
 
+  /**
+   * Returns the replicas that a switch must check, or none if it must wait. A switch from S3 records
+   * the directories of the running members.
+   */
+  public static List<SimNode> runningMembers(
+      SimCluster cluster, SimNode leader, Configuration members) {
+    if (cluster.bucket() == null) {
+      return List.of(leader);
+    }
+    List<SimNode> checked = new ArrayList<>();
+    for (Member member : members.members()) {
+      SimNode node = cluster.node(member.node());
+      if (node.isLive() && node.generation() == cluster.switches()) {
+        checked.add(node);
+      } else if (!cluster.expend(node.machine())) {
+        return List.of(); // A skipped voter does not count until it is recorded, like a lost disk.
+      }
+    }
+    return members.quorumHolds(id -> checked.contains(cluster.node(id))) ? checked : List.of();
+  }
+
   /** Starts requesting switches. */
   public void start() {
     world.after(random.exponential(meanGapNanos), this::attemptSwitch);

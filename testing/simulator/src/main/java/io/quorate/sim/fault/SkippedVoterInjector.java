@@ -3,6 +3,7 @@
 package io.quorate.sim.fault;
 
 import io.quorate.core.group.Configuration;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import io.quorate.sim.cluster.SimBackendSwitchManager;
@@ -16,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Forces a switch from S3 without one voter. That voter returns, commits entries and is wiped. Its
- * only peer is then an outdated voter that has met nobody since the switch.
+ * only peer is then an outdated voter that has never met it.
  */
 public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks {
   private static final long MILLI = 1_000_000;
@@ -41,16 +42,19 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
   @Override
   public List<SimNode> begin(SimNode leader, Configuration members) {
     if (active) {
-      return List.of(); // The group cannot protect a voter that several switches have skipped.
+      return List.of();
     }
     List<SimNode> others = new ArrayList<>(members.voters().stream().map(cluster::node).toList());
     if (cluster.bucket() == null
         || others.size() < 3
         || !others.stream().allMatch(this::isCurrent)
         || !others.remove(leader)) {
-      return List.of(leader);
+      return BackendSwitchScheduler.runningMembers(cluster, leader, members);
     }
     SimNode skipped = others.remove(random.below(others.size()));
+    if (!cluster.expend(skipped.machine())) {
+      return BackendSwitchScheduler.runningMembers(cluster, leader, members);
+    }
     List<SimNode> checked = new ArrayList<>(others);
     checked.add(leader);
     SimNode outdated = others.remove(random.below(others.size()));
@@ -81,13 +85,22 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
     void skip() {
       active = true;
       inject(FaultKind.CRASH, skipped);
-      inject(FaultKind.ISOLATE, outdated);
-      await(() -> outdated.generation() == generation, WAIT_MILLIS_MAX, this::commit);
+      await(() -> outdated.generation() == generation, WAIT_MILLIS_MAX, this::record);
+    }
+
+    private void record() {
+      cut(skipped, outdated);
+      inject(FaultKind.RESTART, skipped);
+      await(this::isRecorded, WAIT_MILLIS_MAX, this::commit);
+    }
+
+    private boolean isRecorded() {
+      Membership known = skipped.membership();
+      return skipped.generation() == generation && known != null && known.isMember();
     }
 
     private void commit() {
       inject(FaultKind.CRASH, outdated);
-      inject(FaultKind.RESTART, skipped);
       // While the old log is in the bucket, an empty directory cannot tell that it has lost data.
       await(() -> isCurrent(skipped), WAIT_MILLIS_MAX, () -> after(100, 1_000, this::wipe));
     }
@@ -148,6 +161,17 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
                   next.run();
                 }
               });
+    }
+
+    private void cut(SimNode one, SimNode other) {
+      injector.inject(
+          new Fault(
+              FaultKind.CUT,
+              cluster.world().now(),
+              one.machine().value(),
+              other.machine().value(),
+              0,
+              0));
     }
 
     private void inject(FaultKind kind, SimNode node) {
