@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 class BackendSwitchMutantsTest implements MutantSuite {
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
   private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
-  private static final String DIRECTORY =
-      "io.quorate.core.runtime.switching.BackendDirectoryManager";
   private static final String GATEWAY = "io.quorate.core.runtime.switching.BackendSwitchGateway";
   private static final String VALIDATOR =
       "io.quorate.core.runtime.switching.BackendSwitchValidator";
@@ -111,23 +109,35 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "majorityFindsTheNewBucketWithoutTheReplicaThatCreatedIt",
             "starts generation 1"),
         MutantCase.story(
-            SourceMutant.named("seal a log that has no group id")
+            SourceMutant.named("follow the switch of another group")
                 .replace(
-                    "io.quorate.core.runtime.switching.BackendSwitchGateway",
-                    "!owner.identity().isKnown()",
-                    "false"),
+                    "io.quorate.core.runtime.switching.MissedSwitchCheck",
+                    "if (owner.identity().isKnown() || !directory.usesObjectStore()) {",
+                    "if (seal != null) { return true; } else if (!directory.usesObjectStore()) {"),
             BackendSwitchScenariosTest.class,
-            "newGroupIsSealedOnlyAfterItHasAnId",
-            "a seal without a group id"),
-        MutantCase.story(
-            SourceMutant.named("follow a switch from another log")
-                .replace(
-                    "io.quorate.core.runtime.switching.MissedSwitchPolicy",
-                    "excludes(seal, own, local)",
-                    "false"),
-            BackendSwitchScenariosTest.class,
-            "s3ReplicaDoesNotFollowASwitchFromAnotherLog",
+            "s3ReplicaDoesNotFollowTheSwitchOfAnotherGroup",
             "the generation of the foreign replica"),
+        MutantCase.story(
+            SourceMutant.named("wait forever for the peer that reported a switch")
+                .replace(DRIVER, "owner.resumeStoredBackend();", ""),
+            BackendSwitchScenariosTest.class,
+            "emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone",
+            "the empty replica leads"),
+        MutantCase.story(
+            SourceMutant.named("queue switch requests behind the deletion of the old log")
+                .replace(
+                    "io.quorate.core.runtime.switching.ReplicaLifecycle",
+                    "stores, cleanup,",
+                    "stores, worker,"),
+            BackendSwitchScenariosTest.class,
+            "requestsDoNotWaitForTheDeletionOfTheOldLog",
+            "the repeated request completes"),
+        MutantCase.story(
+            SourceMutant.named("let a leader that was wiped after the checks seal the log")
+                .replace(VALIDATOR, "!directory.differsFromChecked(seal)", "true"),
+            BackendSwitchScenariosTest.class,
+            "leaderThatWasWipedAfterTheChecksRejectsTheSeal",
+            "the response to the seal"),
         MutantCase.story(
             SourceMutant.named("let the store timeout grow while the old log is deleted")
                 .replace(
@@ -138,35 +148,11 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "deletionOfTheOldLogResumesSoonAfterALongOutage",
             "reaches phase ACTIVE"),
         MutantCase.story(
-            SourceMutant.named("wait forever for the peer that reported a switch")
-                .replace(DRIVER, "isWaiting && bucket instanceof Bucket.NotRead", "false"),
-            BackendSwitchScenariosTest.class,
-            "emptyReplicaReturnsToItsBucketIfTheReportingPeerIsGone",
-            "the empty replica leads"),
-        MutantCase.story(
             SourceMutant.named("retry a download with an outdated status")
                 .replace(DRIVER, "failures == 0 ||", "true ||"),
             BackendSwitchScenariosTest.class,
             "downloadIsRetriedWithTheCurrentSnapshotOfABusyPeer",
             "the generation of the late replica"),
-        MutantCase.story(
-            SourceMutant.named("date unchanged members at the downloaded snapshot")
-                .replace(
-                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
-                    "new GroupView(seal.slot(),",
-                    "new GroupView(members.slot(),"),
-            BackendSwitchScenariosTest.class,
-            "replicaThatMissedTheSwitchAdmitsAMovedPeer",
-            "the two elect a leader"),
-        MutantCase.story(
-            SourceMutant.named("queue switch requests behind the deletion of the old log")
-                .replace(
-                    "io.quorate.core.runtime.switching.ReplicaLifecycle",
-                    "directory, cleanup,",
-                    "directory, worker,"),
-            BackendSwitchScenariosTest.class,
-            "requestsDoNotWaitForTheDeletionOfTheOldLog",
-            "the repeated request completes"),
         detected(
             SourceMutant.named("apply the commands that follow the seal in its entry")
                 .replace(
@@ -230,15 +216,6 @@ class BackendSwitchMutantsTest implements MutantSuite {
             "switchedReplicaAcceptsOnlyTheFilesOfItsOwnGroup",
             "the start with another prefix"),
         MutantCase.story(
-            SourceMutant.named("forget a lost disk when leaving an object store")
-                .replace(
-                    DIRECTORY,
-                    "membersFile().mayHaveLostDiskSince(seal)",
-                    "!usesObjectStore() && membersFile().mayHaveLostDiskSince(seal)"),
-            BackendSwitchScenariosTest.class,
-            "lostDiskIsRememberedAcrossAnS3Generation",
-            "may vote twice"),
-        MutantCase.story(
             SourceMutant.named("pass the checks without the id of the old log")
                 .replace(VALIDATOR, "current == null || currentLog != null", "true"),
             BackendSwitchScenariosTest.class,
@@ -250,33 +227,6 @@ class BackendSwitchMutantsTest implements MutantSuite {
             BackendSwitchScenariosTest.class,
             "groupWithADamagedSealFollowsThePeerThatHasSwitched",
             "starts generation 1"),
-        MutantCase.story(
-            SourceMutant.named("do not record the startup of an S3 replica")
-                .replace(GATEWAY, "owner.recordStart(replica);", ""),
-            BackendSwitchScenariosTest.class,
-            "wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch",
-            "two leaders"),
-        MutantCase.story(
-            SourceMutant.named("let a wiped voter lead from the log in the old bucket")
-                .replace(
-                    "io.quorate.core.runtime.switching.BackendDirectoryManager",
-                    "!lostDisk && isReplacedVoter(",
-                    "!lostDisk && mayBeDownloaded && isReplacedVoter("),
-            BackendSwitchScenariosTest.class,
-            "wipedVotersDoNotLeadFromTheOldBucket",
-            "a wiped leader"),
-        MutantCase.story(
-            SourceMutant.named("let a leader that was wiped after the checks seal the log")
-                .replace(VALIDATOR, "!directory.isReplacedVoter(seal, seal.members())", "true"),
-            BackendSwitchScenariosTest.class,
-            "leaderThatWasWipedAfterTheChecksRejectsTheSeal",
-            "the response to the seal"),
-        MutantCase.story(
-            SourceMutant.named("let a removed replica follow to S3 while it is recovering")
-                .replace(DRIVER, "remote ? isMember &&", "remote ? canVote &&"),
-            BackendSwitchScenariosTest.class,
-            "removedReplicaThatIsRecoveringDoesNotFollowToS3",
-            "the generation of the removed replica"),
         MutantCase.story(
             SourceMutant.named("change the membership before applying inherited entries")
                 .replace(GATEWAY, "replica.isApplyingInheritedEntries()", "false"),

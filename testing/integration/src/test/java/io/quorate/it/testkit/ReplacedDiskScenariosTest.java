@@ -3,11 +3,13 @@
 package io.quorate.it.testkit;
 
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
+import static io.quorate.it.testkit.BackendSwitchScenarioFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.lifecycle.LifecycleState;
@@ -320,10 +322,12 @@ final class ReplacedDiskScenariosTest {
         wiped.forEach(SimNode::wipe);
 
         outdated.start();
-        wiped.forEach(node -> startWithJoin(s.cluster(), node));
+        GroupIdentity groupId = reportOf(outdated).history().id();
+        wiped.forEach(node -> startWithJoin(s.cluster(), node, s.cluster().members(), groupId));
         s.run(TIMEOUT);
 
-        assertThat(wiped).allMatch(node -> node.generation() == 1 && node.isRejoiningAfterWipe());
+        assertThat(wiped).allMatch(SimNode::isRejoiningAfterWipe);
+        assertThat(s.cluster().leader()).isNull();
       }
     }
   }
@@ -351,7 +355,8 @@ final class ReplacedDiskScenariosTest {
         s.cluster().network().heal();
 
         outdated.start();
-        startWithJoin(s.cluster(), skipped);
+        startWithJoin(
+            s.cluster(), skipped, s.cluster().members(), reportOf(outdated).history().id());
         s.run(TIMEOUT);
 
         assertThat(List.of(outdated, skipped)).as(backend).noneMatch(SimNode::isLeader);
@@ -442,6 +447,7 @@ final class ReplacedDiskScenariosTest {
   private static void assertWipedJoinerElectsNoLeader(
       Scenario s, SimNode current, SimNode outdated, SimNode wiped) {
     SimCluster cluster = s.cluster();
+    GroupIdentity groupId = reportOf(current).history().id();
     outdated.crash();
     s.puts(2, 3, 0);
     current.crash();
@@ -450,9 +456,7 @@ final class ReplacedDiskScenariosTest {
 
     outdated.start();
     List<NodeId> listed = List.of(current.id(), outdated.id(), wiped.id());
-    wiped.writeConfigFile(
-        new StartupConfig(cluster.group(), wiped.id(), "data", listed, true, cluster.spec(1)));
-    wiped.start();
+    startWithJoin(cluster, wiped, listed, groupId);
     s.run(TIMEOUT);
 
     assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
@@ -494,10 +498,12 @@ final class ReplacedDiskScenariosTest {
     }
   }
 
-  private static void startWithJoin(SimCluster cluster, SimNode node) {
+  /** Sets the group id, without which the replica would wait for a leader before it connects. */
+  private static void startWithJoin(
+      SimCluster cluster, SimNode node, List<NodeId> listed, GroupIdentity groupId) {
     node.writeConfigFile(
-        new StartupConfig(
-            cluster.group(), node.id(), "data", cluster.members(), true, cluster.spec(1)));
+        new StartupConfig(cluster.group(), node.id(), "data", listed, true, cluster.spec(1))
+            .withGroupId(groupId));
     node.start();
   }
 
@@ -545,7 +551,7 @@ final class ReplacedDiskScenariosTest {
         assertThat(wiped).allMatch(node -> node.state() == expected);
         s.run(TIMEOUT);
 
-        assertThat(wiped).as("the empty replicas").allMatch(node -> node.generation() == 0);
+        assertThat(wiped).as("the empty replicas").allMatch(node -> group.status(node).generation() == 0);
         assertThat(group.status(outdated).backend().name()).isEqualTo(backend);
         s.heal();
         s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));

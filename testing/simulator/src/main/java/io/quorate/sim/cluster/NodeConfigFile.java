@@ -57,7 +57,8 @@ final class NodeConfigFile {
     int generation =
         disk.configuredGeneration() < 0 ? cluster.switches() : disk.configuredGeneration();
     List<NodeId> members = node.isFounder() ? cluster.members() : List.of(id);
-    boolean missedSwitch = node.startRefusal() != null && disk.backend().read() != null;
+    boolean missedSwitch =
+        node.startRefusal() != null && (disk.backend().read() != null || !node.isFounder());
     if (missedSwitch || mayCreateLogAfterSwitch()) {
       members = cluster.machines(); // The other initial members may all have been replaced.
     }

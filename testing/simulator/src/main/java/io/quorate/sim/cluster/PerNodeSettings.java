@@ -33,8 +33,6 @@ public final class PerNodeSettings {
   private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
   private EventRetentionConfig eventRetention = EventRetentionConfig.DEFAULT;
   private final Map<NodeId, LeaderPreference> leaderPreferences = new TreeMap<>();
-  private final Map<NodeId, Integer> featureLevels = new TreeMap<>();
-  private int featureLevelMax;
   private LeaderPreference commonPreference = LeaderPreference.NONE;
   private boolean shipped;
   private BiPredicate<NodeId, String> toleratedHalts = (node, reason) -> false;
@@ -43,24 +41,6 @@ public final class PerNodeSettings {
   private BiFunction<SimNode, Application, Application> applications = (node, plain) -> plain;
 
   PerNodeSettings() {}
-
-  /**
-   * Sets {@code max-feature-level} for all replicas, from their next start. The default is 0,
-   * because an activation would shift the slots on which scripted scenarios rely.
-   */
-  public void allowFeatureLevel(int level) {
-    featureLevelMax = level;
-    featureLevels.clear();
-  }
-
-  /** Sets {@code max-feature-level} for one replica, from its next start. */
-  public void allowFeatureLevel(NodeId node, int level) {
-    featureLevels.put(node, level);
-  }
-
-  int featureLevelMaxOf(NodeId node) {
-    return featureLevels.getOrDefault(node, featureLevelMax);
-  }
 
   /** Sets the event retention of all replicas. It takes effect at each replica's next start. */
   public void retainEvents(EventRetentionConfig retention) {

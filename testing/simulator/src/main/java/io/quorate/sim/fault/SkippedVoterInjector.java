@@ -115,15 +115,18 @@ public final class SkippedVoterInjector implements BackendSwitchScheduler.Checks
       boolean joins = random.chance(0.7);
       String fault = "wipe " + skipped.id() + (joins ? ", add --join" : "") + ", heal the network";
       cluster.world().tell(TraceKind.FAULT, "world", null, fault, 0);
+      Membership lost = skipped.membership();
       skipped.wipe();
-      skipped.writeConfigFile(
+      var file =
           new StartupConfig(
               cluster.group(),
               skipped.id(),
               "the disk of " + skipped.id(),
               cluster.members(),
               joins,
-              cluster.spec(generation)));
+              cluster.spec(generation));
+      // Without the group id, the replica would not connect until the group has a leader.
+      skipped.writeConfigFile(joins && lost != null ? file.withGroupId(lost.identity()) : file);
       cluster.network().heal();
       inject(FaultKind.RESTART, outdated);
       inject(FaultKind.RESTART, skipped);
