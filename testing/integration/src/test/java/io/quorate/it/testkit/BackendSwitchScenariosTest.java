@@ -576,6 +576,43 @@ public class BackendSwitchScenariosTest {
   }
 
   @Test
+  void removedReplicaThatIsRecoveringDoesNotFollowToS3() {
+    for (String backend : List.of("raft", "vsr", "paxos")) {
+      try (var group = new BackendSwitchScenarioFixture(backend)) {
+        Scenario s = group.scenario;
+        SimNode leader = s.leader();
+        SimNode removed = s.follower(1);
+        removed.loseDisk();
+        var remove = new MemberChange.Remove(removed.id());
+        leader.order(new AdminCommand.ChangeMembers(new ChangeRequest(remove, null, true)));
+        s.until(
+            () -> !group.status(leader).members().has(removed.id()),
+            TIMEOUT,
+            "the removal commits");
+        s.puts(2, 3, 0);
+        group.switchTo("s3");
+        // Simulated S3 replicas list all initial members until the unregistered ones expire.
+        s.until(
+            () ->
+                s.cluster().nodes().stream()
+                    .filter(SimNode::isUp)
+                    .noneMatch(peer -> group.status(peer).members().has(removed.id())),
+            Duration.ofMinutes(2),
+            "no peer lists the removed replica");
+
+        s.restart(removed);
+        s.until(
+            () -> removed.isGone() || removed.generation() > 0,
+            TIMEOUT,
+            "the replica learns of the switch");
+
+        assertThat(removed.generation()).as("the generation of the removed replica").isZero();
+        s.check();
+      }
+    }
+  }
+
+  @Test
   void earlierRecoveriesDoNotBlockLaterSwitches() throws CannotRecover {
     try (var group = new BackendSwitchScenarioFixture("raft")) {
       Scenario s = group.scenario;

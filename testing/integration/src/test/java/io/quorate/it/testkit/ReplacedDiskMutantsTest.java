@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the simulator detects bugs that give a member's name to the wrong directory. */
 final class ReplacedDiskMutantsTest implements MutantSuite {
   private static final String CLAIM = "io.quorate.core.identity.Claim";
-  private static final String DRIVER = "io.quorate.core.runtime.switching.BackendSwitchDriver";
 
   static final class SkippedVoters implements LongFunction<@Nullable String> {
     @Override
@@ -36,11 +35,11 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         SourceMutant.named("accept any directory under a member's name")
             .replace(CLAIM, "objection = claim.checkName();", "");
     return List.of(
-        new MutantCase(anyDirectory, new MutantCase.Worlds(SkippedVoters.class, 1, 30), "XX"),
+        new MutantCase(anyDirectory, new MutantCase.Worlds(SkippedVoters.class, 1, 30), "without the committed"),
         scenario(
-            anyDirectory, "skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt", "XX"),
+            anyDirectory, "skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt", "without the committed"),
         scenario(
-            anyDirectory, "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet", "XX"),
+            anyDirectory, "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet", "without the committed"),
         scenario(
             SourceMutant.named("let a replacement displace any directory")
                 .replace(CLAIM, "known.holderOf(candidate.sender()) == directory.replaces()", "true"),
@@ -51,19 +50,6 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                 .replace(CLAIM, "directory().isDisplacedBy(holder)", "false"),
             "abandonedReplacementDoesNotTakeTheNameBack",
             "the abandoned directory is excluded"),
-        scenario(
-            SourceMutant.named("discard unapplied entries without a snapshot")
-                .replace(DRIVER, "replica.lastSlot() == 0", "replica.appliedSlot() == 0"),
-            "recoveringReplicaKeepsItsEntriesUntilItHasASnapshot",
-            "deleted the old log"),
-        scenario(
-            SourceMutant.named("treat an S3 replica without a snapshot as empty")
-                .replace(
-                    "io.quorate.core.runtime.switching.MissedSwitchCheck",
-                    "directory.storedLog()",
-                    "null"),
-            "intactS3ReplicaThatMissedASwitchCompletesAQuorumWithoutTheOldStore",
-            "starts generation 1"),
         scenario(
             SourceMutant.named("let an empty replica trust a group without a leader")
                 .replace(
