@@ -50,7 +50,7 @@ public enum CommandKind {
   SEAL(12),
   /**
    * Changes the group's own replicated state; see {@code core.apply.ControlCommand}. Proposed by
-   * the leader, and only if all members support feature level 1.
+   * the leader.
    */
   CONTROL(13),
   /**
