@@ -42,7 +42,7 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
             anyDirectory, "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet", "without the committed"),
         scenario(
             SourceMutant.named("let a replacement displace any directory")
-                .replace(CLAIM, "known.holderOf(candidate.sender()) == directory.replaces()", "true"),
+                .replace(CLAIM, "known.holderOf(name) == candidate.directory().replaces()", "true"),
             "lateHandshakeOfALostReplacementDoesNotTakeTheNameBack",
             "directory records"),
         scenario(
