@@ -2,6 +2,10 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.sim.cluster.BackendSwitchStep;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.cluster.SimProvisioner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -65,6 +69,32 @@ final class MissedSwitchesTest extends OperatorFixture {
     admin.awaitCaughtUp(inventory.intact());
 
     assertThat(fleet.file(late)).isEqualTo(inventory.currentFile());
+  }
+
+  @Test
+  void emptyCachesWithTheOldFileCompleteASwitchToAnotherBucket() {
+    List<SimNode> members = List.of(create("s3"), add("n2", "b"));
+    members.forEach(SimProvisioner::nameOnlySelectedStore);
+    var sealed = new CompletableFuture<Void>();
+    var _ = sealed.thenRun(() -> fleet.world().after(0, () -> members.forEach(this::emptyCache)));
+    fleet
+        .provisioner()
+        .setSwitchListener((node, step) -> {
+          if (step == BackendSwitchStep.SEALED) {
+            sealed.complete(null);
+          }
+        });
+
+    admin.switchBackend(fleet.backends().newDefaultSpec("s3"), members);
+    admin.awaitCaughtUp(members);
+
+    assertThat(members).allMatch(member -> Replicas.generation(member) == 1);
+    assertThat(fleet.world().coverage().count("operator.adds a bucket to a file")).isZero();
+  }
+
+  private void emptyCache(SimNode member) {
+    fleet.stop(member);
+    member.disk().putBack(new SimDisk().copy());
   }
 
   /** Returns a stopped member that has run the first backends, and has missed the others. */

@@ -8,7 +8,6 @@ import static io.quorate.sim.operator.Procedure.otherDiskBackend;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.quorate.sim.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,11 +80,8 @@ final class ProcedureTableTest {
       case MOVE_GROUP_BACK -> group.moveGroupAndBack();
       case COPY_GROUP -> group.copyGroup(/* withMembersFiles= */ true);
       case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(/* withMembersFiles= */ false);
-      case RESTORE_COPIES -> group.restoreCopies(disk -> {});
-      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> {
-        group.updateFiles(); // Without its members file, a replica relies on the configuration.
-        group.restoreCopies(SimDisk::deleteMembers);
-      }
+      case RESTORE_COPIES -> group.restoreCopies(/* withMembersFiles= */ true);
+      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> group.restoreCopies(/* withMembersFiles= */ false);
       case LOST_DISK -> group.recoverLostDisk();
       case LOST_DISK_OF_TWO -> group.recoverLostDiskOfTwo();
       case OLD_MAJORITY_REPLACED -> group.recoverFromOldMajority(/* keepCopies= */ false);

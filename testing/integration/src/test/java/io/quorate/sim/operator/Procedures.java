@@ -43,6 +43,9 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   /** The running groups from which this one was copied. */
   private final List<SimNode> originals = new ArrayList<>();
 
+  /** The directories that know the addresses of their original, and must not use them. */
+  private final List<SimNode> declaredCopies = new ArrayList<>();
+
   private int names;
   private int addresses;
 
@@ -213,6 +216,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     updateFiles();
     if (withMembersFiles) {
       declare(new RecoveryTools(fleet, random)::declareCopy);
+      declaredCopies.addAll(members());
     } else {
       members().forEach(member -> member.disk().deleteMembers());
     }
@@ -222,8 +226,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     applications.restartRemotes();
   }
 
-  void restoreCopies(Consumer<SimDisk> edit) {
-    restartFrom(takeCopies(), edit);
+  void restoreCopies(boolean withMembersFiles) {
+    if (!withMembersFiles) {
+      updateFiles(); // Without its members file, a replica relies on the configuration.
+      declaredCopies.clear();
+    }
+    restartFrom(takeCopies(), withMembersFiles ? disk -> {} : SimDisk::deleteMembers);
   }
 
   private void restartFrom(List<SimDisk.Copy> copies, Consumer<SimDisk> edit) {
@@ -460,7 +468,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
 
   private void watchAddresses() {
     fleet.world().after(5 * Fleet.MILLI, this::watchAddresses);
-    for (SimNode member : originals.isEmpty() ? List.<SimNode>of() : members()) {
+    for (SimNode member : members().stream().filter(declaredCopies::contains).toList()) {
       requireNoOriginal(member + " dials", NodeLocation.of(member).known().values());
       var sink =
           new ResultSink(view ->

@@ -40,6 +40,10 @@ final class NodeConfigFile {
     namesAllStores = false;
   }
 
+  void nameAllStores() {
+    namesAllStores = true;
+  }
+
   boolean isWritten() {
     return written != null;
   }

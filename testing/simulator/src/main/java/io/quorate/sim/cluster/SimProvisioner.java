@@ -159,6 +159,11 @@ public final class SimProvisioner implements AutoCloseable {
     node.config().nameOnlySelectedStore();
   }
 
+  /** Adds the settings of every bucket to a machine's file. */
+  public static void nameAllStores(SimNode node) {
+    node.config().nameAllStores();
+  }
+
   @Override
   public void close() {
     processes.values().forEach(OperatedEnvironment::close);

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.sim.cluster.SimProvisioner;
 import static io.quorate.sim.operator.Replicas.address;
 import static io.quorate.sim.operator.Replicas.generation;
 import static io.quorate.sim.operator.Replicas.hasRole;
@@ -68,10 +69,12 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         reconnect(inventory.voters());
       } else if (waited == 4 * ESCALATE_NANOS || waited == 8 * ESCALATE_NANOS) {
         reconnect(inventory.intact());
+        inventory.intact().forEach(this::nameStoreIfAdvised);
         if (inventory.leavingVoter != null) {
           fleet.start(inventory.leavingVoter);
         }
       } else if (waited > 0 && waited % (12 * ESCALATE_NANOS) == 0) {
+        inventory.intact().forEach(this::nameStoreIfAdvised);
         inventory.intact().forEach(this::updateFileIfAdvised);
       } else if (fleet.world().now() >= deadlineNanos) {
         fleet
@@ -94,6 +97,19 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         fleet.world().fail(goal + " has failed");
       }
       sleep(ESCALATE_NANOS);
+    }
+  }
+
+  /** Follows the message of a replica that needs a bucket which its file does not name. */
+  private void nameStoreIfAdvised(SimNode member) {
+    String message =
+        member.isUp() ? status(member).problem() : String.valueOf(member.startRefusal());
+    if (message.contains("its configuration does not name")) {
+      fleet.world().coverage().hit("operator.adds a bucket to a file");
+      fleet.trace(member, "gets the settings of all buckets");
+      fleet.stop(member);
+      SimProvisioner.nameAllStores(member);
+      fleet.start(member);
     }
   }
 
@@ -284,7 +300,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
                 responses.getFirst().currentLog())
             .withDirectories(directories);
     if (fleet.backends().usesObjectStore(status.backend())) {
-      checker.onSwitchFromS3(checked, seal.generation());
+      inventory.onSwitchFromS3(checked, seal.generation());
     }
     leaders().forEach(each -> fleet.provisioner().onSwitchStep(each, BackendSwitchStep.REQUESTED));
     long stopNanos = fleet.world().now() + 10 * ESCALATE_NANOS;

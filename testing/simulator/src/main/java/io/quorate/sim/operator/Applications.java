@@ -2,6 +2,7 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
@@ -94,6 +95,10 @@ final class Applications {
       history = inventory.history;
     }
     poll(remote());
+    for (String client : remoteLogs.keySet()) {
+      GroupIdentity chosen = fleet.cluster().directoryOfClient(client).history().id();
+      checker.checkChoice(client, chosen, remoteFile.members().values());
+    }
     if (stopped && !hasRemoteProgressed()) {
       remote().submit();
     }
@@ -174,7 +179,7 @@ final class Applications {
             .filter(SimNode::isUp)
             .map(member -> SimProvisioner.lifecycleOf(member).gateway().history())
             .toList();
-    // The client has followed a group that was created by mistake, or a sibling history.
+    // Another group has had most of the configured addresses; see limits 2 and 5 of the life cycle.
     if (running.stream().allMatch(each -> own.relationTo(each) == Relation.UNRELATED)) {
       return false;
     }

@@ -80,8 +80,7 @@ final class DiskDamage implements ClusterOperator {
     }
     if (!repairable) {
       // A member that has missed a switch is no replacement for a lost disk yet.
-      if (members().stream()
-          .anyMatch(member -> !inventory.backend.name().equals(member.disk().logBackend()))) {
+      if (members().stream().anyMatch(this::hasMissedSwitch)) {
         return false;
       }
       fleet.setFile(machine, inventory.currentFile()); // The step "wipe" covers outdated files.
@@ -89,6 +88,11 @@ final class DiskDamage implements ClusterOperator {
     fleet.world().coverage().hit("operator.has a damaged disk");
     damaged = machine;
     return true;
+  }
+
+  private boolean hasMissedSwitch(SimNode member) {
+    return inventory.unrecorded.containsKey(member)
+        || !inventory.backend.name().equals(member.disk().logBackend());
   }
 
   /** Repeats {@code recover --lost-disk} until the group responds. The machine waits for that. */

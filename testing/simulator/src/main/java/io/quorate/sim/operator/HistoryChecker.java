@@ -2,6 +2,8 @@
 
 package io.quorate.sim.operator;
 
+import java.util.Collection;
+import io.quorate.core.group.GroupIdentity;
 import java.util.List;
 import static io.quorate.sim.operator.Replicas.generation;
 import static io.quorate.sim.operator.Replicas.hasRole;
@@ -52,8 +54,8 @@ final class HistoryChecker {
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
 
-  /** The voters that a switch from S3 has left without a record, and its generation. */
-  private final Map<SimNode, Integer> unrecorded = new HashMap<>();
+  /** The addresses in the files of each group that was created by mistake. */
+  private final Map<GroupIdentity, Collection<String>> secondGroups = new HashMap<>();
 
   private final LoadProfile profile;
   private long quietUntilNanos;
@@ -129,24 +131,25 @@ final class HistoryChecker {
     }
   }
 
-  /** Records a switch from S3, whose seal lists the directories of the checked members. */
-  void onSwitchFromS3(List<SimNode> checked, int generation) {
-    unrecorded.clear();
-    inventory.voters().forEach(voter -> unrecorded.put(voter, generation));
-    checked.forEach(unrecorded::remove);
-  }
-
   /** Fails the run if a member accepts an empty disk in the place of one that may have voted. */
   private void checkAdmitted(SimNode machine, SimNode peer) {
-    if (generation(machine) >= unrecorded.getOrDefault(machine, Integer.MAX_VALUE)) {
-      unrecorded.remove(machine);
+    if (generation(machine) >= inventory.unrecorded.getOrDefault(machine, Integer.MAX_VALUE)) {
+      inventory.unrecorded.remove(machine);
     }
     SimNode original = inventory.members.get(machine.id());
     if (machine.equals(inventory.substitutes.get(machine.id()))
         && !machine.equals(original)
-        && !unrecorded.containsKey(original)
+        && !inventory.unrecorded.containsKey(original)
         && inventory.intact().contains(peer)) {
       world.fail(machine + " was admitted although it has lost its data");
+    }
+  }
+
+  /** Fails the run if a client has chosen a second group that lacks most of its addresses. */
+  void checkChoice(String client, GroupIdentity chosen, Collection<String> configured) {
+    Collection<String> listed = secondGroups.getOrDefault(chosen, configured);
+    if (2 * configured.stream().filter(listed::contains).count() <= configured.size()) {
+      world.fail(client + " uses a second group at " + listed + " instead of " + configured);
     }
   }
 
@@ -246,11 +249,12 @@ final class HistoryChecker {
         .coverage()
         .hit(
             history == ACCIDENTAL ? "operator.second group serves" : "operator.old history serves");
-    if (history == ACCIDENTAL
-        && inventory.groupId.isKnown()
-        && leader.isUp()
-        && status(leader).identity().equals(inventory.groupId)) {
-      world.fail(leader + " serves a second group under the id of the first");
+    GroupIdentity id = leader.isUp() ? status(leader).identity() : GroupIdentity.UNKNOWN;
+    if (history == ACCIDENTAL && id.isKnown()) {
+      secondGroups.putIfAbsent(id, fleet.file(leader).members().values());
+      if (id.equals(inventory.groupId)) {
+        world.fail(leader + " serves a second group under the id of the first");
+      }
     }
     // A file that names a bucket ties its machine to that history.
     if (history != ACCIDENTAL

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.operator;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.quorate.core.group.GroupIdentity;
 import java.util.HashSet;
 import static io.quorate.sim.operator.Replicas.address;
@@ -25,6 +27,9 @@ final class Inventory {
 
   /** The machines that were started without a member's data, in that member's place. */
   final SortedMap<NodeId, SimNode> substitutes = new TreeMap<>();
+
+  /** The voters that a switch from S3 has skipped, with its generation, until they connect. */
+  final Map<SimNode, Integer> unrecorded = new HashMap<>();
 
   /** The new members whose group id the operator has not checked yet. */
   final Set<SimNode> unconfirmed = new HashSet<>();
@@ -67,7 +72,18 @@ final class Inventory {
   }
 
   boolean hasIntactMajority() {
-    return 2 * voters().stream().filter(intact()::contains).count() > voters().size();
+    long counted =
+        voters().stream()
+            .filter(voter -> intact().contains(voter) && !unrecorded.containsKey(voter))
+            .count();
+    return 2 * counted > voters().size();
+  }
+
+  /** Records a switch from S3, whose seal lists only the directories of the checked members. */
+  void onSwitchFromS3(List<SimNode> checked, int generation) {
+    unrecorded.clear();
+    voters().forEach(voter -> unrecorded.put(voter, generation));
+    checked.forEach(unrecorded::remove);
   }
 
   ConfigFile currentFile() {
@@ -83,6 +99,7 @@ final class Inventory {
     changeSlot = 0;
     members.clear();
     learners.clear();
+    unrecorded.clear();
     substitutes.clear();
   }
 }

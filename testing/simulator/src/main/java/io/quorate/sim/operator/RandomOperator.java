@@ -231,7 +231,10 @@ final class RandomOperator {
     List<SimNode> machines = some(inventory.intact());
     trace("updates the files of", machines);
     inventory.writesGroupId = random.chance(0.3);
-    machines.forEach(machine -> fleet.setFile(machine, inventory.currentFile()));
+    for (SimNode machine : machines) {
+      fleet.setFile(machine, inventory.currentFile());
+      SimProvisioner.nameOnlySelectedStore(machine);
+    }
   }
 
   private void bootOldMachines() {
@@ -380,6 +383,9 @@ final class RandomOperator {
     String address = addressFor(name);
     SimNode machine =
         fleet.provision(name, address, inventory.currentFile().joining(name, address));
+    if (random.coin()) {
+      SimProvisioner.nameOnlySelectedStore(machine);
+    }
     trace(learner ? "adds the learner" : "adds", machine);
     admin.add(machine, learner);
   }
