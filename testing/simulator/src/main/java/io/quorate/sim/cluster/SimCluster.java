@@ -39,7 +39,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated group of replicas, with its machines, network and oracle. */
@@ -578,7 +577,8 @@ public final class SimCluster {
   /** Returns what the best informed machine knows of the group, or null if none has its id. */
   @Nullable IdentityReport bestReport() {
     return nodes.values().stream()
-        .flatMap(node -> Stream.ofNullable(node.data().report()))
+        .map(node -> node.data().report())
+        .filter(Objects::nonNull)
         .filter(report -> report.history().id().isKnown())
         .max(Comparator.comparingLong(report -> report.roster().lastChange()))
         .orElse(null);
