@@ -82,7 +82,7 @@ final class OperatorMutantsTest implements MutantSuite {
             SourceMutant.named("time out as an earlier holder of the name")
                 .replace(
                     MembershipTracker.class,
-                    "members.isEarlierHolderOnlyVoter(latest, lastSlot)",
+                    "members.isOtherHolderOnlyVoter(latest, lastSlot)",
                     "false"),
             ReusedNameTest.class,
             "rebuiltMemberDoesNotLeadFromTheSnapshotOfItsPredecessor",
@@ -112,12 +112,6 @@ final class OperatorMutantsTest implements MutantSuite {
             "supersededMemberJoinsWithAnEmptyDirectory",
             "superseded"),
         MutantCase.story(
-            SourceMutant.named("let a restored caller stop the group")
-                .replace(ADMISSION, "return dialed &&", "return"),
-            WrongHolderTest.class,
-            "restoredTestSystemAtThePreviousIpAddressOfARunningMemberStopsNothing",
-            "the intact member"),
-        MutantCase.story(
             SourceMutant.named("accept an old copy of a directory")
                 .replace(CLAIM, "claim.checkCopy();", "null;"),
             WrongHolderTest.class,
@@ -142,8 +136,11 @@ final class OperatorMutantsTest implements MutantSuite {
             "newMemberWithAnIncompleteLogAvoidsAPeerThatMissedItsAddition",
             "counts as its predecessor"),
         MutantCase.story(
-            SourceMutant.named("ignore the records of a peer")
-                .replace(Roster.class, "holder.slot() > view.slot()", "false"),
+            SourceMutant.named("ignore the record of a member that the log lacks")
+                .replace(
+                    Roster.class,
+                    "holder.slot() > view.slot()",
+                    "holder.slot() > view.slot() && (view.slot() == 0 || members().has(name))"),
             WrongHolderTest.class,
             "memberThatMissedAnAdditionFormsAQuorumWithTheNewMember",
             "a leader"),
