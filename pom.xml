@@ -803,7 +803,6 @@
                 <sourceFileInclude>io/quorate/coordination/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/coordination/guice/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/entries/*.java</sourceFileInclude>
-                <sourceFileInclude>io/quorate/core/greeting/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/group/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/log/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/core/metrics/*.java</sourceFileInclude>

@@ -2,6 +2,9 @@
 
 package io.quorate.sim.local;
 
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.node.QuorateStorage;
+import java.util.concurrent.ThreadLocalRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -157,6 +160,13 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the data directory of a replica. */
   public Path data(String name) {
     return directory.resolve("data/orders").resolve(name);
+  }
+
+  /** Sets a {@code group-id} and runs {@code init}, so that a majority can create the group. */
+  public LocalCluster initialize() {
+    set("group-id", GroupIdentity.of(ThreadLocalRandom.current().nextLong()));
+    initialMembers.forEach(name -> QuorateStorage.initialize(config(name)));
+    return this;
   }
 
   /** Starts the initial members without waiting for a leader. Kills them all if one fails. */

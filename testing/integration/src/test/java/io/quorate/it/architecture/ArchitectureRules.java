@@ -263,7 +263,6 @@ final class ArchitectureRules {
         || inside.contains(".layout.")
         || isAtOrBelow(name, root + ".core.quorum")
         || isAtOrBelow(name, root + ".core.entries")
-        || isAtOrBelow(name, root + ".core.greeting")
         || name.equals(root + ".core.group")
         || isAtOrBelow(name, root + ".core.lifecycle")
         || isAtOrBelow(name, root + ".core.log")

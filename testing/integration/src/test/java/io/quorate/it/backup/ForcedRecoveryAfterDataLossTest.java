@@ -20,11 +20,15 @@ class ForcedRecoveryAfterDataLossTest {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path tempDir)
       throws IOException {
-    LocalCluster group = new LocalCluster(tempDir, backend, 3);
-    var _ = QuorateStorage.recover(group.config("n1"));
+    try (var group = new LocalCluster(tempDir, backend, 3).withDefaultTimeouts().startAll()) {
+      group.awaitReady();
+      group.wipe("n1");
+      var _ = QuorateStorage.recover(group.config("n1"));
+      group.killAll();
 
-    assertThatThrownBy(() -> LastSurvivor.open(group.config("n1")).close())
-        .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining("n1 has lost data and has not finished recovering it");
+      assertThatThrownBy(() -> LastSurvivor.open(group.config("n1")).close())
+          .isInstanceOf(ConfigurationException.class)
+          .hasMessageContaining("n1 has lost data and has not finished recovering it");
+    }
   }
 }

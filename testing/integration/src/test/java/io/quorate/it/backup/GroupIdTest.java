@@ -41,9 +41,7 @@ class GroupIdTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void sessionsOfDeletedGroupDoNotAffectNewGroup(String backend) throws IOException {
-    // Both groups must issue the same session ids, and an activation would take an index at any
-    // time.
-    LocalCluster group = wordListCluster(tempDir, backend, 1).set("max-feature-level", 0);
+    LocalCluster group = wordListCluster(tempDir, backend, 1);
     try (QuorateClient client = group.connect()) {
       Session writes;
       Session closes;
@@ -105,8 +103,8 @@ class GroupIdTest {
 
   @Test
   void foreignReplicaDoesNotStopPartiallyStartedGroup() throws IOException {
-    LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3);
-    LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 3);
+    LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3).initialize();
+    LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 3).initialize();
     try (QuorateNode n1 = test.start("n1");
         var _ = test.start("n2")) {
       assertThat(awaitId(n1)).isNotEmpty();
@@ -133,8 +131,7 @@ class GroupIdTest {
         LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 1);
         QuorateClient remote = production.connect()) {
       test.set("members.n1", production.config("n1").members().get(NodeId.of("n1")));
-      QuorateNode n2 = production.start("n2");
-      assertThat(awaitId(production.start("n3"))).isEqualTo(awaitId(n2));
+      production.startAll().awaitReady();
       remote.findMembers(Await.TIMEOUT);
       production.killAll();
       QuorateNode foreign = test.start("n1");

@@ -2,6 +2,7 @@
 
 package io.quorate.it.process;
 
+import io.quorate.node.QuorateConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,14 +84,13 @@ final class DestroyGroupTest {
     assertThat(destroy("n1")).containsOnlyKeys(NodeId.of("n3"));
 
     QuorateNode old = group.start("n3");
-    group.start("n1");
-    group.start("n2");
+    startSuccessor(backend, "n1", "n2");
     assertThat(increment("n1")).isEqualTo(1);
     Await.untilAsserted(() -> assertThat(old.failure()).contains(StopReason.DESTROYED));
 
     destroy("n3");
     assertNoSecret();
-    group.start("n3");
+    startSuccessor(backend, "n3");
     assertThat(increment("n3")).isEqualTo(2);
   }
 
@@ -250,7 +250,8 @@ final class DestroyGroupTest {
     create("raft", "");
     host("n3").stop(GROUP);
     destroy("n1");
-    group.startAll();
+    startSuccessor("raft", "n1", "n2");
+    group.start("n3");
     Await.untilAsserted(
         () -> assertThat(group.node("n3").failure()).contains(StopReason.DESTROYED));
     group.killAll();
@@ -364,6 +365,19 @@ final class DestroyGroupTest {
       group.awaitReady();
       group.nodes().forEach(node -> Await.value(node.takeSnapshot()));
       Await.value(store.put("in the log", SECRET));
+    }
+  }
+
+  /** Starts members of a new group. On disks, a majority can create it only with a given id. */
+  private void startSuccessor(String backend, String... names) {
+    for (String name : names) {
+      if (backend.equals("s3")) {
+        group.start(name);
+      } else {
+        QuorateConfig config = group.config(name, Map.of("group-id", "5000000000000001"));
+        QuorateStorage.initialize(config);
+        group.start(config);
+      }
     }
   }
 

@@ -57,6 +57,10 @@ final class StoredGroup implements AutoCloseable {
     return group.members().keySet().stream().map(NodeId::value).toList();
   }
 
+  List<QuorateConfig> configs() {
+    return group.members().keySet().stream().map(node -> QuorateConfig.load(config, node)).toList();
+  }
+
   Path data(String node) {
     return directory.resolve("data").resolve(group.group().value()).resolve(node);
   }
@@ -112,5 +116,6 @@ final class StoredGroup implements AutoCloseable {
   @Override
   public void close() {
     running.values().forEach(Runnable::run);
+    running.clear();
   }
 }

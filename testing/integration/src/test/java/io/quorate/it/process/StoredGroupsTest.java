@@ -2,10 +2,15 @@
 
 package io.quorate.it.process;
 
+import java.util.function.Consumer;
+import io.quorate.core.port.ReplicaReport;
+import java.nio.file.StandardOpenOption;
+import io.quorate.sim.local.TestProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.StopReason;
+import io.quorate.it.released.CrashingStorage;
 import io.quorate.it.released.ReleaseArtifacts;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
@@ -51,14 +56,12 @@ final class StoredGroupsTest {
           b337d15d9, restored,            paxos,   n1 n2 n3
           b337d15d9, to-s3,               s3,      n1 n2 n3
           b337d15d9, from-s3,             raft,    n1 n2 n3
-          b337d15d9, never-met,           raft,    n1 n2 n3
           b337d15d9, missed-change,       paxos,   n1 n2 n4
           b337d15d9, missed-switch,       vsr,     n1 n2 n3
           b337d15d9, learner,             vsr,     n1 n2 n3
           b337d15d9, former-keys-raft,    raft,    n1
           b337d15d9, former-keys-vsr,     vsr,     n1
           b337d15d9, former-keys-paxos,   paxos,   n1
-          b337d15d9, former-keys-s3,      s3,      n1
           """)
   void opensWholeAndSurvivesACrash(String release, String archive, String backend, String voters)
       throws IOException {
@@ -96,24 +99,77 @@ final class StoredGroupsTest {
     group.start("n3"); // No peer runs that could exclude it again.
     awaitExclusionOfN3(StopReason.DATA_LOST);
 
-    group.kill("n3");
-    Files.move(group.data("n3"), directory.resolve("outdated"));
-    group.run("recover", "--lost-disk", "--node", "n3");
+    group.start("n1");
+    group.start("n2");
+    assertN3CanBeRecovered();
+  }
+
+  /** An empty directory looks the same as a lost disk. */
+  @ParameterizedTest
+  @ValueSource(strings = "b337d15d9")
+  void memberThatNeverStartedIsExcludedUntilItIsRecovered(String release) throws IOException {
+    unpack(release, "never-met");
+
     group.startAll();
+
     assertWhole();
-    group.writeToAll("recovered");
+    awaitExclusionOfN3(StopReason.DATA_LOST);
+    assertN3CanBeRecovered();
+  }
+
+  /** Only the stored switch has the bucket, and it uses the former names of other keys. */
+  @ParameterizedTest
+  @ValueSource(strings = "b337d15d9")
+  void switchedGroupOpensOnceItsFileNamesTheBucket(String release) throws IOException {
+    unpack(release, "former-keys-s3");
+    Path file = directory.resolve("quorate.conf");
+    try (TestProcess refused = QuorateJvm.serve(file, "n1").start()) {
+      assertThat(refused.awaitExit()).isEqualTo(2);
+      assertThat(refused.err()).contains("its configuration does not name", "objects");
+    }
+
+    Files.writeString(
+        file, "quorate.s3 { store = folder, folder = objects }", StandardOpenOption.APPEND);
+    group.startAll();
+
+    assertWhole();
     assertSurvivesACrash();
+  }
+
+  /** The members of these groups have different files, which the first start must reconcile. */
+  @Tag("slow")
+  @Timeout(900)
+  @ParameterizedTest
+  @CsvSource({"b337d15d9, missed-change", "b337d15d9, missed-switch", "b337d15d9, learner"})
+  void migrationSurvivesACrashAtEachWrite(String release, String archive) throws IOException {
+    Path root = directory;
+    boolean crashed = true;
+    for (int writes = 0; crashed; writes++) {
+      directory = Files.createDirectory(root.resolve("after-" + writes));
+      unpack(release, archive);
+      crashed = new CrashingStorage(writes).runUntilCrashOrMigrated(group.configs());
+      assertThat(crashed || writes > 0).as("the migration writes a file").isTrue();
+
+      group.startAll();
+
+      assertWhole();
+      group.writeToAll("opened");
+      group.close();
+    }
   }
 
   /** n3 was down, so it still has the data. Only the files of n1 and n2 record the destruction. */
   @ParameterizedTest
   @ValueSource(strings = "b337d15d9")
-  void destroyedDirectoriesExcludeTheOldGroup(String release) throws IOException {
+  void destroyedDirectoriesDoNotJoinTheOldGroup(String release) throws IOException {
     unpack(release, "destroyed-raft");
 
     group.startAll();
 
-    awaitExclusionOfN3(StopReason.DESTROYED);
+    awaitReport("n1", report -> assertThat(report.health()).contains("n3 has the data of the destroyed group"));
+    group.kill("n3");
+    Files.move(group.data("n3"), directory.resolve("destroyed"));
+    group.start("n3");
     assertThat(group.scan()).isEmpty();
   }
 
@@ -142,6 +198,16 @@ final class StoredGroupsTest {
         .isEqualTo(Files.readAllLines(directory.resolve("expected.ndjson")));
   }
 
+  private void assertN3CanBeRecovered() throws IOException {
+    group.kill("n3");
+    Files.move(group.data("n3"), directory.resolve("outdated"));
+    group.run("recover", "--lost-disk", "--node", "n3");
+    group.start("n3");
+    assertWhole();
+    group.writeToAll("recovered");
+    assertSurvivesACrash();
+  }
+
   /** Without n1, the group needs the votes and logs of all other voters. */
   private void assertSurvivesACrash() {
     List<String> before = group.scan();
@@ -155,11 +221,13 @@ final class StoredGroupsTest {
   }
 
   private void awaitExclusionOfN3(StopReason reason) {
+    awaitReport("n3", report -> assertThat(report.stopReason()).contains(reason));
+  }
+
+  private void awaitReport(String node, Consumer<ReplicaReport> assertion) {
     try (QuorateClient client = group.connect()) {
       Await.untilAsserted(() ->
-          assertThat(MultiProcessCluster.reports(client))
-              .hasEntrySatisfying(
-                  "n3", report -> assertThat(report.stopReason()).contains(reason)));
+          assertThat(MultiProcessCluster.reports(client)).hasEntrySatisfying(node, assertion));
     }
   }
 }

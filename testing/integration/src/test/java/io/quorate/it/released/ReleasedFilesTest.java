@@ -48,12 +48,14 @@ class ReleasedFilesTest {
   /** The output of {@code --print-config} names every key, with the release's default. */
   @ParameterizedTest
   @MethodSource("printedConfigurations")
-  void configurationsAreRead(Path printed) {
+  void configurationsAreRead(Path printed) throws IOException {
     String name = printed.getFileName().toString().replace("printed-", "");
 
     QuorateConfig sample = QuorateConfig.load(printed.resolveSibling(name), N1);
+    // The changelog tells users to remove this key.
+    String upgraded = Files.readString(printed).replaceAll("(?m)^ *max-feature-level .*$", "");
 
-    assertThat(QuorateConfig.load(printed, N1).agreement()).isEqualTo(sample.agreement());
+    assertThat(QuorateConfig.parse(upgraded, N1).agreement()).isEqualTo(sample.agreement());
   }
 
   @ParameterizedTest
@@ -92,6 +94,7 @@ class ReleasedFilesTest {
   @Test
   void commandLinesAreUnderstood() throws IOException {
     Set<String> released = new TreeSet<>(Files.readAllLines(RELEASE.resolve("commands.txt")));
+    released.remove("sim --level 1"); // The changelog lists its removal.
     Set<String> current = new TreeSet<>();
     Set<String> required = new TreeSet<>();
 

@@ -138,6 +138,29 @@ class StoredDataCompatibilityTest {
     }
   }
 
+  /** The first release stored no group id, so its directories must also agree on one. */
+  @Tag("full")
+  @Timeout(900)
+  @Test
+  void migrationSurvivesACrashAtEachWrite() throws IOException {
+    Path root = tempDir;
+    List<Integer> ports = FreePorts.nextPorts(3);
+    boolean crashed = true;
+    for (int writes = 0; crashed; writes++) {
+      tempDir = root.resolve("after-" + writes);
+      ReleaseArtifacts.unpack(ReleaseArtifacts.directory("99c6f1c").resolve("raft.zip"), tempDir);
+      String config = config("raft", ports);
+      crashed = new CrashingStorage(writes).runUntilCrashOrMigrated(replicas(config));
+      assertThat(crashed || writes > 0).as("the migration writes a file").isTrue();
+
+      start(config);
+
+      assertEachHas(expected());
+      Await.untilAsserted(() -> assertThat(nodes).allMatch(QuorateNode::isReady));
+      stop();
+    }
+  }
+
   private static String backendOf(Path archive) {
     return archive.getFileName().toString().split("[-.]", 2)[0];
   }
@@ -188,10 +211,11 @@ class StoredDataCompatibilityTest {
   }
 
   private void start(String config) {
-    for (String node : List.of("n1", "n2", "n3")) {
-      QuorateConfig own = QuorateConfig.parse(config, NodeId.of(node));
-      nodes.add(QuorateNode.start(own, new KvStateMachine()));
-    }
+    replicas(config).forEach(own -> nodes.add(QuorateNode.start(own, new KvStateMachine())));
+  }
+
+  private static List<QuorateConfig> replicas(String config) {
+    return Stream.of("n1", "n2", "n3").map(node -> QuorateConfig.parse(config, NodeId.of(node))).toList();
   }
 
   private ReplicatedLog log() {
