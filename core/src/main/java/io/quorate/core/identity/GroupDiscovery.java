@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param logged the last group id that the replica has applied, which may be unknown or outdated
  */
 record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
+  private static final String REPLACED =
+      "a forced recovery has replaced this replica's history with group %s, according to %s; see"
+          + " 'Old replicas after a recovery' in docs/operating/recovery.md";
   private static final String LOGGED_ID =
       "the members file is missing, and the rest of the log may replace group id %s. Start a member"
           + " that has its file, or set group-id to the id that the group last had";
@@ -56,6 +59,9 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity
     }
     if (existing != null && !IdentityReport.differ(own.creation(), existing.creation())) {
       return adopt(existing);
+    }
+    if (existing != null) {
+      return new Step(stored, REPLACED.formatted(existing.history().id(), existing.node()));
     }
     if (migrated && survey.given().isKnown()) {
       return takeGivenId();

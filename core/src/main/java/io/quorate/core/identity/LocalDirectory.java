@@ -37,8 +37,8 @@ record LocalDirectory(long id, Origin origin, long replaces, boolean recorded, l
   }
 
   /** Returns this directory after it has applied its record, which follows all earlier holders. */
-  LocalDirectory afterOwnRecord() {
-    return origin == Origin.REPLACEMENT ? new LocalDirectory(id, Origin.JOINED, 0, true, since) : this;
+  LocalDirectory afterOwnRecord(long slot) {
+    return origin == Origin.REPLACEMENT ? new LocalDirectory(id, Origin.JOINED, 0, true, slot) : this;
   }
 
   /** Returns true if this directory has held its name, so that it may have voted. */

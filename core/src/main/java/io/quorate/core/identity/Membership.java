@@ -349,7 +349,7 @@ public final class Membership {
     MembershipRecord changed = record().with(self, roster().afterApplied(slot, logged));
     MemberDirectory own = logged.get(self);
     if (own != null && own.id() == directoryId()) {
-      changed = changed.edit(next -> next.directory = next.directory.afterOwnRecord());
+      changed = changed.edit(next -> next.directory = next.directory.afterOwnRecord(own.slot()));
     }
     MemberDirectory holder = changed.roster().holders().get(self);
     boolean displaced = exclusion() == null && changed.directory().isDisplacedBy(holder);

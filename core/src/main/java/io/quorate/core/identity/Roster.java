@@ -75,7 +75,7 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
     next.entrySet()
         .removeIf(each -> !logged.containsKey(each.getKey()) && each.getValue().slot() <= slot);
-    logged.forEach((name, holder) -> next.merge(name, holder, (known, _) -> later(holder, known)));
+    logged.forEach((name, holder) -> next.merge(name, holder, (known, _) -> known.id() == holder.id() ? holder : later(holder, known)));
     return new Roster(view, next);
   }
 
@@ -83,7 +83,8 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
   Roster merge(Roster other) {
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
     other.holders.forEach((name, holder) -> {
-      if (holder.slot() > view.slot()) {
+      boolean isLater = holder.slot() > view.slot() || (holder.slot() == view.slot() && members().has(name));
+      if (isLater && holder.id() != holderOf(name)) {
         next.merge(name, holder, Roster::later);
       }
     });

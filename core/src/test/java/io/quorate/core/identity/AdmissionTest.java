@@ -222,6 +222,20 @@ assertThat(n1.dial(n2)).isFalse();
   }
 
   @Test
+  void loggedRecordReplacesAnEarlyAdmissionWhoseChangeWasTruncated() {
+    n1.replica.setPendingChange(40);
+    TestDirectory next = replacement(N3, n1);
+    var _ = next.dial(n1);
+    assertThat(next.dial(n1)).isTrue();
+
+    Stream.of(n1, n2, next).forEach(each -> each.applyRecords(12, next));
+    next.role = Role.FOLLOWER;
+
+    assertThat(next.dial(n2)).isTrue();
+    assertThat(n1.replica.roster().lastChange()).isEqualTo(12);
+  }
+
+  @Test
   void memberWithAFullDiskAcceptsOnlyTheDirectoriesThatItHasStored() {
     TestDirectory next = replacement(N3, n1);
     n1.applyRecords(5, next);

@@ -152,7 +152,7 @@ public final class Replica implements AutoCloseable {
             halt,
             applier,
             restored,
-            durable.head(),
+            durable,
             this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =

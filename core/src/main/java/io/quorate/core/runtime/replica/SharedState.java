@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.replica;
 
+import io.quorate.core.log.DurableState;
 import io.quorate.core.group.LogSeal;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
@@ -56,7 +57,7 @@ final class SharedState {
       HaltController halt,
       Applier applier,
       @Nullable SnapshotRef restored,
-      LogHead head,
+      DurableState durable,
       Runnable excludeIfRequired) {
     this.halt = halt;
     this.applier = applier;
@@ -78,7 +79,7 @@ final class SharedState {
     batcher.recordRocksDigest(knownRocksDigest(components).orElse(RocksDigest.CONTENTS).number());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
-    var replay = StartupReplay.of(applier, restored == null ? null : LogSeal.of(restored), head);
+    var replay = StartupReplay.of(applier, restored == null ? null : LogSeal.of(restored), durable);
     identity = new GroupIdentityTracker(storage.members(), replay, batcher, halt);
     control =
         new ControlStateTracker(
@@ -101,7 +102,7 @@ final class SharedState {
             new ClockVoters(
                 onObjectStore ? null : group, () -> storage.objects().wallNanos(), clock),
             2 * components.backend().clockTolerance().toNanos(),
-            head.timeFloorNanos(),
+            durable.head().timeFloorNanos(),
             onObjectStore && generation.state() != null && seat.members().size() > 1,
             clock.now());
     boolean autoUpgrade = components.applyOptions().autoUpgrade();

@@ -51,9 +51,7 @@ public final class GroupIdentityTracker implements ReplySink {
   public void onApplied(Applier applier) {
     // A replica that announced the id from before a forced recovery would be excluded by its own
     // group.
-    if (!replay.mayIncludeRecovery()
-        || members.identity().isKnown()
-        || replay.isComplete(applier)) {
+    if (members.identity().isKnown() || replay.hasCurrentId(applier)) {
       onApplied(applier.sessions().identity());
     } else {
       members.setLoggedId(applier.sessions().identity().current());

@@ -57,7 +57,8 @@ public record InitialMembership(
             : Membership.read(file, self, defaults, startId);
 
     if (!remote) {
-      boolean needsDeclaration = !afterSwitch && !config.loopback();
+      // A replacement has already found its group at the listed addresses.
+      boolean needsDeclaration = !afterSwitch && !config.loopback() && !stored.isReplacement();
       if (needsDeclaration && stored.isMovedBy(environment.listedAddresses(), config.joins())) {
         throw policy.undeclaredMove();
       }

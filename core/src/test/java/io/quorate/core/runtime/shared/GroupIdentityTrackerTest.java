@@ -29,7 +29,7 @@ final class GroupIdentityTrackerTest {
     Batcher batcher = new Batcher(1 << 10, 10);
     GroupIdentityTracker tracker =
         new GroupIdentityTracker(
-            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, false), batcher, new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
+            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, 0), batcher, new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
     tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
     tracker.onApplied(GroupIdRecords.NONE);
