@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The procedures of {@code docs/operating} on a simulated group. Remote and embedded clients
@@ -150,8 +151,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   void moveGroup() {
+    moveGroup(member -> newAddress());
+  }
+
+  private void moveGroup(Function<SimNode, String> address) {
     members().forEach(admin::shutDown);
-    members().forEach(member -> fleet.relocate(member, newAddress()));
+    members().forEach(member -> fleet.relocate(member, address.apply(member)));
     updateFiles();
     declare(new RecoveryTools(fleet, random)::declareMoved);
     startAll();
@@ -170,28 +175,12 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
     }
   }
 
-  /** Undoes an unannounced move with the earlier files, which may omit members. */
+  /** Undoes an unannounced move. Every two members must then reach each other. */
   void moveGroupAndBack() {
-    List<SimNode> members = members();
-    // The members that have joined use the first member's file.
-    ConfigFile first = fleet.file(members.getFirst());
-    List<String> oldAddresses = members.stream().map(Replicas::address).toList();
-    List<ConfigFile> oldFiles =
-        members.stream()
-            .map(member ->
-                fleet.file(member).joins()
-                    ? first.joining(member.id(), address(member))
-                    : fleet.file(member))
-            .toList();
+    Map<NodeId, String> before = inventory.currentFile().members();
     moveGroup();
-    members.forEach(admin::shutDown);
-    for (int i = 0; i < members.size(); i++) {
-      fleet.relocate(members.get(i), oldAddresses.get(i));
-      fleet.setFile(members.get(i), oldFiles.get(i));
-    }
-    declare(new RecoveryTools(fleet, random)::declareMoved);
-    startAll();
-    applications.restartRemotes();
+    moveGroup(member -> before.get(member.id()));
+    List<SimNode> members = members();
     for (SimNode absent : members) {
       inventory.inTransit = absent;
       admin.shutDown(absent);
