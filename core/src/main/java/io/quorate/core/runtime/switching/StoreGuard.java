@@ -9,6 +9,7 @@ import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -22,7 +23,7 @@ final class StoreGuard {
   private final BackendDirectoryManager directory;
 
   /** The targets that an operator has asked this process to check for a switch. */
-  private final Set<BackendSpec> checked = ConcurrentHashMap.newKeySet();
+  private final Set<BackendSpec> checked = Collections.newSetFromMap(new ConcurrentHashMap<>());
 
   StoreGuard(StartupConfig config, ReplicaEnvironment environment, BackendDirectoryManager directory) {
     this.config = config;
