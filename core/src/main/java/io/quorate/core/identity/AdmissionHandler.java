@@ -36,7 +36,7 @@ final class AdmissionHandler {
   private volatile String address = "";
   private volatile @Nullable Supplier<ReplicaStatus> status;
   private volatile long startSlot;
-  private volatile long pendingChange;
+  private volatile boolean recordsBlocked;
   private volatile @Nullable String waitReason;
   private volatile boolean logRetired;
 
@@ -173,7 +173,7 @@ final class AdmissionHandler {
    *
    * <p>A membership change that does not commit may need the vote of a replacement, which is then
    * admitted ahead of its record. That is safe: it votes only after it has recovered from a quorum,
-   * each member of which has then dropped the old directory. The admission has the slot of that change, so that no earlier record can undo it. A record after the change is void.
+   * each member of which has then dropped the old directory. The change voids the pending records, and any later record replaces the admission.
    *
    * @return the roster, with that admission if there is one
    */
@@ -186,15 +186,13 @@ final class AdmissionHandler {
       return roster;
     }
     candidates.put(name, new Candidate(theirs.directory(), now.epoch()));
-    long change = pendingChange;
-    boolean isBlocked = replaces && change > now.commitSlot();
-    return isBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
-        ? roster.with(name, theirs.directory().id(), change)
+    return replaces && recordsBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
+        ? roster.with(name, theirs.directory().id(), now.commitSlot() + 1)
         : roster;
   }
 
-  void setPendingChange(long slot) {
-    pendingChange = slot;
+  void setRecordsBlocked(boolean blocked) {
+    recordsBlocked = blocked;
   }
 
   /** Returns the directory that a leader should have recorded for a peer, or 0 if it knows none. */

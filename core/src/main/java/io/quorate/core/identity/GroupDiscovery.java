@@ -171,10 +171,9 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity
   private @Nullable String objectionTo(IdentityReport report) {
     GroupIdentity id = report.history().id();
     if (id.isKnown()) {
-      return "has the data of "
-          + (survey.destroyed().contains(id) ? "the destroyed " : "")
-          + "group "
-          + id;
+      return survey.destroyed().contains(id)
+          ? "has the data of the destroyed group " + id + ", so delete its directory"
+          : "has the data of group " + id;
     }
     if (report.stage() != own.stage() || IdentityReport.differ(own.creation(), report.creation())) {
       return report.stage() == IdentityReport.Stage.EMPTY

@@ -393,9 +393,9 @@ public final class Membership {
     return admissions.directoryToRecord(member, epoch);
   }
 
-  /** Sets the slot of the membership change that a leader's records wait behind, or 0. */
-  public void setPendingChange(long slot) {
-    admissions.setPendingChange(slot);
+  /** Sets whether all unapplied records of this leader wait behind a membership change. */
+  public void setRecordsBlocked(boolean blocked) {
+    admissions.setRecordsBlocked(blocked);
   }
 
   /** Returns this replica's exclusion, or null if it is not excluded. */

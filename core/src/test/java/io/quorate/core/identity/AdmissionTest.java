@@ -208,7 +208,7 @@ assertThat(n1.dial(n2)).isFalse();
     for (int call = 0; call < 3; call++) {
       assertThat(next.dial(n1)).as("no membership change is pending").isFalse();
     }
-    n1.replica.setPendingChange(n1.lastSlot);
+    n1.replica.setRecordsBlocked(true);
 
     assertThat(next.dial(n2)).isFalse();
     var _ = next.dial(n1);
@@ -216,23 +216,25 @@ assertThat(n1.dial(n2)).isFalse();
     assertThat(next.dial(n2)).isTrue();
     assertThat(n3.dial(n2)).isFalse();
 
-    n2.applyRecords(3, n3);
-    assertThat(n2.replica.roster().holderOf(N3)).as("after an earlier record").isEqualTo(next.replica.directoryId());
+    
     assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(next.replica.directoryId());
   }
 
   @Test
-  void loggedRecordReplacesAnEarlyAdmissionWhoseChangeWasTruncated() {
-    n1.replica.setPendingChange(40);
-    TestDirectory next = replacement(N3, n1);
-    var _ = next.dial(n1);
-    assertThat(next.dial(n1)).isTrue();
+  void earlyAdmissionOfADeposedLeaderDoesNotDisplaceALaterReplacement() {
+    n1.lastSlot = 40;
+    n1.replica.setRecordsBlocked(true);
+    TestDirectory first = replacement(N3, n1);
+    var _ = first.dial(n1);
+    assertThat(first.dial(n1)).isTrue();
 
-    Stream.of(n1, n2, next).forEach(each -> each.applyRecords(12, next));
-    next.role = Role.FOLLOWER;
+    n2.applyRecords(12, first);
+    TestDirectory second = replacement(N3, n2);
+    Stream.of(n2, second).forEach(each -> each.applyRecords(14, second));
 
-    assertThat(next.dial(n2)).isTrue();
-    assertThat(n1.replica.roster().lastChange()).isEqualTo(12);
+    assertThat(n1.dial(n2)).isTrue();
+    assertThat(second.dial(n1)).isTrue();
+    assertThat(first.dial(n2)).isFalse();
   }
 
   @Test

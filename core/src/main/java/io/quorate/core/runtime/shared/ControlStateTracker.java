@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.core.log.Slab;
 import io.quorate.core.log.EntryKind;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
@@ -134,12 +135,12 @@ public final class ControlStateTracker {
     leader = role.role() == Role.LEADER && !onObjectStore;
     Base base = applied;
     List<ControlRecord> records = leader && base != null ? missingRecords(base, epoch) : List.of();
-    membership.setPendingChange(records.isEmpty() ? 0 : findChange(log, appliedSlot));
+    membership.setRecordsBlocked(!records.isEmpty() && isChangeNext(log, appliedSlot));
     if (base == null || records.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    // A new group has nothing to replay, so its first record can precede all other commands.
-    boolean isFirstBatch = batcher.pendingCommands() > 0 && hasNoCommands(log);
+    // The first record precedes the waiting commands. It is void if the replay finds an earlier one.
+    boolean isFirstBatch = batcher.pendingCommands() > 0 && base.state.level() == 0;
     if (base.epoch != role.epoch() && !isFirstBatch) {
       return Long.MAX_VALUE;
     }
@@ -170,19 +171,23 @@ public final class ControlStateTracker {
     return records;
   }
 
-  /** Returns the slot of the last membership change after a slot, or 0 if there is none. */
-  private static long findChange(LogView log, long afterSlot) {
-    for (long slot = log.lastSlot(); slot > afterSlot; slot--) {
+  /** Returns true if the entries after a slot have a membership change before any record. */
+  private static boolean isChangeNext(LogView log, long appliedSlot) {
+    var cursor = new Slab.Cursor();
+    for (long slot = appliedSlot + 1; slot <= log.lastSlot(); slot++) {
       Entry entry = log.get(slot);
       if (entry == null || entry.kind() == EntryKind.CONFIGURATION) {
-        return entry == null ? 0 : slot;
+        return entry != null;
+      }
+      if (entry.kind() == EntryKind.COMMANDS) {
+        for (cursor.reset(entry); cursor.advance(); ) {
+          if (cursor.kind() == CommandKind.CONTROL) {
+            return false;
+          }
+        }
       }
     }
-    return 0;
+    return false;
   }
 
-  private static boolean hasNoCommands(LogView log) {
-    Entry last = log.get(log.lastSlot());
-    return log.lastSlot() == 0 || (last != null && last.lastIndex() == 0);
-  }
 }
