@@ -149,9 +149,12 @@ public final class ControlStateTracker {
       proposedAfterSlot = base.slot;
       retryNanos = nowNanos + RETRY_NANOS;
       byte[] payload = new ControlCommand(base.slot, base.configuration, records).encode();
+      var sink = ReplyUtils.onReply(succeeded -> inFlight = false);
+      // If only the group id is waiting, the record can share its entry.
       inFlight =
-          batcher.tryPrepend(
-              CommandKind.CONTROL, payload, ReplyUtils.onReply(succeeded -> inFlight = false), 0);
+          isFirstBatch && batcher.pendingCommands() == 1
+              ? batcher.tryAppend(CommandKind.CONTROL, payload, sink)
+              : batcher.tryPrepend(CommandKind.CONTROL, payload, sink, 0);
     }
     return nowNanos < retryNanos ? retryNanos : nowNanos + RETRY_NANOS;
   }
