@@ -239,7 +239,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       ReplyUtils.reject(sink, tag, LogSealTracker.SWITCHING);
       return;
     }
-    if (rejectIfPresent(health.refusalIfHalted(), sink, tag)) {
+    if (rejectIfPresent(health.refusalIfHalted(), sink, tag)
+        || rejectIfPresent(members.refusalIfUnrecoverable(command), sink, tag)) {
       return;
     }
     if (command instanceof AdminCommand.TakeSnapshot) {

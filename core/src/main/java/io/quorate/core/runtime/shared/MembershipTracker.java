@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime.shared;
 
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.identity.Roster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
@@ -204,6 +206,28 @@ public final class MembershipTracker {
       sink.done(tag, 0, 0, new GroupView(known.slot(), usable).encode());
     }
     sink.flush();
+  }
+
+  /**
+   * Refuses a removal after which the quorum needs a voter without a record, even if it is forced.
+   * The leader could never commit that record, so the voter's return would not end the outage.
+   */
+  public @Nullable Refusal refusalIfUnrecoverable(AdminCommand command) {
+    if (!(command instanceof AdminCommand.ChangeMembers(ChangeRequest request)
+        && request.change() instanceof MemberChange.Remove(NodeId removed))) {
+      return null;
+    }
+    Roster roster = members.roster();
+    List<NodeId> remaining =
+        roster.members().voters().stream().filter(voter -> !voter.equals(removed)).toList();
+    List<NodeId> vacant = remaining.stream().filter(roster::isVacant).toList();
+    return vacant.isEmpty() || 2 * vacant.size() < remaining.size()
+        ? null
+        : Refusal.of(
+            RefusalCode.UNSUPPORTED,
+            ("without %s, the quorum would need %s, which a backend switch has skipped. Start or"
+                    + " remove that member first")
+                .formatted(removed, vacant.getFirst()));
   }
 
   /** Gives a change that was based on {@link #handleQuery} the addresses that the log has. */

@@ -57,6 +57,22 @@ final class SkippedVoterTest extends OperatorFixture {
   }
 
   @Test
+  void forcedRemovalWaitsUntilTheRemainingVotersAreRecorded() {
+    SimNode first = create("s3");
+    SimNode second = add("n2", "b");
+    SimNode skipped = add("n3", "c");
+    fleet.stop(skipped);
+    inventory.inTransit = skipped;
+    admin.switchBackend(fleet.backends().newDefaultSpec("raft"), List.of(first, second));
+    inventory.inTransit = null; // The operator starts it when the removal makes no progress.
+
+    admin.remove(second);
+
+    admin.awaitCaughtUp(inventory.intact());
+    assertThat(first.membership().configuration().voters()).containsExactly(first.id(), skipped.id());
+  }
+
+  @Test
   void leaderRejectsAGroupOfOneAtTheAddressOfASkippedVoter() {
     SimNode skipped = create("raft");
     List<SimNode> others = List.of(add("n2", "b"), add("n3", "c"));
