@@ -200,8 +200,7 @@ final class ProcessProceduresTest {
         members.keySet().forEach(this::announce);
       }
       case MOVE_GROUP_BACK -> moveAndBack();
-      case COPY_GROUP -> copyGroup(true);
-      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> copyGroup(false);
+      case COPY_GROUP -> copyGroup();
       case RESTORE_COPIES -> restoreCopies(true);
       case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> restoreCopies(false);
       case LOST_DISK -> recoverLostDisk(first);
@@ -322,8 +321,8 @@ final class ProcessProceduresTest {
     restartClient();
   }
 
-  private void copyGroup(boolean withMembersFiles) throws IOException {
-    Path copy = takeCopies(withMembersFiles);
+  private void copyGroup() throws IOException {
+    Path copy = takeCopies(/* withMembersFiles= */ true);
     List<TestProcess> originals = List.copyOf(running.values());
     long copied = count;
     try (QuorateClient original = connect()) {

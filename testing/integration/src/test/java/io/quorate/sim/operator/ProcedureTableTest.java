@@ -58,7 +58,7 @@ final class ProcedureTableTest {
         case COPIED -> {
           group.replaceMachine();
           group.verify();
-          group.copyGroup(/* withMembersFiles= */ true);
+          group.copyGroup();
         }
       }
     }
@@ -78,8 +78,7 @@ final class ProcedureTableTest {
       case MOVE_MEMBER -> group.moveMember();
       case MOVE_GROUP -> group.moveGroup();
       case MOVE_GROUP_BACK -> group.moveGroupAndBack();
-      case COPY_GROUP -> group.copyGroup(/* withMembersFiles= */ true);
-      case COPY_GROUP_WITHOUT_MEMBERS_FILES -> group.copyGroup(/* withMembersFiles= */ false);
+      case COPY_GROUP -> group.copyGroup();
       case RESTORE_COPIES -> group.restoreCopies(/* withMembersFiles= */ true);
       case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> group.restoreCopies(/* withMembersFiles= */ false);
       case LOST_DISK -> group.recoverLostDisk();

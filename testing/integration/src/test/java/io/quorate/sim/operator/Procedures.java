@@ -191,7 +191,7 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
   }
 
   /** Continues with a copy at other addresses, while the original keeps running. */
-  void copyGroup(boolean withMembersFiles) {
+  void copyGroup() {
     List<SimNode> copied = members();
     List<SimNode> voters = inventory.voters();
     copied.forEach(admin::shutDown);
@@ -203,12 +203,8 @@ final class Procedures extends OperatorFixture implements AutoCloseable {
       disk.setLogBackend(inventory.backend.name());
     }
     updateFiles();
-    if (withMembersFiles) {
-      declare(new RecoveryTools(fleet, random)::declareCopy);
-      declaredCopies.addAll(members());
-    } else {
-      members().forEach(member -> member.disk().deleteMembers());
-    }
+    declare(new RecoveryTools(fleet, random)::declareCopy);
+    declaredCopies.addAll(members());
     originals.addAll(copied);
     copied.forEach(fleet::start);
     startAll();

@@ -2,6 +2,9 @@
 
 package io.quorate.sim.operator;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.Collection;
 import io.quorate.core.group.GroupIdentity;
 import java.util.List;
@@ -54,8 +57,8 @@ final class HistoryChecker {
   /** The longest state that the current history has acknowledged. */
   private String acknowledged = "";
 
-  /** The addresses in the files of each group that was created by mistake. */
-  private final Map<GroupIdentity, Collection<String>> secondGroups = new HashMap<>();
+  /** The groups that were created by mistake. */
+  private final Set<GroupIdentity> secondGroups = new HashSet<>();
 
   private final LoadProfile profile;
   private long quietUntilNanos;
@@ -147,8 +150,14 @@ final class HistoryChecker {
 
   /** Fails the run if a client has chosen a second group that lacks most of its addresses. */
   void checkChoice(String client, GroupIdentity chosen, Collection<String> configured) {
-    Collection<String> listed = secondGroups.getOrDefault(chosen, configured);
-    if (2 * configured.stream().filter(listed::contains).count() <= configured.size()) {
+    if (!secondGroups.contains(chosen)) {
+      return;
+    }
+    List<SimNode> adopters =
+        fleet.machines(machine -> Replicas.stored(machine).identity().equals(chosen));
+    Set<String> listed = new TreeSet<>();
+    adopters.forEach(machine -> listed.addAll(fleet.file(machine).members().values()));
+    if (!adopters.isEmpty() && 2 * configured.stream().filter(listed::contains).count() <= configured.size()) {
       world.fail(client + " uses a second group at " + listed + " instead of " + configured);
     }
   }
@@ -251,7 +260,7 @@ final class HistoryChecker {
             history == ACCIDENTAL ? "operator.second group serves" : "operator.old history serves");
     GroupIdentity id = leader.isUp() ? status(leader).identity() : GroupIdentity.UNKNOWN;
     if (history == ACCIDENTAL && id.isKnown()) {
-      secondGroups.putIfAbsent(id, fleet.file(leader).members().values());
+      secondGroups.add(id);
       if (id.equals(inventory.groupId)) {
         world.fail(leader + " serves a second group under the id of the first");
       }

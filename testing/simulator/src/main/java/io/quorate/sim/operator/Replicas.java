@@ -50,7 +50,7 @@ final class Replicas {
     return stored == null ? 0 : BackendMetadata.decode(stored).seal().generation();
   }
 
-  /** Reads the members file of a stopped machine. */
+  /** Reads the members file of a machine. */
   static Membership stored(SimNode node) {
     return Membership.read(node.disk().members(), node.id(), node.configFile().members(), 0);
   }
