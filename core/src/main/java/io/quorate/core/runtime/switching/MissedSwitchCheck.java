@@ -57,8 +57,10 @@ final class MissedSwitchCheck {
     }
     LogState log = readBucket();
     if (log != null && !log.retired()) {
-      // A replica that can read a live log finds any later seal in it.
-      return owner.haltReason() != null && log.id().equals(seal.predecessorLog());
+      // A replica that can read a live log finds any later seal in it. A halted one may find
+      // the peer's own log, if the group has left the bucket and returned.
+      return owner.haltReason() != null
+          && (log.id().equals(seal.predecessorLog()) || log.id().equals(seal.id()));
     }
     if (log != null && log.id().equals(seal.predecessorLog())) {
       return true;
