@@ -2,6 +2,10 @@
 
 package io.quorate.it.backup;
 
+import io.quorate.core.group.GroupIdentity;
+import java.util.Map;
+import java.util.Optional;
+import io.quorate.node.QuorateConfig;
 import static io.quorate.it.backup.BackupSteps.readWords;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
@@ -62,11 +66,13 @@ class DirectoryCopiesTest {
     }
     write("c");
     Await.value(group.node("n2").takeSnapshot());
-    var joined = group.node("n2").config();
+    GroupIdentity id = group.node("n1").status().identity();
 
     deleteMembersFiles();
-    group.start(joined);
+    group.set("group-id", id); // The snapshot of n1 has the id from before the recovery.
+    group.start(QuorateConfig.joining(group.configFile(), NodeId.of("n2"), Optional.of(address), Map.of()));
     group.start("n1");
+    group.awaitReady();
 
     write("d");
     assertThat(readWords(group.node("n1"))).isEqualTo("a b c d");

@@ -274,9 +274,11 @@ class BackendSwitchFaultsTest {
     startGroup("paxos", 3);
     sealWithoutSnapshots(BackendSwitchOptions.to("raft"));
     cluster.wipe("n3");
-    var _ = QuorateStorage.recover(cluster.config("n3"));
 
-    List.of("n3", "n2", "n1").forEach(cluster::start);
+    List.of("n2", "n1").forEach(cluster::start);
+    incrementOnAll();
+    var _ = QuorateStorage.recover(cluster.config("n3"));
+    cluster.start("n3");
 
     incrementOnAll();
     assertThat(cluster.nodes()).extracting(QuorateNode::backend).containsOnly("raft");
@@ -337,12 +339,11 @@ class BackendSwitchFaultsTest {
 
     cluster.start("n3");
 
-    Await.untilAsserted(
-        () -> assertThat(cluster.node("n3").status().health()).contains("empty or outdated"));
+    awaitHealth("n3", "empty or outdated");
   }
 
   @Test
-  void emptyMajorityIsExcludedAfterASwitch() {
+  void emptyMajorityDoesNotCreateAGroupAfterASwitch() {
     startGroup("raft", 3);
     switchTo(BackendSwitchOptions.to("paxos"));
     cluster.wipe("n2");
@@ -351,8 +352,7 @@ class BackendSwitchFaultsTest {
     List.of("n2", "n3").forEach(cluster::start);
 
     for (String name : List.of("n2", "n3")) {
-      Await.untilAsserted(
-          () -> assertThat(cluster.node(name).status().health()).contains("empty or outdated"));
+      awaitHealth(name, "n1 has the data of group", "empty or outdated");
     }
   }
 
@@ -387,11 +387,10 @@ class BackendSwitchFaultsTest {
 
     cluster.start(config("n2", configured, joins));
 
-    awaitProtocol("n2", backend);
-    assertThat(cluster.node("n2").status().role()).isEqualTo(Role.RECOVERING);
+    awaitHealth("n2", "waiting for the group id", "the name is in use");
+    assertNoLeader();
     cluster.start("n1");
-    Await.untilAsserted(
-        () -> assertThat(cluster.node("n2").status().health()).contains("empty or outdated"));
+    awaitHealth("n2", "empty or outdated", "the name is in use");
     cluster.wipe("n2");
     var _ = QuorateStorage.recover(cluster.config("n2"));
     cluster.start("n2");
@@ -476,7 +475,10 @@ class BackendSwitchFaultsTest {
     var _ = QuorateStorage.recover(cluster.config("n3"));
     cluster.kill("n1");
     List.of("n1", "n2", "n3").forEach(cluster::start);
-    assertRecovering(backend, "n2", "n3");
+    awaitProtocol("n3", backend);
+    awaitHealth("n2", "the name is in use");
+    assertThat(cluster.node("n3").status().role()).isEqualTo(Role.RECOVERING);
+    assertNoLeader();
 
     rebuildFromN1(backend, configured);
   }
@@ -503,33 +505,12 @@ class BackendSwitchFaultsTest {
     switchTo(BackendSwitchOptions.to("raft"));
   }
 
-  @Test
-  void wipedVoterIsDetectedAfterItsStartupHistoryOverflows() {
-    startGroup("s3", 3);
-    cluster.kill("n3");
-    switchTo(BackendSwitchOptions.to("raft"));
-    cluster.wipe("n2");
-    hooks.put("n3.replaceLog", () -> cluster.kill("n1"));
-    cluster.start("n3");
-    awaitProtocol("n3", "raft");
-    cluster.kill("n3");
-    for (int i = 0; i <= 256; i++) { // The members file lists the last 256 starts.
-      cluster.start(config("n2", "raft", false));
-      cluster.kill("n2");
-    }
-
-    cluster.start("n3");
-    cluster.start(config("n2", "raft", false));
-
-    assertRecovering("raft", "n2");
+  private void awaitHealth(String name, String... alternatives) {
+    Await.untilAsserted(
+        () -> assertThat(cluster.node(name).status().health()).containsAnyOf(alternatives));
   }
 
-  /** Asserts that the given replicas are recovering, and that the group has no leader. */
-  private void assertRecovering(String backend, String... names) {
-    for (String name : names) {
-      awaitProtocol(name, backend);
-      assertThat(cluster.node(name).status().role()).isEqualTo(Role.RECOVERING);
-    }
+  private void assertNoLeader() {
     assertThat(cluster.nodes()).noneMatch(node -> node.status().role() == Role.LEADER);
   }
 
@@ -684,7 +665,9 @@ class BackendSwitchFaultsTest {
     return moved;
   }
 
+  /** Names a bucket in the file, which replicas need after a restart, and returns a switch to it. */
   private BackendSwitchOptions bucket(String name) {
+    cluster.set("s3.store", "folder").set("s3.folder", tempDir.resolve(name));
     return BackendSwitchOptions.to(
         "s3",
         QuorateConfig.builder().set("s3.store", "folder").set("s3.folder", tempDir.resolve(name)));

@@ -81,22 +81,14 @@ class BackendSwitchLifecycleTest {
   }
 
   @Test
-  void majorityThatRecoveredOnS3CanStartTheNextBackend() throws IOException {
-    switchTo(
-        BackendSwitchOptions.to(
-            "s3",
-            QuorateConfig.builder()
-                .set("s3.store", "folder")
-                .set("s3.folder", tempDir.resolve("bucket"))));
-    cluster.killAll();
-    for (String name : List.of("n2", "n3")) {
-      cluster.wipe(name);
-      var _ = QuorateStorage.recover(cluster.config(name));
-    }
+  void majorityThatLostItsDisksOnS3CanStartTheNextBackend() throws IOException {
+    cluster.set("s3.store", "folder").set("s3.folder", tempDir.resolve("bucket"));
+    switchTo(BackendSwitchOptions.to("s3", cluster.configFile()));
+    cluster.set("backend", "s3").killAll();
+    List.of("n2", "n3").forEach(cluster::wipe);
     cluster.startAll();
     cluster.awaitBackend("s3");
 
-    // S3 replicas do not record their peers' startups, so only the checks can report them.
     switchTo(BackendSwitchOptions.to("vsr"));
 
     cluster.awaitBackend("vsr");

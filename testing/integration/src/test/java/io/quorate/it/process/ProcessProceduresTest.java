@@ -2,6 +2,7 @@
 
 package io.quorate.it.process;
 
+import io.quorate.core.group.GroupIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -196,7 +197,7 @@ final class ProcessProceduresTest {
       }
       case MOVE_GROUP -> {
         stopAll();
-        startAtNewAddresses();
+        startAtNewAddresses("--moved");
         members.keySet().forEach(this::announce);
       }
       case MOVE_GROUP_BACK -> moveAndBack();
@@ -305,8 +306,16 @@ final class ProcessProceduresTest {
     }
   }
 
-  private void startAtNewAddresses() throws IOException {
+  private void startAtNewAddresses(String declaration) throws IOException {
     members.replaceAll((node, old) -> FreePorts.address());
+    declareAndStart(declaration);
+  }
+
+  private void declareAndStart(String declaration) throws IOException {
+    writeFile();
+    if (usesDisks()) {
+      members.keySet().forEach(node -> run("recover", declaration, "--node", node));
+    }
     startAll();
     restartClient();
   }
@@ -314,11 +323,10 @@ final class ProcessProceduresTest {
   private void moveAndBack() throws IOException {
     Map<String, String> before = Map.copyOf(members);
     stopAll();
-    startAtNewAddresses();
+    startAtNewAddresses("--moved");
     stopAll();
     members.putAll(before);
-    startAll();
-    restartClient();
+    declareAndStart("--moved");
   }
 
   private void copyGroup() throws IOException {
@@ -328,8 +336,9 @@ final class ProcessProceduresTest {
     try (QuorateClient original = connect()) {
       running.clear();
       site = copy;
-      startAtNewAddresses();
+      startAtNewAddresses("--copy");
       verify();
+      assertThat(groupId(client)).isNotEqualTo(groupId(original));
       members.keySet().forEach(this::announce);
       assertThat(KvTestUtils.increment(original.log())).isEqualTo(copied + 1);
       assertThat(MultiProcessCluster.reports(original).values())
@@ -337,6 +346,10 @@ final class ProcessProceduresTest {
           .allMatch(report -> report.stopReason().isEmpty());
     }
     originals.forEach(TestProcess::kill);
+  }
+
+  private static GroupIdentity groupId(QuorateClient group) {
+    return MultiProcessCluster.reports(group).values().iterator().next().identity();
   }
 
   private void restoreCopies(boolean withMembersFiles) throws IOException {

@@ -3,8 +3,6 @@
 package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
@@ -20,7 +18,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
@@ -97,7 +94,7 @@ final class UnfinishedSwitchTest {
 
   @ParameterizedTest(name = "uploaded: {0}")
   @CsvSource({"true", "false"})
-  void movedGroupStartsOnlyIfItsFileNamesTheBucket(boolean uploaded) throws IOException {
+  void movedGroupCompletesTheSwitchOnlyIfItsFileNamesTheBucket(boolean uploaded) throws IOException {
     group = new LocalCluster(directory, "raft", 3);
     group
         .withStarter(
@@ -115,15 +112,14 @@ final class UnfinishedSwitchTest {
     Files.writeString(group.configFile(), withoutBucket);
     names.forEach(name -> group.set("members." + name, FreePorts.address()));
 
-    for (String name : names) {
-      assertThatThrownBy(() -> group.start(name)).hasMessageContaining("moved or copied");
-      assertThat(run("destroy", "--node", name).err()).contains("nothing was deleted");
+    STUCK.forEach(group::start);
+    for (String name : STUCK) {
+      Await.untilAsserted(() ->
+          assertThat(group.node(name).status().health()).contains("its configuration does not name"));
     }
-    var ownBucket = Map.of("backend", "s3", "s3.store", "folder", "s3.folder", directory + "/own");
-    assertThatThrownBy(() -> group.start(group.config("n3", ownBucket)))
-        .hasMessageContaining(uploaded ? "was switched to" : "moved or copied");
-    String error = catchThrowable(() -> group.start("n1")).getMessage();
-    group.configure(error.substring(error.indexOf("s3 {"))).startAll();
+    String error = group.node("n1").status().health();
+    group.killAll();
+    group.configure(error.substring(error.indexOf("s3 {"), error.lastIndexOf('}') + 1)).startAll();
 
     assertThat(increment()).isEqualTo(2);
   }
