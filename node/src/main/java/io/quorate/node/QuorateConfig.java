@@ -189,7 +189,9 @@ public final class QuorateConfig {
     return joins;
   }
 
-  /** Returns false if only {@code init} creates the group. See {@link QuorateStorage#initialize}. */
+  /**
+   * Returns false if only {@code init} creates the group. See {@link QuorateStorage#initialize}.
+   */
   public boolean bootstrapsAutomatically() {
     return bootstrap == Bootstrap.AUTO && !groupConfig().id().isKnown();
   }

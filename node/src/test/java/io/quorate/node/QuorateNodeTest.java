@@ -21,7 +21,6 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.ControlState;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
@@ -147,7 +146,6 @@ class QuorateNodeTest {
         Optional.empty(),
         config.serve(),
         1,
-        
         config.rocksDigest(),
         config.shutdownHashTimeout(),
         /* accessControl= */ false,
@@ -303,7 +301,6 @@ class QuorateNodeTest {
             Optional.empty(),
             config.serve(),
             1,
-            
             config.rocksDigest(),
             config.shutdownHashTimeout(),
             /* accessControl= */ false,

@@ -2,7 +2,6 @@
 
 package io.quorate.cli.serve;
 
-import io.quorate.core.protocol.StopReason;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
@@ -287,8 +286,12 @@ public final class ServeCommand extends Subcommand {
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
       // An empty directory has nothing that an operator could inspect or readmit.
-      boolean isEmptyAndExcluded = report.stopReason().equals(Optional.of(StopReason.DATA_LOST)) && !report.identity().isKnown();
-      if (status.role() == Role.HALTED || isEmptyAndExcluded || replica.belonging() == QuorateNode.Belonging.REMOVED) {
+      boolean isEmptyAndExcluded =
+          report.stopReason().equals(Optional.of(StopReason.DATA_LOST))
+              && !report.identity().isKnown();
+      if (status.role() == Role.HALTED
+          || isEmptyAndExcluded
+          || replica.belonging() == QuorateNode.Belonging.REMOVED) {
         return status.roleReason() + stopReasonSuffix(report);
       }
       if (!ready && caughtUp && report.isServed()) {

@@ -2,8 +2,6 @@
 
 package io.quorate.cli.recovery;
 
-import org.junit.jupiter.api.AfterEach;
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -18,6 +16,8 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ class RecoverCommandTest {
   private Path startGroupWithoutFirstDisk() {
     running = new LocalCluster(tempDir, "vsr", 3, KvStateMachine::new).startAll();
     running.awaitReady();
- running.wipe("n1");
+    running.wipe("n1");
     return running.configFile();
   }
 
@@ -72,7 +72,10 @@ class RecoverCommandTest {
 
   @Test
   void needsTheRunningGroup() {
-    recover(config("raft", 3)).assertFails(2).contains("no member of the group responds").hasLineCount(1);
+    recover(config("raft", 3))
+        .assertFails(2)
+        .contains("no member of the group responds")
+        .hasLineCount(1);
     assertThat(data("n1")).doesNotExist();
   }
 
@@ -109,7 +112,8 @@ class RecoverCommandTest {
             "recover",
             "--lost-disk",
             "--config",
-            startGroupWithoutFirstDisk(), "--node",
+            startGroupWithoutFirstDisk(),
+            "--node",
             "n1",
             "--set",
             "data-dir=" + other);
@@ -142,16 +146,23 @@ class RecoverCommandTest {
 
   @Test
   void copyGetsAnotherIdThanAMovedGroup() {
-    try (LocalCluster group = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
       group.awaitReady();
- String id = group.node("n1").status().protocol().details().get("group_id");
+      String id = group.node("n1").status().protocol().details().get("group_id");
       group.killAll();
 
-      CommandResult.on(group, "recover", "--copy", "--node", "n1").assertFails(2).contains("has not moved");
-      CommandResult.on(group, "recover", "--copy", "--moved", "--node", "n1").assertFails(2).contains("can be combined only with");
+      CommandResult.on(group, "recover", "--copy", "--node", "n1")
+          .assertFails(2)
+          .contains("has not moved");
+      CommandResult.on(group, "recover", "--copy", "--moved", "--node", "n1")
+          .assertFails(2)
+          .contains("can be combined only with");
       declare(group, "--moved", "n1");
- assertThat(group.data("n1").resolve("members")).content().contains("id=" + id);
-      assertThat(declare(group, "--copy", "n2")).isNotEqualTo(id).isEqualTo(declare(group, "--copy", "n3"));
+      assertThat(group.data("n1").resolve("members")).content().contains("id=" + id);
+      assertThat(declare(group, "--copy", "n2"))
+          .isNotEqualTo(id)
+          .isEqualTo(declare(group, "--copy", "n3"));
     }
   }
 
@@ -159,7 +170,17 @@ class RecoverCommandTest {
   private static String declare(LocalCluster group, String option, String node) {
     CommandResult run =
         CommandResult.on(
-            group, "recover", option, "--node", node, "--set", "members.n1=127.0.0.9:1", "--set", "members.n2=127.0.0.9:2", "--set", "members.n3=127.0.0.9:3");
+            group,
+            "recover",
+            option,
+            "--node",
+            node,
+            "--set",
+            "members.n1=127.0.0.9:1",
+            "--set",
+            "members.n2=127.0.0.9:2",
+            "--set",
+            "members.n3=127.0.0.9:3");
     run.assertSucceeds();
     return run.out().lines().findFirst().orElseThrow().replaceAll(".* ", "");
   }

@@ -57,8 +57,7 @@ class SimCommandTest {
 
   @Test
   void jsonListsFeatures() throws IOException {
-    CommandResult run =
-        CommandResult.of("sim", "--time", "1s", "--features", "watch", "--json");
+    CommandResult run = CommandResult.of("sim", "--time", "1s", "--features", "watch", "--json");
 
     assertThat(Json.parse(run.out()).get("features").toString()).isEqualTo("[\"watch\"]");
   }

@@ -95,7 +95,8 @@ record AddressBook(List<Address> listed, List<Address> retired, List<Address> fo
   /** Returns this book with the addresses by which a member's clients recognize the group. */
   AddressBook inherit(IdentityReport member) {
     return leave(
-        member.addresses().stream().map(value -> new Address(member.node(), value)).toList(), List.of());
+        member.addresses().stream().map(value -> new Address(member.node(), value)).toList(),
+        List.of());
   }
 
   /** Returns the book of a copy, which must not attract the clients of its original. */

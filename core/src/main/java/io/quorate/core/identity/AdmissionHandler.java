@@ -154,7 +154,7 @@ final class AdmissionHandler {
           store.record().directory().hasHeldName()
               ? null
               : requireNonNull(verdict.rejection()).reason();
-      }
+    }
   }
 
   /** An S3 replica has only the group id, so it relies on that only after its log has ended. */
@@ -173,7 +173,8 @@ final class AdmissionHandler {
    *
    * <p>A membership change that does not commit may need the vote of a replacement, which is then
    * admitted ahead of its record. That is safe: it votes only after it has recovered from a quorum,
-   * each member of which has then dropped the old directory. The change voids the pending records, and any later record replaces the admission.
+   * each member of which has then dropped the old directory. The change voids the pending records,
+   * and any later record replaces the admission.
    *
    * @return the roster, with that admission if there is one
    */
@@ -182,7 +183,9 @@ final class AdmissionHandler {
     ReplicaStatus now = status();
     NodeId name = theirs.sender();
     boolean replaces = Claim.replacesHolder(theirs, roster);
-    if (!(dialed || replaces) || now.role() != Role.LEADER || !Claim.mayBeRecorded(theirs, roster)) {
+    if (!(dialed || replaces)
+        || now.role() != Role.LEADER
+        || !Claim.mayBeRecorded(theirs, roster)) {
       return roster;
     }
     candidates.put(name, new Candidate(theirs.directory(), now.epoch()));
@@ -206,7 +209,6 @@ final class AdmissionHandler {
     long id = state == null ? 0 : state.directory().id();
     return roster.isUnrecordedVoter(peer) || roster.holderOf(peer) == id ? id : 0;
   }
-
 
   /** Returns true if the handshake with a peer must be repeated, because its record has changed. */
   boolean onRecordChanged(NodeId peer) {

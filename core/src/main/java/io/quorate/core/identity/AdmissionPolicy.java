@@ -2,9 +2,8 @@
 
 package io.quorate.core.identity;
 
-import io.quorate.core.group.Configuration;
-import io.quorate.core.port.Transport.Rejection;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.StopReason;
 import java.util.Collections;
@@ -40,9 +39,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       return rejected(
           "%s expected %s at the address of %s. If this persists, correct the DNS records or"
               + " quorate.members",
-          peer(),
-          theirs.addressee(),
-          self());
+          peer(), theirs.addressee(), self());
     }
     Verdict otherHistory = compareHistories();
     if (otherHistory != null) {
@@ -56,15 +53,14 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
           "%s and %s have the same group id, but were created separately or with different members."
               + " Correct quorate.members on the wrong one, move its data directory aside, and set"
               + " it up again",
-          self(),
-          peer());
+          self(), peer());
     }
     if (theirs.excluded()) {
-      return rejected( "%s is excluded from its group", peer());
+      return rejected("%s is excluded from its group", peer());
     }
     Claim.Objection toPeer = Claim.check(theirs, ours);
     if (toPeer instanceof Claim.Outdated) {
-      return rejected( "%s", toPeer.message());
+      return rejected("%s", toPeer.message());
     }
     // The caller's record may displace the machine that is connected under its name.
     MembershipRecord merged = stored.with(self(), stored.roster().merge(theirs.roster()));
@@ -108,7 +104,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   /** Returns null unless the peer belongs to another history. */
   private @Nullable Verdict compareHistories() {
     if (ours.destroyed().contains(theirs.history().id())) {
-      return rejected( "%s belongs to an earlier group of this name, which was destroyed", peer());
+      return rejected("%s belongs to an earlier group of this name, which was destroyed", peer());
     }
     long ownId = ours.history().id().value();
     if (theirs.destroyed().contains(ours.history().id())) {
@@ -116,7 +112,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       // A replica on an object store learns of it from the bucket.
       return ours.hasDirectory() && mayExclude(ownId)
           ? excluded(new Exclusion(StopReason.DESTROYED, message, ownId))
-          : rejected( "%s", message);
+          : rejected("%s", message);
     }
     long otherId = theirs.history().id().value();
     return switch (ours.history().relationTo(theirs.history())) {
@@ -124,7 +120,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       case SAME, UNKNOWN -> null;
       case ANCESTOR -> mayExclude(otherId) ? superseded() : rejectedAsOutdated(self());
       case DESCENDANT -> rejectedAsOutdated(peer());
-      case UNRELATED -> rejected( "%s", otherGroupMessage());
+      case UNRELATED -> rejected("%s", otherGroupMessage());
     };
   }
 
@@ -134,8 +130,11 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   }
 
   private Verdict superseded() {
-    if (!ours.hasDirectory() || ours.directory().hasHeldName() || !ours.roster().members().members().isEmpty()) {
-      return excluded(new Exclusion(StopReason.SUPERSEDED, supersededMessage(), theirs.history().id().value()));
+    if (!ours.hasDirectory()
+        || ours.directory().hasHeldName()
+        || !ours.roster().members().members().isEmpty()) {
+      return excluded(
+          new Exclusion(StopReason.SUPERSEDED, supersededMessage(), theirs.history().id().value()));
     }
     // A new member has nothing to lose. Its group-id may name the group from before a recovery.
     MembershipRecord following =
@@ -144,7 +143,10 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
           next.creation = theirs.creation();
           next.roster = Roster.of(0, Configuration.UNKNOWN);
         });
-    return new Verdict(following, new Transport.Rejection(self() + " follows a recovery of its group", true), false);
+    return new Verdict(
+        following,
+        new Transport.Rejection(self() + " follows a recovery of its group", true),
+        false);
   }
 
   private String supersededMessage() {

@@ -51,7 +51,7 @@ public final class DirectoryTools {
               next.roster = Roster.of(0, new Configuration(voters, 0));
               next.history = member.history();
               next.creation = member.creation();
- next.addresses = next.addresses.inherit(member);
+              next.addresses = next.addresses.inherit(member);
               next.directory =
                   new LocalDirectory(0, LocalDirectory.Origin.REPLACEMENT, lost, false, 0);
             });

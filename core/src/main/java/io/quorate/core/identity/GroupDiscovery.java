@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param logged the last group id that the replica has applied, which may be unknown or outdated
  */
-record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
+record GroupDiscovery(
+    MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
   private static final String REPLACED =
       "a forced recovery has replaced this replica's history with group %s, according to %s; see"
           + " 'Old replicas after a recovery' in docs/operating/recovery.md";
   private static final String LOGGED_ID =
       "the members file is missing, and the rest of the log may replace group id %s. Start a member"
           + " that has its file, or set group-id to the id that the group last had";
-
 
   /**
    * The next step.
@@ -91,7 +91,7 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity
         stored.edit(next -> {
           next.history = member.history();
           next.creation = member.creation();
- next.addresses = next.addresses.inherit(member);
+          next.addresses = next.addresses.inherit(member);
         }),
         null);
   }
@@ -113,11 +113,12 @@ record GroupDiscovery(MembershipRecord stored, IdentityReport own, GroupIdentity
     if (!roster.members().members().isEmpty() && !roster.members().isVoter(own.node())) {
       return new Step(
           stored,
-          ("group %s already exists with the members %s. To add this replica, restart it with --join, and"
-                  + " run 'quorate admin add'")
+          ("group %s already exists with the members %s. To add this replica, restart it with"
+                  + " --join, and run 'quorate admin add'")
               .formatted(member.history().id(), roster.members()));
     }
-    MembershipRecord joining = adopt(member)
+    MembershipRecord joining =
+        adopt(member)
             .record()
             .edit(next -> {
               next.directory =

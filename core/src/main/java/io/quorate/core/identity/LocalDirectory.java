@@ -38,7 +38,9 @@ record LocalDirectory(long id, Origin origin, long replaces, boolean recorded, l
 
   /** Returns this directory after it has applied its record, which follows all earlier holders. */
   LocalDirectory afterOwnRecord(long slot) {
-    return origin == Origin.REPLACEMENT ? new LocalDirectory(id, Origin.JOINED, 0, true, slot) : this;
+    return origin == Origin.REPLACEMENT
+        ? new LocalDirectory(id, Origin.JOINED, 0, true, slot)
+        : this;
   }
 
   /** Returns true if this directory has held its name, so that it may have voted. */

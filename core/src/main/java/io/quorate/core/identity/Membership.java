@@ -2,8 +2,6 @@
 
 package io.quorate.core.identity;
 
-import java.util.function.Predicate;
-import io.quorate.core.port.Transport.Rejection;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.NodeId;
@@ -14,6 +12,7 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.Transport;
+import io.quorate.core.port.Transport.Rejection;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.StopReason;
 import java.util.Collection;
@@ -212,7 +211,8 @@ public final class Membership {
       return false;
     }
     MembershipRecord before = record();
-    var step = new GroupDiscovery(before, report(hasData, false, List.of()), loggedId, survey).decide();
+    var step =
+        new GroupDiscovery(before, report(hasData, false, List.of()), loggedId, survey).decide();
     if (!step.record().equals(before)) {
       store.write(step.record());
     }
@@ -310,7 +310,9 @@ public final class Membership {
     return own.hasHeldName() && own.since() <= slot;
   }
 
-  /** Returns true if this directory replaces a lost disk, and its own log has not recorded it yet. */
+  /**
+   * Returns true if this directory replaces a lost disk, and its own log has not recorded it yet.
+   */
   public boolean isReplacement() {
     return record().directory().origin() == LocalDirectory.Origin.REPLACEMENT;
   }
@@ -440,7 +442,10 @@ public final class Membership {
     }
     var policy =
         new AdmissionPolicy(
-            record(), admissions.stateFor(from), theirs, dialed && hasOwnedAddress(from, theirs.address()));
+            record(),
+            admissions.stateFor(from),
+            theirs,
+            dialed && hasOwnedAddress(from, theirs.address()));
     AdmissionPolicy.Verdict verdict = policy.decide(compatible);
     update(verdict.record());
     boolean replaces = theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
@@ -454,11 +459,10 @@ public final class Membership {
     return verdict.rejection();
   }
 
-
   /**
    * Returns false if another group at a peer's address proves nothing. A machine that an operator
-   * has just added may have kept an old directory, and a former S3 member's address may be reused. A
-   * machine that announces another address may have been reached through an outdated DNS record.
+   * has just added may have kept an old directory, and a former S3 member's address may be reused.
+   * A machine that announces another address may have been reached through an outdated DNS record.
    */
   private boolean hasOwnedAddress(NodeId peer, String announced) {
     Configuration members = configuration();
@@ -473,7 +477,8 @@ public final class Membership {
     if (!known.isEmpty() && !known.contains(announced)) {
       return false;
     }
-    return members.isVoter(peer) || roster().holderOf(peer) != 0
+    return members.isVoter(peer)
+        || roster().holderOf(peer) != 0
         || record().peers().containsKey(peer);
   }
 

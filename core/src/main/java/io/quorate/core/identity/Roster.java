@@ -15,9 +15,9 @@ import java.util.TreeMap;
 /**
  * The members that a replica has applied, and the directories that hold their names.
  *
- * <p>A record comes from the replica's own log or from a peer, and the one with the later slot wins.
- * A replica learns of removals only from its
- * log, because it may still need the removed member to find out that the removal was committed.
+ * <p>A record comes from the replica's own log or from a peer, and the one with the later slot
+ * wins. A replica learns of removals only from its log, because it may still need the removed
+ * member to find out that the removal was committed.
  *
  * @param view the last applied membership change. Its slot is 0 for the initial members
  */
@@ -75,7 +75,9 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
     next.entrySet()
         .removeIf(each -> !logged.containsKey(each.getKey()) && each.getValue().slot() <= slot);
-    logged.forEach((name, holder) -> next.merge(name, holder, (known, _) -> known.id() == holder.id() ? holder : later(holder, known)));
+    logged.forEach((name, holder) ->
+        next.merge(
+            name, holder, (known, _) -> known.id() == holder.id() ? holder : later(holder, known)));
     return new Roster(view, next);
   }
 
@@ -83,7 +85,8 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
   Roster merge(Roster other) {
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
     other.holders.forEach((name, holder) -> {
-      boolean isLater = holder.slot() > view.slot() || (holder.slot() == view.slot() && members().has(name));
+      boolean isLater =
+          holder.slot() > view.slot() || (holder.slot() == view.slot() && members().has(name));
       if (isLater && holder.id() != holderOf(name)) {
         next.merge(name, holder, Roster::later);
       }

@@ -2,10 +2,10 @@
 
 package io.quorate.core.lifecycle;
 
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartRefusedException.Reason;
 import io.quorate.core.lifecycle.StartupProbe.Location;
@@ -224,7 +224,9 @@ public final class StartupPolicy {
       throw new StartRefusedException(
           Reason.UNINITIALIZED,
           config.directory()
-              + " is not initialized, and " + whyNotAutomatic() + ". Check that the right disk is mounted. If this member"
+              + " is not initialized, and "
+              + whyNotAutomatic()
+              + ". Check that the right disk is mounted. If this member"
               + " has lost its disk, run 'quorate recover --lost-disk'. To start a new member, pass"
               + " --join. To create a new group, run 'quorate init' for each member");
     }
@@ -265,7 +267,9 @@ public final class StartupPolicy {
             + config.group()
             + " has no log in "
             + describe(config.backend())
-            + ", and " + whyNotAutomatic() + ". Check the backend, bucket and prefix. To create a new group, run 'quorate"
+            + ", and "
+            + whyNotAutomatic()
+            + ". Check the backend, bucket and prefix. To create a new group, run 'quorate"
             + " init' once");
   }
 
@@ -275,7 +279,9 @@ public final class StartupPolicy {
    * @throws StartRefusedException if a peer reports a backend switch, or uses another store
    */
   public void checkMayInitializeLog() {
-    var explicit = new StartupPolicy(config.withBootstrap(Bootstrap.AUTO).withGroupId(GroupIdentity.UNKNOWN), probe);
+    var explicit =
+        new StartupPolicy(
+            config.withBootstrap(Bootstrap.AUTO).withGroupId(GroupIdentity.UNKNOWN), probe);
     Decision decision = explicit.bootstrapInObjectStore();
     if (decision == Decision.FOLLOW_SWITCH) {
       throw new StartRefusedException(
@@ -326,7 +332,8 @@ public final class StartupPolicy {
   public List<NodeId> initialVoters(DirectoryState directory) {
     Configuration stored = directory.members().configuration();
     if (!directory.usesObjectStore()) {
-      boolean unknown = stored.members().isEmpty() && directory.kind() != DirectoryState.Kind.NON_MEMBER;
+      boolean unknown =
+          stored.members().isEmpty() && directory.kind() != DirectoryState.Kind.NON_MEMBER;
       return unknown ? defaultMembers(directory.generation()) : stored.voters();
     }
     SortedSet<NodeId> voters = new TreeSet<>(config.members());

@@ -2,8 +2,8 @@
 
 package io.quorate.core.port;
 
-import java.util.Objects;
 import io.quorate.api.NodeId;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

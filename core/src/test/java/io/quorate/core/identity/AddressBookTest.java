@@ -8,7 +8,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.identity.AddressBook.Address;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,11 +33,14 @@ final class AddressBookTest {
     NodeId self = NodeId.of("n1");
     var before = new AddressBook(parse(last), List.of(), List.of());
     AddressBook book =
-        (before.isMove(self, joins, parse(file), parse(known)) ? before.retire(parse(known)) : before)
+        (before.isMove(self, joins, parse(file), parse(known))
+                ? before.retire(parse(known))
+                : before)
             .list(parse(file));
 
     assertThat(book.retired()).as(name).isEqualTo(parse(retired));
-    MembershipRecord stored = MembershipRecord.initial(List.of()).edit(next -> next.addresses = book);
+    MembershipRecord stored =
+        MembershipRecord.initial(List.of()).edit(next -> next.addresses = book);
     assertThat(MembersFileCodec.decode(self, stored.encode()).addresses()).isEqualTo(book);
   }
 

@@ -2,33 +2,32 @@
 
 package io.quorate.core.identity;
 
-import java.util.Arrays;
-import org.junit.jupiter.api.BeforeEach;
-import io.quorate.core.log.ChainHash;
-import io.quorate.core.group.Configuration;
-import io.quorate.core.log.Entry;
-import io.quorate.core.log.EntryKind;
-import io.quorate.core.group.GroupIdentity;
-import java.util.List;
-import java.util.Map;
+import static io.quorate.core.identity.TestDirectory.ALL;
+import static io.quorate.core.identity.TestDirectory.GROUP;
+import static io.quorate.core.identity.TestDirectory.N1;
+import static io.quorate.core.identity.TestDirectory.N2;
+import static io.quorate.core.identity.TestDirectory.N3;
+import static io.quorate.core.identity.TestDirectory.initial;
+import static io.quorate.core.identity.TestDirectory.joining;
+import static io.quorate.core.identity.TestDirectory.replacement;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.StopReason;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import static io.quorate.core.identity.TestDirectory.survey;
-import static io.quorate.core.identity.TestDirectory.empty;
-import static io.quorate.core.identity.TestDirectory.replacement;
-import static io.quorate.core.identity.TestDirectory.joining;
-import static io.quorate.core.identity.TestDirectory.initial;
-import static io.quorate.core.identity.TestDirectory.GROUP;
-import static io.quorate.core.identity.TestDirectory.ALL;
-import static io.quorate.core.identity.TestDirectory.N3;
-import static io.quorate.core.identity.TestDirectory.N2;
-import static io.quorate.core.identity.TestDirectory.N1;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 /** Handshakes with a group of three, whose leader n1 has recorded all directories at slot 2. */
 final class AdmissionTest {
   private static final NodeId N4 = NodeId.of("n4");
@@ -94,7 +93,7 @@ final class AdmissionTest {
   void recoveredGroupStopsOnlyAReplicaThatDialsIt() {
     forceRecovery(n1);
 
-assertThat(n1.dial(n2)).isFalse();
+    assertThat(n1.dial(n2)).isFalse();
     assertThat(n2.stopReason()).isNull();
     assertThat(n2.dial(n1)).isFalse();
     assertThat(n2.restart().stopReason()).isEqualTo(StopReason.SUPERSEDED);
@@ -216,7 +215,6 @@ assertThat(n1.dial(n2)).isFalse();
     assertThat(next.dial(n2)).isTrue();
     assertThat(n3.dial(n2)).isFalse();
 
-    
     assertThat(n1.replica.directoryToRecord(N3, 1)).isEqualTo(next.replica.directoryId());
   }
 

@@ -2,29 +2,28 @@
 
 package io.quorate.core.identity;
 
-import java.util.ArrayList;
-import io.quorate.core.group.GroupIdentity;
-import java.util.List;
+import static io.quorate.core.identity.TestDirectory.GROUP;
+import static io.quorate.core.identity.TestDirectory.N1;
+import static io.quorate.core.identity.TestDirectory.N2;
+import static io.quorate.core.identity.TestDirectory.N3;
+import static io.quorate.core.identity.TestDirectory.empty;
+import static io.quorate.core.identity.TestDirectory.initial;
+import static io.quorate.core.identity.TestDirectory.joining;
+import static io.quorate.core.identity.TestDirectory.survey;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.protocol.StopReason;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
-import io.quorate.core.protocol.StopReason;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import static io.quorate.core.identity.TestDirectory.survey;
-import static io.quorate.core.identity.TestDirectory.empty;
-import static io.quorate.core.identity.TestDirectory.replacement;
-import static io.quorate.core.identity.TestDirectory.joining;
-import static io.quorate.core.identity.TestDirectory.initial;
-import static io.quorate.core.identity.TestDirectory.GROUP;
-import static io.quorate.core.identity.TestDirectory.ALL;
-import static io.quorate.core.identity.TestDirectory.N3;
-import static io.quorate.core.identity.TestDirectory.N2;
-import static io.quorate.core.identity.TestDirectory.N1;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+
 final class GroupDiscoveryTest {
   private final TestDirectory n1 = empty(N1);
   private final TestDirectory n2 = empty(N2);
@@ -48,13 +47,18 @@ final class GroupDiscoveryTest {
           reports.put(old.node(), old);
         }
         reports.remove(next.name);
-        var survey = new PeerSurvey(new TreeMap<>(), reports, GroupIdentity.UNKNOWN, Tombstone.NONE);
+        var survey =
+            new PeerSurvey(new TreeMap<>(), reports, GroupIdentity.UNKNOWN, Tombstone.NONE);
         (random.nextInt(4) == 0 ? next.restart() : next).replica.discover(false, survey);
         sent.add(next.report());
       }
-      List<TestDirectory> created = all.stream().filter(each -> !each.replica.awaitsGroupId()).toList();
-      assertThat(created.stream().map(each -> each.name)).as("seed %s", seed).doesNotHaveDuplicates();
-      assertThat(created.stream().map(each -> each.replica.identity()).distinct()).hasSizeLessThan(2);
+      List<TestDirectory> created =
+          all.stream().filter(each -> !each.replica.awaitsGroupId()).toList();
+      assertThat(created.stream().map(each -> each.name))
+          .as("seed %s", seed)
+          .doesNotHaveDuplicates();
+      assertThat(created.stream().map(each -> each.replica.identity()).distinct())
+          .hasSizeLessThan(2);
       if (all.size() == 3) {
         settle(GroupIdentity.UNKNOWN, all.toArray(TestDirectory[]::new));
         assertThat(all.getFirst().dial(all.getLast())).as("seed %s", seed).isTrue();
@@ -124,7 +128,8 @@ final class GroupDiscoveryTest {
     TestDirectory first = initial(N1, GROUP);
     assertThat(survey(GroupIdentity.UNKNOWN, n1, n2).objectionToInitializing(N3)).isNull();
     assertThat(survey(GROUP, first).objectionToInitializing(N3)).isNull();
-    assertThat(survey(GroupIdentity.UNKNOWN, first).objectionToInitializing(N3)).contains("already exists");
+    assertThat(survey(GroupIdentity.UNKNOWN, first).objectionToInitializing(N3))
+        .contains("already exists");
 
     first.applyRecords(2, initial(N3, GROUP));
     assertThat(survey(GROUP, first).objectionToInitializing(N3)).contains("--lost-disk");
@@ -136,7 +141,9 @@ final class GroupDiscoveryTest {
     var reused = new PeerSurvey(all.configured(), all.reports(), GROUP, Tombstone.NONE.with(GROUP));
 
     assertThat(n1.replica.discover(false, reused)).isFalse();
-    assertThat(n1.replica.waitReason()).isEqualTo(reused.objectionToInitializing(N1)).contains("another id");
+    assertThat(n1.replica.waitReason())
+        .isEqualTo(reused.objectionToInitializing(N1))
+        .contains("another id");
   }
 
   @Test
@@ -151,7 +158,8 @@ final class GroupDiscoveryTest {
   private static void settle(GroupIdentity given, TestDirectory... running) {
     for (int round = 0; round < 3; round++) {
       for (TestDirectory each : running) {
-        var others = Stream.of(running).filter(other -> other != each).toArray(TestDirectory[]::new);
+        var others =
+            Stream.of(running).filter(other -> other != each).toArray(TestDirectory[]::new);
         each.replica.discover(each.lastSlot > 0, survey(given, others));
       }
     }

@@ -2,32 +2,32 @@
 
 package io.quorate.core.identity;
 
-import io.quorate.core.log.Checksums;
+import static io.quorate.core.identity.TestDirectory.ALL;
+import static io.quorate.core.identity.TestDirectory.GROUP;
+import static io.quorate.core.identity.TestDirectory.N1;
+import static io.quorate.core.identity.TestDirectory.N2;
+import static io.quorate.core.identity.TestDirectory.N3;
+import static io.quorate.core.identity.TestDirectory.empty;
+import static io.quorate.core.identity.TestDirectory.initial;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.Checksums;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.protocol.StopReason;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import io.quorate.api.NodeId;
-import java.nio.charset.StandardCharsets;
-import io.quorate.core.protocol.StopReason;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import io.quorate.core.port.LogStore.StorageFault;
-import static io.quorate.core.identity.TestDirectory.survey;
-import static io.quorate.core.identity.TestDirectory.empty;
-import static io.quorate.core.identity.TestDirectory.replacement;
-import static io.quorate.core.identity.TestDirectory.joining;
-import static io.quorate.core.identity.TestDirectory.initial;
-import static io.quorate.core.identity.TestDirectory.GROUP;
-import static io.quorate.core.identity.TestDirectory.ALL;
-import static io.quorate.core.identity.TestDirectory.N3;
-import static io.quorate.core.identity.TestDirectory.N2;
-import static io.quorate.core.identity.TestDirectory.N1;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+
 final class MembersFileTest {
-  private static final String THREE_VOTERS = HexFormat.of().formatHex(Configuration.ofVoters(ALL).encode());
+  private static final String THREE_VOTERS =
+      HexFormat.of().formatHex(Configuration.ofVoters(ALL).encode());
 
   @Test
   void everyFieldSurvivesARestart() {
@@ -37,12 +37,14 @@ final class MembersFileTest {
     n1.applyRecords(2, n1, n2);
     assertThat(n1.dial(n2)).isTrue();
     MembershipRecord record =
-        n1.replica.record().edit(next -> {
-          next.history = next.history.child(GroupIdentity.of(200));
-          next.acceptedList = -5;
-          next.ignored.add(6L);
-          next.exclusion = new Exclusion(StopReason.SUPERSEDED, "two\nlines", 7);
-        });
+        n1.replica
+            .record()
+            .edit(next -> {
+              next.history = next.history.child(GroupIdentity.of(200));
+              next.acceptedList = -5;
+              next.ignored.add(6L);
+              next.exclusion = new Exclusion(StopReason.SUPERSEDED, "two\nlines", 7);
+            });
 
     assertThat(MembersFileCodec.decode(N1, record.encode())).isEqualTo(record);
   }
@@ -54,7 +56,9 @@ final class MembersFileTest {
     for (int i = 0; i < intact.length; i++) {
       n1.disk = intact.clone();
       n1.disk[i] ^= 1;
-      assertThatThrownBy(n1::restart).isInstanceOf(StorageFault.class).hasMessageContaining("--lost-disk");
+      assertThatThrownBy(n1::restart)
+          .isInstanceOf(StorageFault.class)
+          .hasMessageContaining("--lost-disk");
     }
   }
 
@@ -81,7 +85,8 @@ final class MembersFileTest {
 
   @Test
   void migrationKeepsAnExclusion() {
-    TestDirectory removed = migrated(N1, "starts=a1", "place=5 -2 -1 " + THREE_VOTERS, "aside=gone");
+    TestDirectory removed =
+        migrated(N1, "starts=a1", "place=5 -2 -1 " + THREE_VOTERS, "aside=gone");
 
     assertThat(removed.replica.exclusion()).isEqualTo(new Exclusion(StopReason.REMOVED, "gone", 0));
   }
@@ -89,7 +94,8 @@ final class MembersFileTest {
   @Test
   void unadmittedReplacementIsRefusedAndUnchanged() {
     TestDirectory directory = empty(N3);
-    byte[] old = formatOne("generation=1700000000", "place=0 " + Long.MAX_VALUE + " -1 " + THREE_VOTERS);
+    byte[] old =
+        formatOne("generation=1700000000", "place=0 " + Long.MAX_VALUE + " -1 " + THREE_VOTERS);
     directory.disk = old;
 
     assertThatThrownBy(directory::restart).hasMessageContaining("--lost-disk' again");
@@ -101,7 +107,8 @@ final class MembersFileTest {
   }
 
   private static byte[] formatOne(String... lines) {
-    String text = "format=1\nmembers=n1 n2 n3\nfirst=1\nid=" + GROUP + "\n" + String.join("\n", lines) + "\n";
+    String text =
+        "format=1\nmembers=n1 n2 n3\nfirst=1\nid=" + GROUP + "\n" + String.join("\n", lines) + "\n";
     return (text + "checksum=" + Checksums.crc32cHex(text) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 }

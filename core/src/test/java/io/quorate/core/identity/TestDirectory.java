@@ -2,26 +2,28 @@
 
 package io.quorate.core.identity;
 
-import io.quorate.core.port.LogStore.StorageFault;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.core.group.Configuration;
-import java.util.function.Consumer;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import io.quorate.core.group.Member;
-import io.quorate.api.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.quorate.core.group.Part;
-import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.api.Role;
-import io.quorate.core.port.SmallFile;
 import java.util.SortedMap;
-import io.quorate.core.protocol.StopReason;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import static java.util.Objects.requireNonNull;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** A data directory with a running {@link Membership}, and no protocol. */
 final class TestDirectory implements SmallFile {
   static final NodeId N1 = NodeId.of("n1");
@@ -66,7 +68,8 @@ final class TestDirectory implements SmallFile {
 
   static TestDirectory replacement(NodeId name, TestDirectory member) {
     var replacement =
-        new TestDirectory(name, ALL, file -> DirectoryTools.replaceLostDisk(file, name, member.report()));
+        new TestDirectory(
+            name, ALL, file -> DirectoryTools.replaceLostDisk(file, name, member.report()));
     replacement.role = Role.RECOVERING;
     return replacement;
   }
@@ -95,7 +98,9 @@ final class TestDirectory implements SmallFile {
   private Membership start(List<NodeId> members) {
     Membership started = Membership.read(this, name, members, START_IDS.incrementAndGet());
     started.recordStartup(
-        address, () -> new ReplicaStatus(name, role, "", 1, null, "", 1, lastSlot, 0, commitSlot, List.of()));
+        address,
+        () ->
+            new ReplicaStatus(name, role, "", 1, null, "", 1, lastSlot, 0, commitSlot, List.of()));
     return started;
   }
 

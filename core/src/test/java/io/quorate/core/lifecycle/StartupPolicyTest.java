@@ -2,13 +2,13 @@
 
 package io.quorate.core.lifecycle;
 
-import io.quorate.core.group.GroupIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.DirectoryState.Kind;
@@ -18,8 +18,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -286,7 +284,7 @@ s3/a vsr raft   | s3/b   | -         |       | OTHER_HISTORY
     @Override
     public PeerAnswers queryPeers() {
       return new PeerAnswers(peers == Peers.SILENT ? List.of() : config.peers(), seal);
-}
+    }
 
     @Override
     public boolean namesStoreOf(BackendSpec backend) {

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.identity.Membership;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;

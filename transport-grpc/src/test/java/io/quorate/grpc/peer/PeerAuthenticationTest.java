@@ -2,16 +2,14 @@
 
 package io.quorate.grpc.peer;
 
-import io.quorate.core.port.Transport;
 import static io.quorate.grpc.peer.TransportTestCluster.A;
 import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-
+import io.quorate.core.port.Transport;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
@@ -102,7 +100,7 @@ final class PeerAuthenticationTest {
       TestReplica b = group.createReplica(with(group.config(B), node, true));
       group.bind(ann, 0, client);
       TestReplica unknown = group.createReplica(with(group.config(ann), client, true));
-      
+
       unknown.handshakeState = new byte[] {1};
       a.start();
       b.start();
@@ -140,7 +138,7 @@ final class PeerAuthenticationTest {
       TestReplica b = group.createReplica(with(group.config(B), node, rules));
       b.transport.members(old);
       TestReplica added = group.createReplica(with(group.config(ann), client, true));
-      
+
       added.handshakeState = new byte[] {1};
       b.start();
       added.start();
@@ -190,7 +188,6 @@ final class PeerAuthenticationTest {
       assertThat(b.handshakes).isEqualTo(before);
     }
   }
-
 
   @Test
   void acceptsCertificateWithNodeNameOrHost() {

@@ -2,10 +2,10 @@
 
 package io.quorate.grpc.peer;
 
-import io.quorate.core.port.Transport.Rejection;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
+import io.quorate.core.port.Transport.Rejection;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
@@ -69,12 +69,13 @@ final class TransportTestCluster implements AutoCloseable {
     }
 
     @Override
-    public @Nullable Rejection admit(NodeId from, byte[] theirs, boolean dialed, boolean compatible) {
+    public @Nullable Rejection admit(
+        NodeId from, byte[] theirs, boolean dialed, boolean compatible) {
       if (compatible) {
         handshakes.add(from);
       }
- return rejection;
- }
+      return rejection;
+    }
 
     void send(NodeId to, TextMessage... messages) {
       transport.send(to, List.of(messages));

@@ -147,13 +147,7 @@ public final class Replica implements AutoCloseable {
 
     shared =
         new SharedState(
-            components,
-            generation,
-            halt,
-            applier,
-            restored,
-            durable,
-            this::excludeIfRequired);
+            components, generation, halt, applier, restored, durable, this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =
         new PendingRequests(

@@ -2,15 +2,14 @@
 
 package io.quorate.core.runtime.replica;
 
-import io.quorate.core.log.DurableState;
-import io.quorate.core.group.LogSeal;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
-import io.quorate.core.log.LogHead;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Seat;

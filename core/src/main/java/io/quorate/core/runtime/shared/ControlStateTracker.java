@@ -2,8 +2,6 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.core.log.Slab;
-import io.quorate.core.log.EntryKind;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ControlCommand;
@@ -16,7 +14,9 @@ import io.quorate.core.identity.MemberDirectory;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogView;
+import io.quorate.core.log.Slab;
 import io.quorate.core.protocol.RoleChange;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,7 +139,8 @@ public final class ControlStateTracker {
     if (base == null || records.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    // The first record precedes the waiting commands. It is void if the replay finds an earlier one.
+    // The first record precedes the waiting commands. It is void if the replay finds an earlier
+    // one.
     boolean isFirstBatch = batcher.pendingCommands() > 0 && base.state.level() == 0;
     if (base.epoch != role.epoch() && !isFirstBatch) {
       return Long.MAX_VALUE;
@@ -192,5 +193,4 @@ public final class ControlStateTracker {
     }
     return false;
   }
-
 }

@@ -2,15 +2,15 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.core.group.MemberChange;
-import io.quorate.core.identity.Roster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.identity.Membership;
+import io.quorate.core.identity.Roster;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;

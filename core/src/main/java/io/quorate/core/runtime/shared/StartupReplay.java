@@ -2,17 +2,18 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.core.log.DurableState;
-import org.jspecify.annotations.Nullable;
-import io.quorate.core.group.LogSeal;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.RecoveryStartPosition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replay of the entries that a replica found in its log at startup. The applied state is
  * outdated until the replay ends. Handshakes must not rely on it, because an operator may have
  * deleted the members file that held the later state.
+ *
  * @param idSlot the slot from which the applied group id is the current one. A copy changes the id
  *     in a committed entry, and a forced recovery in any entry after a jump of the epochs
  */

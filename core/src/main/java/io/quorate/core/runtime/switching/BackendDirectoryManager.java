@@ -2,7 +2,6 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.core.port.RemoteLogManager.LogState;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;

@@ -32,6 +32,7 @@ public record InitialMembership(
     List<NodeId> contacts) {
   /**
    * Loads the members without modifying the data directory.
+   *
    * @param afterSwitch whether the process has already run a backend with this configuration
    * @throws StartRefusedException if the group may have been moved or copied
    */

@@ -126,7 +126,8 @@ public final class ReplicaLifecycle implements AutoCloseable {
     var policy = new StartupPolicy(config, environment.probe());
     var directory = new BackendDirectoryManager(config.self(), config.backend(), environment);
     directory.load(policy);
-    InitialMembership members = InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ false);
+    InitialMembership members =
+        InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ false);
     return new ReplicaLifecycle(config, environment, host, observer, policy, directory, members);
   }
 
@@ -201,7 +202,8 @@ public final class ReplicaLifecycle implements AutoCloseable {
   }
 
   private void startNextBackend(@Nullable Applier applier, boolean wasLeader) throws IOException {
-    members = InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ true);
+    members =
+        InitialMembership.load(config, policy, directory, environment, /* afterSwitch= */ true);
     startBackend(openStore(), applier, wasLeader);
   }
 

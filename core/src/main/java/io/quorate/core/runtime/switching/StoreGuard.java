@@ -2,11 +2,11 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.Collections;
@@ -25,7 +25,8 @@ final class StoreGuard {
   /** The targets that an operator has asked this process to check for a switch. */
   private final Set<BackendSpec> checked = Collections.newSetFromMap(new ConcurrentHashMap<>());
 
-  StoreGuard(StartupConfig config, ReplicaEnvironment environment, BackendDirectoryManager directory) {
+  StoreGuard(
+      StartupConfig config, ReplicaEnvironment environment, BackendDirectoryManager directory) {
     this.config = config;
     this.directory = directory;
     this.environment = environment;
@@ -48,7 +49,9 @@ final class StoreGuard {
         || succeedsConfiguredStore(backend);
   }
 
-  /** A replica that may write the old bucket is no copy, so it may follow the seal in that bucket. */
+  /**
+   * A replica that may write the old bucket is no copy, so it may follow the seal in that bucket.
+   */
   private boolean succeedsConfiguredStore(BackendSpec backend) {
     SnapshotRef snapshot = directory.newestSnapshot();
     LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);

@@ -2,8 +2,6 @@
 
 package io.quorate.core.runtime.replica;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.quorate.core.protocol.ReplicaStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -14,6 +12,7 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
@@ -31,6 +30,7 @@ import io.quorate.core.verify.ResultHistoryFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -75,7 +75,8 @@ final class SelfConnectionTest {
           versions,
           verifier,
           queue,
-          new ConsensusClock(SELF, null, 0, 0, false, new Now(0, 0)), () -> new Now(0, 0),
+          new ConsensusClock(SELF, null, 0, 0, false, new Now(0, 0)),
+          () -> new Now(0, 0),
           signal -> {},
           () -> {},
           () -> {});

@@ -2,7 +2,6 @@
 
 package io.quorate.core.runtime.shared;
 
-import io.quorate.core.runtime.ReplicaObserver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -11,6 +10,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.GroupMetadata;
 import java.util.List;
@@ -29,7 +29,10 @@ final class GroupIdentityTrackerTest {
     Batcher batcher = new Batcher(1 << 10, 10);
     GroupIdentityTracker tracker =
         new GroupIdentityTracker(
-            Membership.unknown(NodeId.of("n1"), 200), new StartupReplay(0, 0, 0), batcher, new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
+            Membership.unknown(NodeId.of("n1"), 200),
+            new StartupReplay(0, 0, 0),
+            batcher,
+            new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
     tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
     tracker.onApplied(GroupIdRecords.NONE);

@@ -2,17 +2,17 @@
 
 package io.quorate.core.runtime.switching;
 
-import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupView;
-import io.quorate.core.identity.IdentityReport;
-import io.quorate.core.identity.MemberDirectory;
-import io.quorate.core.identity.Roster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.identity.IdentityReport;
+import io.quorate.core.identity.MemberDirectory;
+import io.quorate.core.identity.Roster;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,8 @@ class BackendSwitchStatusTest {
             true,
             List.of("b:1"));
     var status =
-        new BackendSwitchStatus(report, 1, new BackendSpec("raft", ""), Phase.ACTIVE, null, roster.members(), null, "");
+        new BackendSwitchStatus(
+            report, 1, new BackendSpec("raft", ""), Phase.ACTIVE, null, roster.members(), null, "");
 
     assertThat(BackendSwitchStatus.decode(status.encode())).isEqualTo(status);
   }
