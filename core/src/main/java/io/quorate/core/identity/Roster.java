@@ -101,8 +101,8 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     return new Roster(view, next);
   }
 
-  private static MemberDirectory later(MemberDirectory known, MemberDirectory other) {
-    return other.slot() > known.slot() ? other : known;
+  private static MemberDirectory later(MemberDirectory first, MemberDirectory second) {
+    return second.slot() > first.slot() ? second : first;
   }
 
   void writeTo(ByteWriter out) {
