@@ -36,10 +36,8 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
    */
   Verdict decide(boolean compatible) {
     if (!theirs.addressee().equals(self())) {
-      return rejected(
-          "%s expected %s at the address of %s. If this persists, correct the DNS records or"
-              + " quorate.members",
-          peer(), theirs.addressee(), self());
+      return rejected((          "%s expected %s at the address of %s. If this persists, correct the DNS records or"
+              + " quorate.members").formatted(peer(), theirs.addressee(), self()));
     }
     Verdict otherHistory = compareHistories();
     if (otherHistory != null) {
@@ -49,18 +47,16 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       return new Verdict(stored, null, !theirs.excluded());
     }
     if (IdentityReport.differ(ours.creation(), theirs.creation())) {
-      return rejected(
-          "%s and %s have the same group id, but were created separately or with different members."
+      return rejected((          "%s and %s have the same group id, but were created separately or with different members."
               + " Correct quorate.members on the wrong one, move its data directory aside, and set"
-              + " it up again",
-          self(), peer());
+              + " it up again").formatted(self(), peer()));
     }
     if (theirs.excluded()) {
-      return rejected("%s is excluded from its group", peer());
+      return rejected(peer() + " is excluded from its group");
     }
     Claim.Objection toPeer = Claim.check(theirs, ours);
     if (toPeer instanceof Claim.Outdated) {
-      return rejected("%s", toPeer.message());
+      return rejected( toPeer.message());
     }
     // The caller's record may displace the machine that is connected under its name.
     MembershipRecord merged = stored.with(self(), stored.roster().merge(theirs.roster()));
@@ -104,7 +100,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   /** Returns null unless the peer belongs to another history. */
   private @Nullable Verdict compareHistories() {
     if (ours.destroyed().contains(theirs.history().id())) {
-      return rejected("%s belongs to an earlier group of this name, which was destroyed", peer());
+      return rejected(peer() + " belongs to an earlier group of this name, which was destroyed");
     }
     long ownId = ours.history().id().value();
     if (theirs.destroyed().contains(ours.history().id())) {
@@ -112,7 +108,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       // A replica on an object store learns of it from the bucket.
       return ours.hasDirectory() && mayExclude(ownId)
           ? excluded(new Exclusion(StopReason.DESTROYED, message, ownId))
-          : rejected("%s", message);
+          : rejected( message);
     }
     long otherId = theirs.history().id().value();
     return switch (ours.history().relationTo(theirs.history())) {
@@ -120,7 +116,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       case SAME, UNKNOWN -> null;
       case ANCESTOR -> mayExclude(otherId) ? superseded() : rejectedAsOutdated(self());
       case DESCENDANT -> rejectedAsOutdated(peer());
-      case UNRELATED -> rejected("%s", otherGroupMessage());
+      case UNRELATED -> rejected( otherGroupMessage());
     };
   }
 
@@ -161,10 +157,8 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   }
 
   private Verdict rejectedAsOutdated(NodeId outdated) {
-    return rejected(
-        "%s has outdated data that predates a forced recovery ('quorate recover --force-members')"
-            + " or a restore; see 'Old replicas after a recovery' in docs/operating/recovery.md",
-        outdated);
+    return rejected((        "%s has outdated data that predates a forced recovery ('quorate recover --force-members')"
+            + " or a restore; see 'Old replicas after a recovery' in docs/operating/recovery.md").formatted(outdated));
   }
 
   private String otherGroupMessage() {
@@ -188,8 +182,8 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
     return new Verdict(record, new Transport.Rejection(objection.message(), temporary), true);
   }
 
-  private Verdict rejected(String format, Object... arguments) {
-    return new Verdict(stored, new Transport.Rejection(format.formatted(arguments), false), false);
+  private Verdict rejected(String reason) {
+    return new Verdict(stored, new Transport.Rejection(reason, false), false);
   }
 
   private NodeId self() {

@@ -25,13 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 record GroupDiscovery(
     MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
-  private static final String REPLACED =
-      "a forced recovery has replaced this replica's history with group %s, according to %s; see"
-          + " 'Old replicas after a recovery' in docs/operating/recovery.md";
-  private static final String LOGGED_ID =
-      "the members file is missing, and the rest of the log may replace group id %s. Start a member"
-          + " that has its file, or set group-id to the id that the group last had";
-
   /**
    * The next step.
    *
@@ -61,12 +54,17 @@ record GroupDiscovery(
       return adopt(existing);
     }
     if (existing != null) {
-      return new Step(stored, REPLACED.formatted(existing.history().id(), existing.node()));
+      return new Step(stored, ("a forced recovery has replaced this replica's history with group %s, according to %s; see"
+          + " 'Old replicas after a recovery' in docs/operating/recovery.md").formatted(existing.history().id(), existing.node()));
     }
     if (migrated && survey.given().isKnown()) {
       return takeGivenId();
     }
-    return logged.isKnown() ? new Step(stored, LOGGED_ID.formatted(logged)) : create();
+    if (logged.isKnown()) {
+      return new Step(stored, ("the members file is missing, and the rest of the log may replace group id %s. Start a member"
+          + " that has its file, or set group-id to the id that the group last had").formatted(logged));
+    }
+    return create();
   }
 
   private Step join() {
