@@ -113,13 +113,19 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     }
   }
 
-  /** Follows the message of a replica that missed a switch and cannot catch up with its file. */
+  /** Follows the message of a replica that cannot find its group or catch up with its file. */
   private void updateFileIfAdvised(SimNode member) {
     if (!member.isUp()) {
       StartRefusedException refusal = member.startRefusal();
       if (refusal != null && refusal.reason() == StartRefusedException.Reason.MISSING_SETTINGS) {
         fleet.restoreFirstBackend(member);
       }
+      return;
+    }
+    if (report(member).health().contains("set group-id to the id that the group last had")) {
+      fleet.stop(member);
+      fleet.setFile(member, fleet.file(member).withGroupId(inventory.groupId));
+      fleet.start(member);
       return;
     }
     boolean listsAPeer =
