@@ -722,8 +722,11 @@ public class BackendSwitchScenariosTest {
         s.puts(2, 3, 0);
 
         List<SimNode> nodes = s.cluster().nodes();
+        GroupIdentity groupId = reportOf(s.leader()).history().id();
         nodes.forEach(s::crash);
         nodes.forEach(node -> node.disk().deleteMembers());
+        // Without a leader, a replica may be unable to replay the entries that could change the id.
+        nodes.forEach(node -> node.writeConfigFile(node.configFile().withGroupId(groupId)));
         nodes.forEach(s::restart);
 
         s.until(
