@@ -234,9 +234,13 @@ public final class RecoverCommand extends Subcommand {
   }
 
   private int declare() {
-    if ((moved && copy) || lostDisk || readmit || survivor != null || dryRun || json) {
+    if (moved && copy) {
       throw CommandException.usageError(
-          "--moved and --copy can be combined only with --config, --set and --node");
+          "use --moved if the original no longer runs, or --copy if it does, but not both");
+    }
+    if (lostDisk || readmit || survivor != null || dryRun || json) {
+      throw CommandException.usageError(
+          "--moved or --copy can be combined only with --config, --set and --node");
     }
     QuorateConfig effective = loadNode();
     PrintWriter out = out();

@@ -337,6 +337,9 @@ public final class ServeCommand extends Subcommand {
     if (replica.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();
     }
+    if (!report.identity().isKnown() && report.health().startsWith("waiting")) {
+      return status.self() + " is " + report.health();
+    }
     if (status.role() == Role.RECOVERING) {
       return status.self()
           + " is excluded from the quorum until it is repaired: "

@@ -154,10 +154,10 @@ class RecoverCommandTest {
 
       CommandResult.on(group, "recover", "--copy", "--node", "n1")
           .assertFails(2)
-          .contains("has not moved");
+          .contains("nothing was changed");
       CommandResult.on(group, "recover", "--copy", "--moved", "--node", "n1")
           .assertFails(2)
-          .contains("can be combined only with");
+          .contains("but not both");
       declare(group, "--moved", "n1");
       assertThat(group.data("n1").resolve("members")).content().contains("id=" + id);
       assertThat(declare(group, "--copy", "n2"))

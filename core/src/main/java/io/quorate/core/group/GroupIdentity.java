@@ -42,8 +42,7 @@ public record GroupIdentity(long value) {
   public static GroupIdentity parseGiven(String text) {
     if (!text.matches("[4-7]\\p{XDigit}{15}")) {
       throw new IllegalArgumentException(
-          "must be an id that 'quorate status' shows, which has 16 hexadecimal digits and starts"
-              + " with 4 to 7, but was "
+          "must have 16 hexadecimal digits and start with 4 to 7, like the ids that 'quorate status' shows, but was "
               + text);
     }
     return parse(text);

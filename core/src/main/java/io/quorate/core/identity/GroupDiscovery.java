@@ -115,15 +115,7 @@ record GroupDiscovery(
                   + " --join, and run 'quorate admin add'")
               .formatted(member.history().id(), roster.members()));
     }
-    MembershipRecord joining =
-        adopt(member)
-            .record()
-            .edit(next -> {
-              next.directory =
-                  LocalDirectory.of(LocalDirectory.Origin.JOINED).withId(own.directory());
-              next.roster = Roster.of(0, Configuration.UNKNOWN);
-            });
-    return new Step(joining, null);
+    return new Step(adopt(member).record().edit(MembershipRecord.Editor::becomeJoiner), null);
   }
 
   private Step create() {
@@ -189,8 +181,8 @@ record GroupDiscovery(
         own.stage() == IdentityReport.Stage.MIGRATED
             ? "This group has no id yet, and needs all members to get one. To continue without"
                 + " them, set the same group-id on the others"
-            : "A new group needs all of its members, with the same quorate.members and empty data"
-                + " directories. If the group exists and this member has lost its disk, move the"
+            : "A new group needs all of its members, with the same quorate.members, and directories that are"
+                + " empty or that 'quorate init' has prepared. If the group exists and this member has lost its disk, move the"
                 + " directory aside and run 'quorate recover --lost-disk'";
     return new Step(stored, problem + ". " + advice);
   }

@@ -97,6 +97,14 @@ public final class Membership {
     store.write(record().edit(change));
   }
 
+  /** Lets a directory that has taken no part in a creation join a group instead. */
+  public synchronized void joinIfUnused() {
+    MembershipRecord known = record();
+    if (known.directory().origin() == LocalDirectory.Origin.INITIAL && !identity().isKnown() && known.creation() == 0 && known.acceptedList() == 0) {
+      store.stage(known.edit(MembershipRecord.Editor::becomeJoiner));
+    }
+  }
+
   /** Returns true if there was no members file. */
   public boolean isNew() {
     return store.isNew();

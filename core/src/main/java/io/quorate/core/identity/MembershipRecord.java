@@ -80,6 +80,13 @@ record MembershipRecord(
       ignored = new ArrayList<>(from.ignored);
       addresses = from.addresses;
     }
+
+    /** Forgets the members that the configuration of an empty directory has listed. */
+    void becomeJoiner() {
+      directory = LocalDirectory.of(LocalDirectory.Origin.JOINED).withId(directory.id());
+      roster = Roster.of(0, Configuration.UNKNOWN);
+      exclusion = null;
+    }
   }
 
   MembershipRecord edit(Consumer<Editor> change) {

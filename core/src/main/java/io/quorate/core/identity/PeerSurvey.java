@@ -83,6 +83,9 @@ public record PeerSurvey(
     for (IdentityReport report : current()) {
       GroupIdentity id = report.history().id();
       boolean isLate = id.equals(given) && report.roster().isUnrecordedVoter(self);
+      if (given.isKnown() && !report.history().includes(given) && hasMajority(report)) {
+        return describeOtherId(report);
+      }
       if (!isLate && (report.history().includes(given) || hasMajority(report))) {
         return ("the group already exists with id %s, according to %s. If this member has lost its"
                 + " disk, run 'quorate recover --lost-disk'. To start a new member, pass --join to"
@@ -95,16 +98,24 @@ public record PeerSurvey(
 
   /** Explains why {@link #findGroup} has found none. */
   public String describeDoubt() {
+    if (!reports.isEmpty() && reports.values().stream().noneMatch(each -> each.history().id().isKnown())) {
+      return "the members that respond have no group id yet. If the group is new, run 'quorate init' for"
+          + " each member, and start all of them";
+    }
     if (current().isEmpty()) {
       return "no member of the group responds at the addresses in quorate.members. Start the"
           + " members, or correct the addresses";
     }
     IdentityReport found = current().getFirst();
     return given.isKnown()
-        ? "%s has group id %s, but group-id is %s. Correct group-id or quorate.members"
-            .formatted(found.node(), found.history().id(), given)
+        ? describeOtherId(found)
         : ("no group has a leader and a majority of the addresses in quorate.members. %s has group"
                 + " id %s. Start the other members, correct the addresses, or set group-id")
             .formatted(found.node(), found.history().id());
+  }
+
+  private String describeOtherId(IdentityReport found) {
+    return "%s has group id %s, but group-id is %s. Correct group-id or quorate.members"
+        .formatted(found.node(), found.history().id(), given);
   }
 }

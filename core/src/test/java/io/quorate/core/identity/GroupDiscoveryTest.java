@@ -164,4 +164,18 @@ final class GroupDiscoveryTest {
       }
     }
   }
+
+  @Test
+  void emptyDirectoryThatWasStartedWithoutJoinCanStillJoin() {
+    TestDirectory member = TestDirectory.initial(N1, GROUP);
+    TestDirectory added = TestDirectory.empty(NodeId.of("n4"));
+    added.replica.discover(false, survey(GROUP, member));
+    assertThat(added.replica.waitReason()).contains("--join");
+
+    added.restart().replica.joinIfUnused();
+    added.replica.discover(false, survey(GROUP, member));
+
+    assertThat(added.replica.identity()).isEqualTo(GROUP);
+    assertThat(added.replica.isMember()).isFalse();
+  }
 }

@@ -58,6 +58,9 @@ public record InitialMembership(
             : Membership.read(file, self, defaults, startId);
 
     if (!remote) {
+      if (config.joins() && snapshot == null) {
+        stored.joinIfUnused();
+      }
       // A replacement has already found its group at the listed addresses.
       boolean needsDeclaration = !afterSwitch && !config.loopback() && !stored.isReplacement();
       if (needsDeclaration && stored.isMovedBy(environment.listedAddresses(), config.joins())) {
