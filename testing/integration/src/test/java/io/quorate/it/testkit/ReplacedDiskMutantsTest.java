@@ -35,7 +35,13 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
         SourceMutant.named("accept any directory under a member's name")
             .replace(CLAIM, "objection = claim.checkName();", "");
     return List.of(
-        new MutantCase(anyDirectory, new MutantCase.Worlds(SkippedVoters.class, 1, 30), "without the committed"),
+        new MutantCase(
+            SourceMutant.named("accept an unknown directory under a recorded name")
+                .replace(
+                    CLAIM,
+                    "known.isUnrecordedVoter(name()) && directory().hasHeldName()",
+                    "!mayBeRecorded(claimant, known)"),
+            new MutantCase.Worlds(SkippedVoters.class, 2, 30), "two leaders"),
         scenario(
             anyDirectory, "skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt", "without the committed"),
         scenario(
