@@ -389,12 +389,8 @@ class BackendSwitchFaultsTest {
 
     awaitHealth("n2", "waiting for the group id", "the name is in use");
     assertNoLeader();
-    cluster.start("n1");
-    awaitHealth("n2", "empty or outdated", "the name is in use");
-    cluster.wipe("n2");
-    var _ = QuorateStorage.recover(cluster.config("n2"));
-    cluster.start("n2");
-    incrementOnAll();
+    hooks.clear();
+    rebuildFromN1(backend, configured); // n3 has no record yet, so the majority is lost.
   }
 
   @ParameterizedTest
