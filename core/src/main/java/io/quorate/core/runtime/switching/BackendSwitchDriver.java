@@ -4,6 +4,7 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.Membership;
@@ -73,6 +74,12 @@ final class BackendSwitchDriver implements Actor {
 
   /** The ids of the seals that may be followed. A retry must not wait for the bucket again. */
   private final Set<UUID> accepted = new TreeSet<>();
+
+  /**
+   * The history of the peer that this replica last followed, or null. The peer's snapshot may still
+   * have the group id from before a forced recovery.
+   */
+  private @Nullable GroupHistory followed;
 
   private boolean oldLogChecked;
   private long leaderLostAtNanos = NOT_SET;
@@ -394,6 +401,7 @@ final class BackendSwitchDriver implements Actor {
       throws IOException {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
     LogSeal seal = offeredSeal(status);
+    followed = status.report().history();
     if (replica != null && !directory.usesObjectStore()) {
       Membership members = replica.components().storage().members();
       boolean heldName = members.heldNameBy(seal.slot());
@@ -451,8 +459,10 @@ final class BackendSwitchDriver implements Actor {
 
   private void switchTo(LogSeal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendMetadata plan =
-        directory.plan(seal, target, snapshot, owner.members().membership().history());
+    GroupHistory own = owner.members().membership().history();
+    GroupHistory history = own.id().isKnown() || followed == null ? own : followed;
+    BackendMetadata plan = directory.plan(seal, target, snapshot, history);
+    followed = null;
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
