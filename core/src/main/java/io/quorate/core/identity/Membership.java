@@ -53,6 +53,9 @@ public final class Membership {
   private volatile String location = "memory";
   private volatile @Nullable Configuration latestConfiguration;
 
+  /** The slot of the last configuration that had this replica's name in its log at startup. */
+  private volatile long lastListedSlot;
+
   private Membership(MembersStore store, NodeId self, boolean usesRemoteRegistry, long startId) {
     this.store = store;
     this.self = self;
@@ -333,6 +336,13 @@ public final class Membership {
         && latest.voters().equals(List.of(self));
   }
 
+  /** Records a configuration that the log has at startup, committed or not. */
+  public void onFoundInLog(long slot, Configuration members) {
+    if (members.has(self)) {
+      lastListedSlot = Math.max(lastListedSlot, slot);
+    }
+  }
+
   /** Records the latest configuration in the log, committed or not. */
   public void setLatestConfiguration(Configuration latest) {
     latestConfiguration = latest;
@@ -455,6 +465,9 @@ public final class Membership {
             theirs,
             dialed && hasOwnedAddress(from, theirs.address()));
     AdmissionPolicy.Verdict verdict = policy.decide(compatible);
+    if (isOutdatedRemoval(verdict.record().exclusion(), theirs)) {
+      return new Rejection(from + " has not applied the addition of " + self + " yet", true);
+    }
     update(verdict.record());
     boolean replaces = theirs.directory().origin() == LocalDirectory.Origin.REPLACEMENT;
     if (verdict.rejection() == null && !store.dropPredecessorOf(from, replaces)) {
@@ -465,6 +478,16 @@ public final class Membership {
       update(record().with(self, admissions.offer(theirs, dialed)));
     }
     return verdict.rejection();
+  }
+
+  /**
+   * Returns true if a peer's membership lacks this replica only because it predates the addition.
+   * That happens during a replay without members files, when no directory knows its record.
+   */
+  private boolean isOutdatedRemoval(@Nullable Exclusion exclusion, PeerState peer) {
+    return exclusion != null
+        && exclusion.reason() == StopReason.REMOVED
+        && peer.roster().view().slot() < lastListedSlot;
   }
 
   /**

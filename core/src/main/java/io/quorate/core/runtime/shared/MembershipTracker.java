@@ -74,6 +74,9 @@ public final class MembershipTracker {
    * configuration before the stored one. Its addresses may lead to no peer from which to catch up.
    */
   public synchronized void restore(DurableState state) {
+    for (Entry entry : state.configurations()) {
+      members.onFoundInLog(entry.slot(), Configuration.decode(entry.body()));
+    }
     long slot = members.configurationSlot();
     SnapshotRef snapshot = state.snapshot();
     if (slot > (snapshot == null ? 0 : snapshot.slot())) {
