@@ -2,10 +2,6 @@
 
 package io.quorate.it.backup;
 
-import io.quorate.core.group.GroupIdentity;
-import java.util.Map;
-import java.util.Optional;
-import io.quorate.node.QuorateConfig;
 import static io.quorate.it.backup.BackupSteps.readWords;
 import static io.quorate.it.backup.BackupSteps.wordListCluster;
 import static io.quorate.it.backup.WordListStateMachine.bytes;
@@ -66,11 +62,9 @@ class DirectoryCopiesTest {
     }
     write("c");
     Await.value(group.node("n2").takeSnapshot());
-    GroupIdentity id = group.node("n1").status().identity();
-
+    
     deleteMembersFiles();
-    group.set("group-id", id); // The snapshot of n1 has the id from before the recovery.
-    group.start(QuorateConfig.joining(group.configFile(), NodeId.of("n2"), Optional.of(address), Map.of()));
+    group.set("members.n2", address).start("n2");
     group.start("n1");
     group.awaitReady();
 
@@ -85,7 +79,9 @@ class DirectoryCopiesTest {
     Await.value(group.node("n1").takeSnapshot());
   }
 
+  /** Also sets the group id, because a replica cannot tell whether its snapshot has the latest. */
   private void deleteMembersFiles() throws IOException {
+    group.set("group-id", group.node("n1").status().identity());
     for (String name : group.names()) {
       group.kill(name);
       Files.delete(group.data(name).resolve("members"));

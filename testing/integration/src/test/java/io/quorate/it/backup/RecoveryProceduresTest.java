@@ -110,6 +110,8 @@ class RecoveryProceduresTest {
   /** The manual of earlier releases has this step. */
   @Test
   void copiesWithoutMembersFiles() throws IOException {
+    // A replica cannot tell whether the snapshot of a switch has the latest id.
+    group.set("group-id", group.node("n1").status().identity());
     for (String name : group.names()) {
       group.kill(name);
       Files.deleteIfExists(group.data(name).resolve("members"));

@@ -107,10 +107,11 @@ class BackendSwitchFaultsTest {
     startGroup("s3", 3);
     cluster.kill("n3");
     switchTo(BackendSwitchOptions.to("raft"));
-    cluster.kill("n2");
     var _ = breakBucket();
 
     cluster.start("n3");
+    incrementOnAll(); // The leader needs n2 to record the directory of n3.
+    cluster.kill("n2");
 
     incrementOnAll();
   }
@@ -461,20 +462,14 @@ class BackendSwitchFaultsTest {
 
   @ParameterizedTest
   @CsvSource({"raft, raft", "raft, s3", "vsr, vsr", "vsr, s3", "paxos, paxos", "paxos, s3"})
-  void survivorRecoversFromAWipeBeforeTheSealAndALostDisk(String backend, String configured) {
+  void voterThatWasWipedBeforeTheSealWaitsAndCanBeRebuilt(String backend, String configured) {
     startGroup("s3", 3);
     sealAfter(BackendSwitchOptions.to(backend), () -> cluster.wipe("n2"));
     awaitProtocol("n1", backend);
     awaitProtocol("n3", backend);
     incrementOnAll();
-    cluster.wipe("n3");
-    var _ = QuorateStorage.recover(cluster.config("n3"));
-    cluster.kill("n1");
-    List.of("n1", "n2", "n3").forEach(cluster::start);
-    awaitProtocol("n3", backend);
+    cluster.start("n2");
     awaitHealth("n2", "the name is in use");
-    assertThat(cluster.node("n3").status().role()).isEqualTo(Role.RECOVERING);
-    assertNoLeader();
 
     rebuildFromN1(backend, configured);
   }
@@ -495,7 +490,7 @@ class BackendSwitchFaultsTest {
 
     try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(() -> client.switchBackend(BackendSwitchOptions.to("raft"), listener))
-          .hasMessageContaining("data directory was replaced");
+          .hasMessageContaining("does not have the data directory that was checked");
     }
 
     switchTo(BackendSwitchOptions.to("raft"));

@@ -355,9 +355,13 @@ final class ProcessProceduresTest {
   private void restoreCopies(boolean withMembersFiles) throws IOException {
     Path copy = takeCopies(withMembersFiles);
     KvTestUtils.increment(client.log());
+    if (!withMembersFiles) {
+      settings = "group-id = \"" + groupId(client) + '"';
+    }
     stopAll();
     site = copy;
     startAll();
+    settings = "";
     restartClient();
   }
 

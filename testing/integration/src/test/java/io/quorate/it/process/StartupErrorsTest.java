@@ -89,19 +89,17 @@ class StartupErrorsTest {
   }
 
   /**
-   * A node that is not a member must refuse to start. Otherwise, it could create a second group or
+   * A node that is not a member must not take part. Otherwise, it could create a second group or
    * cause acknowledged writes to be lost.
    */
   @Test
-  void failsIfGroupDoesNotKnowMember() throws IOException {
+  void waitsIfGroupDoesNotKnowMember() throws IOException {
     Path config = editedConfig("n3 = ", "n4 = ");
 
-    StoppedReplicaFixture.assertRefused(
-        StoppedReplicaFixture.serve(config, "n4"),
-        "n4 has no data and cannot create the group: the group has the members n1, n2, n3 according"
-            + " to n",
-        "lists n1, n2, n4. The group's membership takes precedence",
-        "Start new members with 'quorate serve --join'");
+    try (TestProcess started = QuorateJvm.serve(config, "n4").start()) {
+      Await.untilAsserted(() -> assertThat(started.err()).contains("already exists with the members", "--join"));
+      assertThat(started.out()).doesNotContain(QuorateJvm.READY);
+    }
     TempDirectories.delete(group().data("n4"));
   }
 
