@@ -413,7 +413,7 @@ final class ProcessProceduresTest {
     for (String node : members.headMap(members.lastKey()).keySet()) {
       originals.put(node, moveAside(node));
     }
-    awaitExclusions(List.copyOf(originals.keySet()));
+    startAndAwait(List.copyOf(originals.keySet()), "waiting for the group id");
     for (String node : originals.keySet()) {
       moveAside(node);
       Files.move(originals.get(node), data(node));
@@ -421,10 +421,10 @@ final class ProcessProceduresTest {
     startAll();
   }
 
-  private void awaitExclusions(List<String> nodes) {
+  private void startAndAwait(List<String> nodes, String output) {
     nodes.forEach(this::start);
     Await.untilAsserted(
-        () -> assertThat(nodes).allMatch(node -> running.get(node).output().contains("excluded")));
+        () -> assertThat(nodes).allMatch(node -> running.get(node).output().contains(output)));
   }
 
   private void force(String survivor) {
@@ -443,7 +443,7 @@ final class ProcessProceduresTest {
   private void readmit(String survivor) throws IOException {
     List<String> others = members.keySet().stream().filter(node -> !node.equals(survivor)).toList();
     force(survivor);
-    awaitExclusions(others);
+    startAndAwait(others, "excluded");
     stopAll();
     for (String node : others) {
       run("recover", "--readmit", "--node", node, "--yes");
