@@ -449,6 +449,7 @@ final class ProcessProceduresTest {
       run("recover", "--readmit", "--node", node, "--yes");
       start(node);
     }
+    running.values().forEach(process -> process.awaitLine(QuorateJvm.READY));
     recoverLostDisk(survivor);
     restartClient();
   }
