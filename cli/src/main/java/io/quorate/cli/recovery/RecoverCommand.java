@@ -254,6 +254,7 @@ public final class RecoverCommand extends Subcommand {
     out.println(
         "run this command for every member, and start each with: "
             + serveCommandLine(effective.node()));
+    out.println("then record each new address with 'quorate admin move'");
     return 0;
   }
 

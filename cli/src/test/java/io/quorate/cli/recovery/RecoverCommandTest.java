@@ -2,6 +2,9 @@
 
 package io.quorate.cli.recovery;
 
+import io.quorate.core.protocol.StopReason;
+import java.util.Optional;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -163,6 +166,23 @@ class RecoverCommandTest {
       assertThat(declare(group, "--copy", "n2"))
           .isNotEqualTo(id)
           .isEqualTo(declare(group, "--copy", "n3"));
+    }
+  }
+
+  @Test
+  void replicaWithAnotherGroupIdHaltsWithoutAPeerAndStartsOnceItIsCorrected() {
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "paxos", 3, KvStateMachine::new).startAll()) {
+      group.awaitReady();
+      String id = group.node("n1").status().protocol().details().get("group_id");
+      group.killAll();
+
+      group.start(group.config("n1", Map.of("group-id", "4000000000000001")));
+      group.awaitEach(node -> node.status().stopReason().equals(Optional.of(StopReason.WRONG_GROUP)));
+      group.killAll();
+
+      group.set("group-id", id).startAll().awaitReady();
+      assertThat(group.nodes()).allMatch(node -> node.failure().isEmpty());
     }
   }
 

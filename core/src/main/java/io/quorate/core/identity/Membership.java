@@ -263,12 +263,12 @@ public final class Membership {
     }
   }
 
-  /**
-   * Returns why the replica is not in the group that {@code group-id} names, or null. A restored
-   * directory learns its ancestors from the log, so call this only once that has the group id.
+  /** Returns why the replica is not in the group that {@code group-id} names, or null.
+   *
+   * @param formerIds the ancestors in the applied state, which a restored directory lacks at first
    */
-  public @Nullable String describeWrongGroup() {
-    return given.isKnown() && identity().isKnown() && !history().includes(given)
+  public @Nullable String describeWrongGroup(List<GroupIdentity> formerIds) {
+    return given.isKnown() && identity().isKnown() && !history().includes(given) && !formerIds.contains(given)
         ? ("this replica's data belongs to group id %s, but group-id is %s. Mount the right disk or"
                 + " name the right bucket, or correct group-id")
             .formatted(identity(), given)

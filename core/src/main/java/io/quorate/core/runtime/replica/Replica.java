@@ -393,7 +393,7 @@ public final class Replica implements AutoCloseable {
     shared.control.onRestored(shared.applier);
 
     components.storage().members().recordStartup(components.seat().address(), loop::status);
-    shared.identity.onApplied(shared.applier);
+    shared.identity.onStarted(shared.applier);
   }
 
   private void startBackgroundActors() {

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.shared;
 
+import java.util.List;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupHistory;
@@ -44,6 +45,13 @@ public final class GroupIdentityTracker implements ReplySink {
     this.halt = halt;
   }
 
+  /** Checks the directory and its restored state, before the replica connects. */
+  public void onStarted(Applier applier) {
+    onApplied(applier);
+    GroupIdRecords restored = applier.sessions().identity();
+    haltIfWrongGroup(restored.ids().stream().filter(id -> !id.equals(restored.current())).toList());
+  }
+
   /**
    * Records the group ids in the session table after an entry or snapshot has been applied. May
    * block on disk I/O.
@@ -79,10 +87,13 @@ public final class GroupIdentityTracker implements ReplySink {
     if (created) {
       LOG.warn("{}", members.describeCreation());
     }
-    String wrongGroup =
-        logged.id().equals(members.identity()) ? members.describeWrongGroup() : null;
-    if (wrongGroup != null) {
-      halt.stop(StopReason.WRONG_GROUP, wrongGroup);
+    haltIfWrongGroup(logged.ancestors());
+  }
+
+  private void haltIfWrongGroup(List<GroupIdentity> formerIds) {
+    String problem = members.describeWrongGroup(formerIds);
+    if (problem != null) {
+      halt.stop(StopReason.WRONG_GROUP, problem);
     }
   }
 
