@@ -115,7 +115,7 @@ class RestoredGroupsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void unrestoredMembersAreExcludedFromQuorum(String backend) throws IOException {
+  void unrestoredMembersCreateNoGroup(String backend) throws IOException {
     LocalCluster old = wordListCluster(tempDir.resolve("old"), "raft", 1);
     String backup = tempDir.resolve("backup").toString();
     try (QuorateNode node = old.start("n1")) {
@@ -127,20 +127,12 @@ class RestoredGroupsTest {
     first.carryOut(BackupProgress.NONE);
     assertThat(first.elsewhere()).containsExactly(NodeId.of("n2"), NodeId.of("n3"));
 
-    // The two unrestored members bootstrap an empty group. They must stop serving once the restored
-    // member connects.
-    try (QuorateNode n2 = group.start("n2");
-        QuorateNode n3 = group.start("n3")) {
-      n2.log().submitIdempotent(bytes("mistake")).join();
-      try (QuorateNode n1 = group.start("n1")) {
-        for (QuorateNode node : List.of(n2, n3)) {
-          Await.until(
-              () -> node.status().protocol().role() == Role.RECOVERING,
-              () -> node.status() + "; status of n1: " + n1.status());
-          assertThat(node.status().health())
-              .contains("excluded from the group", "n1 has recorded start 1");
-        }
+    try (var _ = group.startAll()) {
+      for (String name : List.of("n2", "n3")) {
+        Await.untilAsserted(() ->
+            assertThat(group.node(name).status().health()).contains("n1 has the data of group"));
       }
+      assertThat(group.nodes()).noneMatch(node -> node.status().role() == Role.LEADER);
     }
   }
 
