@@ -2,6 +2,7 @@
 
 package io.quorate.paxos.scenario;
 
+import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -70,7 +71,7 @@ public final class StalePromiseTest {
     s.until(() -> status(acceptor).epoch() == ballot, PROMISE_DELAY, "the acceptor promises");
     link(acceptor, leader).cut(); // Prevent the leader from learning of the promise.
     s.run(Duration.ofMillis(10));
-    acceptor.loseDisk();
+    loseLogAndVote(acceptor);
     link(acceptor, leader).mend();
     s.until(() -> status(proposer).role() == Role.FOLLOWER, TIMEOUT, "the attempt ends");
     link(proposer, leader).passKind("Prepare");

@@ -2,6 +2,7 @@
 
 package io.quorate.paxos.scenario;
 
+import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -74,7 +75,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(5));
 
     link(proposer, acceptor).cut();
-    acceptor.loseDisk();
+    loseLogAndVote(acceptor);
     s.restart(acceptor);
     s.run(Duration.ofMillis(80));
   }
@@ -90,7 +91,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(5));
     assertThat(ballotOf(proposer)).isEqualTo(ballot);
 
-    proposer.loseDisk();
+    loseLogAndVote(proposer);
     link(survivor, proposer).cut();
     link(proposer, acceptor).mend();
     link(acceptor, leader).passKind("Nack");

@@ -2,6 +2,7 @@
 
 package io.quorate.raft.scenario;
 
+import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -59,7 +60,7 @@ public final class LostVoteTest {
     SimNode next = s.untilAnotherLeads(TIMEOUT, old);
     SimNode voter = s.follower(1) == old ? s.follower(2) : s.follower(1);
     s.await(s.client(2).put(1, 2));
-    voter.loseDisk();
+    loseLogAndVote(voter);
     s.cluster().network().heal();
     s.isolate(next);
     s.restart(voter);
@@ -78,8 +79,7 @@ public final class LostVoteTest {
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
     s.until(() -> status(candidate).epoch() == term, TIMEOUT, "the candidate campaigns");
     s.run(Duration.ofMillis(20));
-    // The voter would reject the request of a directory that was replaced.
-    s.happens("lose-marker " + candidate.id() + " by 1 for 1ms");
+    loseLogAndVote(candidate);
     awaitRecovery(candidate, leader);
 
     link(voter, candidate).single(1, LONG_DELAY.toNanos());
@@ -87,7 +87,7 @@ public final class LostVoteTest {
     long voteArrives = s.world().now() + LONG_DELAY.toNanos();
     link(voter, leader).cut();
     s.run(Duration.ofMillis(20));
-    voter.loseDisk();
+    loseLogAndVote(voter);
     awaitRecovery(voter, leader);
 
     // Delay a TimeoutNow message so that the candidate starts another election in the same term

@@ -2,6 +2,7 @@
 
 package io.quorate.raft.scenario;
 
+import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -104,7 +105,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(10));
 
     link(candidate, voter).cut();
-    voter.loseDisk();
+    loseLogAndVote(voter);
     s.restart(voter);
     s.run(Duration.ofMillis(80));
   }
@@ -120,7 +121,7 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(10));
     assertThat(status(candidate).epoch()).isEqualTo(term);
 
-    candidate.loseDisk();
+    loseLogAndVote(candidate);
     link(survivor, candidate).cut();
     link(candidate, voter).mend();
     link(voter, leader).passKind("StaleTerm");

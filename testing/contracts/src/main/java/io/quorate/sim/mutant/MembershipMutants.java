@@ -24,7 +24,9 @@ public final class MembershipMutants {
         .replace(
             "io.quorate.core.group.Part",
             "LEARNER(false, false, \"learner\")",
-            "LEARNER(true, true, \"learner\")");
+            "LEARNER(true, true, \"learner\")")
+        // The leader would otherwise never record the directory of that learner.
+        .replace("io.quorate.core.identity.Roster", "&& !isUnrecordedVoter(name)", "");
   }
 
   /** Returns a mutant in which a removed replica is not notified of its removal. */

@@ -698,7 +698,9 @@ public class BackendSwitchScenariosTest {
       group.switchTo("raft");
       List.copyOf(bucket.objects().keySet()).forEach(key -> bucket.plant(key, null));
 
+      s.isolate(late); // Otherwise it learns of the switch before it starts the old backend.
       s.restart(late);
+      s.cluster().network().heal();
       group.awaitPhase(late, BackendSwitchStatus.Phase.DOWNLOADING);
       // This delay exceeds the time after which the S3 backend halts if its log is missing.
       for (NodeId peer : s.cluster().members()) {
