@@ -32,9 +32,10 @@ final class GroupRelocation {
       SortedMap<NodeId, String> listed = new TreeMap<>(NetworkConnector.toText(config.members()));
       if (!membership.isNew() && !membership.isMovedBy(listed, false)) {
         throw new StartException(
-            ("nothing was changed, because quorate.members lists a member at an address that %s has recorded."
-                    + " If you have already run this command, start the replica. Otherwise list all members at new"
-                    + " addresses, or move a single member with 'quorate admin move'")
+            ("nothing was changed, because quorate.members lists a member at an address that %s has"
+                 + " recorded. If you have already run this command, start the replica. Otherwise"
+                 + " list all members at new addresses, or move a single member with 'quorate admin"
+                 + " move'")
                 .formatted(config.dataDirectory()));
       }
       if (copy) {

@@ -2,15 +2,13 @@
 
 package io.quorate.cli.recovery;
 
-import io.quorate.core.protocol.StopReason;
-import java.util.Optional;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.cli.CommandResult;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
@@ -19,6 +17,8 @@ import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -178,7 +178,8 @@ class RecoverCommandTest {
       group.killAll();
 
       group.start(group.config("n1", Map.of("group-id", "4000000000000001")));
-      group.awaitEach(node -> node.status().stopReason().equals(Optional.of(StopReason.WRONG_GROUP)));
+      group.awaitEach(
+          node -> node.status().stopReason().equals(Optional.of(StopReason.WRONG_GROUP)));
       group.killAll();
 
       group.set("group-id", id).startAll().awaitReady();

@@ -42,7 +42,8 @@ public record GroupIdentity(long value) {
   public static GroupIdentity parseGiven(String text) {
     if (!text.matches("[4-7]\\p{XDigit}{15}")) {
       throw new IllegalArgumentException(
-          "must have 16 hexadecimal digits and start with 4 to 7, like the ids that 'quorate status' shows, but was "
+          "must have 16 hexadecimal digits and start with 4 to 7, like the ids that 'quorate"
+              + " status' shows, but was "
               + text);
     }
     return parse(text);

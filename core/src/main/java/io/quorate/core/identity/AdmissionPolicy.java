@@ -36,8 +36,10 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
    */
   Verdict decide(boolean compatible) {
     if (!theirs.addressee().equals(self())) {
-      return rejected((          "%s expected %s at the address of %s. If this persists, correct the DNS records or"
-              + " quorate.members").formatted(peer(), theirs.addressee(), self()));
+      return rejected(
+          ("%s expected %s at the address of %s. If this persists, correct the DNS records or"
+                  + " quorate.members")
+              .formatted(peer(), theirs.addressee(), self()));
     }
     Verdict otherHistory = compareHistories();
     if (otherHistory != null) {
@@ -47,16 +49,19 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       return new Verdict(stored, null, !theirs.excluded());
     }
     if (IdentityReport.differ(ours.creation(), theirs.creation())) {
-      return rejected((          "%s and %s have the same group id, but were created separately or with different members."
-              + " Correct quorate.members on the wrong one, move its data directory aside, and set"
-              + " it up again").formatted(self(), peer()));
+      return rejected(
+          ("%s and %s have the same group id, but were created separately or with different"
+                  + " members. Correct quorate.members on the wrong one, move its data directory"
+                  + " aside, and set it up again")
+              .formatted(self(), peer()));
     }
     if (theirs.excluded()) {
       return rejected(peer() + " is excluded from its group");
     }
     Claim.Objection toPeer = Claim.check(theirs, ours);
     if (toPeer instanceof Claim.Outdated) {
-      return rejected( toPeer.message());
+      // The log of another backend generation may rightly end before an acknowledged slot.
+      return compatible ? rejected(toPeer.message()) : new Verdict(stored, null, false);
     }
     // The caller's record may displace the machine that is connected under its name.
     MembershipRecord merged = stored.with(self(), stored.roster().merge(theirs.roster()));
@@ -108,7 +113,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       // A replica on an object store learns of it from the bucket.
       return ours.hasDirectory() && mayExclude(ownId)
           ? excluded(new Exclusion(StopReason.DESTROYED, message, ownId))
-          : rejected( message);
+          : rejected(message);
     }
     long otherId = theirs.history().id().value();
     return switch (ours.history().relationTo(theirs.history())) {
@@ -116,7 +121,7 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
       case SAME, UNKNOWN -> null;
       case ANCESTOR -> mayExclude(otherId) ? superseded() : rejectedAsOutdated(self());
       case DESCENDANT -> rejectedAsOutdated(peer());
-      case UNRELATED -> rejected( otherGroupMessage());
+      case UNRELATED -> rejected(otherGroupMessage());
     };
   }
 
@@ -157,8 +162,10 @@ record AdmissionPolicy(MembershipRecord stored, PeerState ours, PeerState theirs
   }
 
   private Verdict rejectedAsOutdated(NodeId outdated) {
-    return rejected((        "%s has outdated data that predates a forced recovery ('quorate recover --force-members')"
-            + " or a restore; see 'Old replicas after a recovery' in docs/operating/recovery.md").formatted(outdated));
+    return rejected(
+        ("%s has outdated data that predates a forced recovery ('quorate recover --force-members')"
+             + " or a restore; see 'Old replicas after a recovery' in docs/operating/recovery.md")
+            .formatted(outdated));
   }
 
   private String otherGroupMessage() {

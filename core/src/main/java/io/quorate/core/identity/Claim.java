@@ -138,8 +138,9 @@ record Claim(PeerState claimant, PeerState witness, Roster known) {
           true);
     }
     String message =
-        ("this replica was removed from the group at slot %s, according to %s. Its data directory is"
-            + " no longer needed").formatted(slot, witness.sender());
+        ("this replica was removed from the group at slot %s, according to %s. Its data directory"
+                + " is no longer needed")
+            .formatted(slot, witness.sender());
     return new Displaced(
         name() + " is not a member of the group (members: " + known.members() + ")",
         new Exclusion(StopReason.REMOVED, message, 0));

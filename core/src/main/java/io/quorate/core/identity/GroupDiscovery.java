@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * list determines its id. A directory that crashes in between finds that list on any member. See
  * {@code docs/protocol/models/Creation.pml}.
  *
- * @param logged the last group id that the replica has applied, which may be unknown or outdated
+ * @param logged the last group id in the log of the replica, which may be unknown or outdated
  */
 record GroupDiscovery(
     MembershipRecord stored, IdentityReport own, GroupIdentity logged, PeerSurvey survey) {
@@ -54,15 +54,21 @@ record GroupDiscovery(
       return adopt(existing);
     }
     if (existing != null) {
-      return new Step(stored, ("a forced recovery has replaced this replica's history with group %s, according to %s; see"
-          + " 'Old replicas after a recovery' in docs/operating/recovery.md").formatted(existing.history().id(), existing.node()));
+      return new Step(
+          stored,
+          ("a forced recovery has replaced this replica's history with group %s, according to %s;"
+                  + " see 'Old replicas after a recovery' in docs/operating/recovery.md")
+              .formatted(existing.history().id(), existing.node()));
     }
     if (migrated && survey.given().isKnown()) {
       return takeGivenId();
     }
     if (logged.isKnown()) {
-      return new Step(stored, ("the members file is missing, and the rest of the log may replace group id %s. Start a member"
-          + " that has its file, or set group-id to the id that the group last had").formatted(logged));
+      return new Step(
+          stored,
+          ("the members file is missing, and the last group id in the log is %s. Start a member"
+                  + " that has its file, or set group-id to the id that the group last had")
+              .formatted(logged));
     }
     return create();
   }
@@ -181,9 +187,10 @@ record GroupDiscovery(
         own.stage() == IdentityReport.Stage.MIGRATED
             ? "This group has no id yet, and needs all members to get one. To continue without"
                 + " them, set the same group-id on the others"
-            : "A new group needs all of its members, with the same quorate.members, and directories that are"
-                + " empty or that 'quorate init' has prepared. If the group exists and this member has lost its disk, move the"
-                + " directory aside and run 'quorate recover --lost-disk'";
+            : "A new group needs all of its members, with the same quorate.members, and directories"
+                + " that are empty or that 'quorate init' has prepared. If the group exists and"
+                + " this member has lost its disk, move the directory aside and run 'quorate"
+                + " recover --lost-disk'";
     return new Step(stored, problem + ". " + advice);
   }
 

@@ -103,7 +103,10 @@ public final class Membership {
   /** Lets a directory that has taken no part in a creation join a group instead. */
   public synchronized void joinIfUnused() {
     MembershipRecord known = record();
-    if (known.directory().origin() == LocalDirectory.Origin.INITIAL && !identity().isKnown() && known.creation() == 0 && known.acceptedList() == 0) {
+    if (known.directory().origin() == LocalDirectory.Origin.INITIAL
+        && !identity().isKnown()
+        && known.creation() == 0
+        && known.acceptedList() == 0) {
       store.stage(known.edit(MembershipRecord.Editor::becomeJoiner));
     }
   }
@@ -263,12 +266,16 @@ public final class Membership {
     }
   }
 
-  /** Returns why the replica is not in the group that {@code group-id} names, or null.
+  /**
+   * Returns why the replica is not in the group that {@code group-id} names, or null.
    *
    * @param formerIds the ancestors in the applied state, which a restored directory lacks at first
    */
   public @Nullable String describeWrongGroup(List<GroupIdentity> formerIds) {
-    return given.isKnown() && identity().isKnown() && !history().includes(given) && !formerIds.contains(given)
+    return given.isKnown()
+            && identity().isKnown()
+            && !history().includes(given)
+            && !formerIds.contains(given)
         ? ("this replica's data belongs to group id %s, but group-id is %s. Mount the right disk or"
                 + " name the right bucket, or correct group-id")
             .formatted(identity(), given)

@@ -98,9 +98,10 @@ public record PeerSurvey(
 
   /** Explains why {@link #findGroup} has found none. */
   public String describeDoubt() {
-    if (!reports.isEmpty() && reports.values().stream().noneMatch(each -> each.history().id().isKnown())) {
-      return "the members that respond have no group id yet. If the group is new, run 'quorate init' for"
-          + " each member, and start all of them";
+    if (!reports.isEmpty()
+        && reports.values().stream().noneMatch(each -> each.history().id().isKnown())) {
+      return "the members that respond have no group id yet. If the group is new, run 'quorate"
+          + " init' for each member, and start all of them";
     }
     if (current().isEmpty()) {
       return "no member of the group responds at the addresses in quorate.members. Start the"

@@ -3,6 +3,11 @@
 package io.quorate.core.session;
 
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
+import java.util.List;
 
 /**
  * The group's data that is stored in reserved rows of the session table: the group id, the active
@@ -31,6 +36,24 @@ public final class GroupMetadata {
   /** Returns true if an open-session payload uses a nonce that is reserved for group ids. */
   public static boolean isGroupIdProposal(byte[] payload, int offset, int bytes) {
     return GroupIdRecords.isProposal(payload, offset, bytes);
+  }
+
+  /** Returns the last group id that the entries propose, or else the given one. */
+  public static GroupIdentity lastProposedId(List<Entry> entries, GroupIdentity before) {
+    GroupIdentity last = before;
+    var cursor = new Slab.Cursor();
+    for (Entry entry : entries) {
+      if (entry.kind() != EntryKind.COMMANDS) {
+        continue;
+      }
+      for (cursor.reset(entry); cursor.advance(); ) {
+        if (cursor.kind() == CommandKind.OPEN_SESSION
+            && isGroupIdProposal(cursor.payload(), 0, cursor.payloadBytes())) {
+          last = new GroupIdentity(OpenSessionCommand.decode(cursor.payload()).ttlNanos());
+        }
+      }
+    }
+    return last;
   }
 
   /** Returns true if an open-session payload uses a nonce that clients must not use. */

@@ -147,7 +147,13 @@ public final class Replica implements AutoCloseable {
 
     shared =
         new SharedState(
-            components, generation, halt, applier, restored, durable, this::excludeIfRequired);
+            components,
+            generation,
+            halt,
+            applier,
+            restored,
+            durable.head(),
+            this::excludeIfRequired);
     io = new StorageActors(components, shared);
     var calls =
         new PendingRequests(
@@ -393,7 +399,7 @@ public final class Replica implements AutoCloseable {
     shared.control.onRestored(shared.applier);
 
     components.storage().members().recordStartup(components.seat().address(), loop::status);
-    shared.identity.onStarted(shared.applier);
+    shared.identity.onStarted(shared.applier, durable.tail());
   }
 
   private void startBackgroundActors() {

@@ -8,8 +8,7 @@ import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
-import io.quorate.core.group.LogSeal;
-import io.quorate.core.log.DurableState;
+import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Seat;
@@ -56,7 +55,7 @@ final class SharedState {
       HaltController halt,
       Applier applier,
       @Nullable SnapshotRef restored,
-      DurableState durable,
+      LogHead head,
       Runnable excludeIfRequired) {
     this.halt = halt;
     this.applier = applier;
@@ -78,7 +77,7 @@ final class SharedState {
     batcher.recordRocksDigest(knownRocksDigest(components).orElse(RocksDigest.CONTENTS).number());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
     queue = new ReplicaEventQueue(limits, components.metrics());
-    var replay = StartupReplay.of(applier, restored == null ? null : LogSeal.of(restored), durable);
+    var replay = new StartupReplay(head.slot(), head.epoch());
     identity = new GroupIdentityTracker(storage.members(), replay, batcher, halt);
     control =
         new ControlStateTracker(
@@ -101,7 +100,7 @@ final class SharedState {
             new ClockVoters(
                 onObjectStore ? null : group, () -> storage.objects().wallNanos(), clock),
             2 * components.backend().clockTolerance().toNanos(),
-            durable.head().timeFloorNanos(),
+            head.timeFloorNanos(),
             onObjectStore && generation.state() != null && seat.members().size() > 1,
             clock.now());
     boolean autoUpgrade = components.applyOptions().autoUpgrade();

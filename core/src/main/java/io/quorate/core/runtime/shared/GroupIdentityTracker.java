@@ -2,13 +2,13 @@
 
 package io.quorate.core.runtime.shared;
 
-import java.util.List;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -17,6 +17,7 @@ import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.GroupMetadata;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,9 +47,12 @@ public final class GroupIdentityTracker implements ReplySink {
   }
 
   /** Checks the directory and its restored state, before the replica connects. */
-  public void onStarted(Applier applier) {
+  public void onStarted(Applier applier, List<Entry> tail) {
     onApplied(applier);
     GroupIdRecords restored = applier.sessions().identity();
+    if (members.awaitsGroupId()) {
+      members.setLoggedId(GroupMetadata.lastProposedId(tail, restored.current()));
+    }
     haltIfWrongGroup(restored.ids().stream().filter(id -> !id.equals(restored.current())).toList());
   }
 
@@ -59,10 +63,8 @@ public final class GroupIdentityTracker implements ReplySink {
   public void onApplied(Applier applier) {
     // A replica that announced the id from before a forced recovery would be excluded by its own
     // group.
-    if (members.identity().isKnown() || replay.hasCurrentId(applier)) {
+    if (members.identity().isKnown() || replay.isComplete(applier)) {
       onApplied(applier.sessions().identity());
-    } else {
-      members.setLoggedId(applier.sessions().identity().current());
     }
   }
 

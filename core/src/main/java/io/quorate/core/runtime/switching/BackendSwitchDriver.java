@@ -4,8 +4,8 @@ package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;

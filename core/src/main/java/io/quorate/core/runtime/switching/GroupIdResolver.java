@@ -73,9 +73,7 @@ final class GroupIdResolver implements Actor {
         nowNanos,
         intervalNanos,
         () -> waitedNanos < QUIET_NANOS ? 0 : replica.components().host().reservePoll());
-    // A directory that has lost only its members file finds the id in its own log.
-    boolean replays = members.isNew() && replica.appliedSlot() < replica.commitSlot();
-    if (peers.hasPolledAll() && !replays && step(waitedNanos)) {
+    if (peers.hasPolledAll() && step(waitedNanos)) {
       changedNanos = nowNanos;
       return nowNanos;
     }

@@ -30,7 +30,7 @@ final class GroupIdentityTrackerTest {
     GroupIdentityTracker tracker =
         new GroupIdentityTracker(
             Membership.unknown(NodeId.of("n1"), 200),
-            new StartupReplay(0, 0, 0),
+            new StartupReplay(0, 0),
             batcher,
             new HaltController(new ReplicaObserver() {}, (role, why) -> {}));
     tracker.onApplied(new GroupIdRecords(id, List.of(id), List.of(1L)));

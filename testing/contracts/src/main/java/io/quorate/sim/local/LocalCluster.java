@@ -2,15 +2,13 @@
 
 package io.quorate.sim.local;
 
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.node.QuorateStorage;
-import java.util.concurrent.ThreadLocalRandom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
@@ -18,6 +16,7 @@ import io.quorate.node.LastSurvivor;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateStorage;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -32,8 +32,7 @@ public final class MembershipMutants {
   /** Returns a mutant in which a removed replica is not notified of its removal. */
   public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
-        .replace(
-            "io.quorate.core.identity.Claim", "|| !witnessIsLater", "|| true");
+        .replace("io.quorate.core.identity.Claim", "|| !witnessIsLater", "|| true");
   }
 
   /**

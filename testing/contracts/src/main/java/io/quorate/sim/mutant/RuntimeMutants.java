@@ -107,7 +107,6 @@ public final class RuntimeMutants {
   /** Returns a mutant in which a member that has lost its data rejoins without being detected. */
   public static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
-        .replace(
-            "io.quorate.core.identity.Claim", "claim.checkCopy();", "null;");
+        .replace("io.quorate.core.identity.Claim", "claim.checkCopy();", "null;");
   }
 }

@@ -62,7 +62,7 @@ class DirectoryCopiesTest {
     }
     write("c");
     Await.value(group.node("n2").takeSnapshot());
-    
+
     deleteMembersFiles();
     group.set("members.n2", address).start("n2");
     group.start("n1");
@@ -70,6 +70,21 @@ class DirectoryCopiesTest {
 
     write("d");
     assertThat(readWords(group.node("n1"))).isEqualTo("a b c d");
+  }
+
+  @Test
+  void groupWithoutSnapshotAndMembersFilesAsksForItsId() throws IOException {
+    group = wordListCluster(tempDir, "raft", 2).startAll();
+    write("a");
+    String id = group.node("n1").status().identity().toString();
+    group.killAll();
+    for (String name : group.names()) {
+      Files.delete(group.data(name).resolve("members"));
+    }
+
+    group.names().forEach(group::start);
+
+    group.awaitEach(node -> node.status().health().contains("in the log is " + id));
   }
 
   private void startWithSnapshot(int size) {

@@ -103,7 +103,8 @@ class GroupIdTest {
 
   @Test
   void foreignReplicaDoesNotStopPartiallyStartedGroup() throws IOException {
-    LocalCluster production = wordListCluster(tempDir.resolve("production"), "raft", 3).initialize();
+    LocalCluster production =
+        wordListCluster(tempDir.resolve("production"), "raft", 3).initialize();
     LocalCluster test = wordListCluster(tempDir.resolve("test"), "raft", 3).initialize();
     try (QuorateNode n1 = test.start("n1");
         var _ = test.start("n2")) {

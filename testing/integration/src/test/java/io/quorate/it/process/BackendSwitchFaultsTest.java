@@ -656,7 +656,9 @@ class BackendSwitchFaultsTest {
     return moved;
   }
 
-  /** Names a bucket in the file, which replicas need after a restart, and returns a switch to it. */
+  /**
+   * Names a bucket in the file, which replicas need after a restart, and returns a switch to it.
+   */
   private BackendSwitchOptions bucket(String name) {
     cluster.set("s3.store", "folder").set("s3.folder", tempDir.resolve(name));
     return BackendSwitchOptions.to(

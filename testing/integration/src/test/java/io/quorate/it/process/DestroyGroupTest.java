@@ -2,7 +2,6 @@
 
 package io.quorate.it.process;
 
-import io.quorate.node.QuorateConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.node.BackendSwitchOptions;
+import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateStorage;

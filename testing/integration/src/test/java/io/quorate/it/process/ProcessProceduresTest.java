@@ -2,11 +2,11 @@
 
 package io.quorate.it.process;
 
-import io.quorate.core.group.GroupIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.GroupId;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.node.ClientSettings;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;

@@ -97,7 +97,8 @@ class StartupErrorsTest {
     Path config = editedConfig("n3 = ", "n4 = ");
 
     try (TestProcess started = QuorateJvm.serve(config, "n4").start()) {
-      Await.untilAsserted(() -> assertThat(started.err()).contains("already exists with the members", "--join"));
+      Await.untilAsserted(
+          () -> assertThat(started.err()).contains("already exists with the members", "--join"));
       assertThat(started.out()).doesNotContain(QuorateJvm.READY);
     }
     TempDirectories.delete(group().data("n4"));

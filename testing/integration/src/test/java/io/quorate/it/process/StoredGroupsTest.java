@@ -2,22 +2,22 @@
 
 package io.quorate.it.process;
 
-import java.util.function.Consumer;
-import io.quorate.core.port.ReplicaReport;
-import java.nio.file.StandardOpenOption;
-import io.quorate.sim.local.TestProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.it.released.CrashingStorage;
 import io.quorate.it.released.ReleaseArtifacts;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -166,7 +166,9 @@ final class StoredGroupsTest {
 
     group.startAll();
 
-    awaitReport("n1", report -> assertThat(report.health()).contains("n3 has the data of the destroyed group"));
+    awaitReport(
+        "n1",
+        report -> assertThat(report.health()).contains("n3 has the data of the destroyed group"));
     group.kill("n3");
     Files.move(group.data("n3"), directory.resolve("destroyed"));
     group.start("n3");

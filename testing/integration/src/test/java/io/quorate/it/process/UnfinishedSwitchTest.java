@@ -94,7 +94,8 @@ final class UnfinishedSwitchTest {
 
   @ParameterizedTest(name = "uploaded: {0}")
   @CsvSource({"true", "false"})
-  void movedGroupCompletesTheSwitchOnlyIfItsFileNamesTheBucket(boolean uploaded) throws IOException {
+  void movedGroupCompletesTheSwitchOnlyIfItsFileNamesTheBucket(boolean uploaded)
+      throws IOException {
     group = new LocalCluster(directory, "raft", 3);
     group
         .withStarter(
@@ -115,7 +116,8 @@ final class UnfinishedSwitchTest {
     STUCK.forEach(group::start);
     for (String name : STUCK) {
       Await.untilAsserted(() ->
-          assertThat(group.node(name).status().health()).contains("its configuration does not name"));
+          assertThat(group.node(name).status().health())
+              .contains("its configuration does not name"));
     }
     String error = group.node("n1").status().health();
     group.killAll();

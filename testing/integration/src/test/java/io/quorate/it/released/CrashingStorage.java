@@ -2,28 +2,28 @@
 
 package io.quorate.it.released;
 
-import java.util.ArrayList;
-import io.quorate.sim.contract.Await;
-import io.quorate.samples.kv.KvStateMachine;
-import java.util.List;
-import io.quorate.node.QuorateConfig;
-import io.quorate.node.QuorateNode;
-import io.quorate.node.plugin.StartException;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Freezes the files of a group at one write, as if their machines had crashed just
- * before it. It counts the replacements of small files and of logs. From the chosen one on, every
- * write fails, including those to logs and snapshots.
+ * Freezes the files of a group at one write, as if their machines had crashed just before it. It
+ * counts the replacements of small files and of logs. From the chosen one on, every write fails,
+ * including those to logs and snapshots.
  */
 public final class CrashingStorage {
   private static final Set<String> COUNTED = Set.of("replace", "replaceLog");

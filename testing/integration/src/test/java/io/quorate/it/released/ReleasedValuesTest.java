@@ -2,7 +2,6 @@
 
 package io.quorate.it.released;
 
-import io.quorate.sim.contract.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.Replay;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,11 +149,10 @@ class ReleasedValuesTest {
             Proxy.newProxyInstance(program, new Class<?>[] {StateMachine.class}, observer);
 
     try (var state = (AutoCloseable) witness;
-        var node =
-            QuorateNode.start(
-                config(SETTING + "=" + digest), observed)) {
+        var node = QuorateNode.start(config(SETTING + "=" + digest), observed)) {
       // The definition changes with the level, so the command and the snapshot must both follow it.
-      Await.untilAsserted(() -> assertThat(node.status().protocol().details()).containsEntry("feature_level", "1"));
+      Await.untilAsserted(
+          () -> assertThat(node.status().protocol().details()).containsEntry("feature_level", "1"));
       node.log().submitIdempotent("new".getBytes(UTF_8)).join();
       node.takeSnapshot().join();
     }

@@ -215,7 +215,9 @@ class StoredDataCompatibilityTest {
   }
 
   private static List<QuorateConfig> replicas(String config) {
-    return Stream.of("n1", "n2", "n3").map(node -> QuorateConfig.parse(config, NodeId.of(node))).toList();
+    return Stream.of("n1", "n2", "n3")
+        .map(node -> QuorateConfig.parse(config, NodeId.of(node)))
+        .toList();
   }
 
   private ReplicatedLog log() {

@@ -2,9 +2,6 @@
 
 package io.quorate.it.testkit;
 
-import io.quorate.core.identity.DirectoryTools;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.identity.IdentityReport;
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
 import static io.quorate.it.testkit.BackendSwitchScenarioFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,8 +11,11 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.identity.DirectoryTools;
+import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.port.Backend.CannotRecover;
 import io.quorate.core.protocol.AdminCommand;

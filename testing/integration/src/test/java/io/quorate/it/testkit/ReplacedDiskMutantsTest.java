@@ -41,11 +41,16 @@ final class ReplacedDiskMutantsTest implements MutantSuite {
                     CLAIM,
                     "known.isUnrecordedVoter(name()) && directory().hasHeldName()",
                     "!mayBeRecorded(claimant, known)"),
-            new MutantCase.Worlds(SkippedVoters.class, 2, 30), "two leaders"),
+            new MutantCase.Worlds(SkippedVoters.class, 2, 30),
+            "two leaders"),
         scenario(
-            anyDirectory, "skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt", "without the committed"),
+            anyDirectory,
+            "skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt",
+            "without the committed"),
         scenario(
-            anyDirectory, "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet", "without the committed"),
+            anyDirectory,
+            "addedVoterDoesNotAdmitAWipedInitialVoterThatItHasNeverMet",
+            "without the committed"),
         scenario(
             SourceMutant.named("let a replacement displace any directory")
                 .replace(CLAIM, "known.holderOf(name) == candidate.directory().replaces()", "true"),

@@ -551,7 +551,9 @@ final class ReplacedDiskScenariosTest {
         assertThat(wiped).allMatch(node -> node.state() == expected);
         s.run(TIMEOUT);
 
-        assertThat(wiped).as("the empty replicas").allMatch(node -> group.status(node).generation() == 0);
+        assertThat(wiped)
+            .as("the empty replicas")
+            .allMatch(node -> group.status(node).generation() == 0);
         assertThat(group.status(outdated).backend().name()).isEqualTo(backend);
         s.heal();
         s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));

@@ -81,8 +81,7 @@ class SimulationFeaturesTest {
   void oldScenarioFilesStillParse() {
     assertThat(SimScript.parse("level 0\nbase swarm")).isEqualTo(SimScript.parse("base swarm"));
     assertThat(SimScript.parse("base swarm").features()).isEmpty();
-    assertThat(plans(RAFT.features("none")))
-        .allMatch(plan -> plan.base().equals("repaired:swarm"));
+    assertThat(plans(RAFT.features("none"))).allMatch(plan -> plan.base().equals("repaired:swarm"));
   }
 
   @Test
@@ -123,8 +122,7 @@ class SimulationFeaturesTest {
   @Tag("full")
   void theMinimizerDropsUnneededFeatures() {
     // Raft has no object store, so this fault fails the run.
-    SimResult failed =
-        RAFT.run(SimScript.parse("features " + COMBINED + "\nat 10ms store-outage"));
+    SimResult failed = RAFT.run(SimScript.parse("features " + COMBINED + "\nat 10ms store-outage"));
 
     SimPlan smallest = new Minimiser(RAFT, 50).minimise(failed).plan();
 

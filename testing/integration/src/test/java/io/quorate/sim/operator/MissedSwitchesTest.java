@@ -2,16 +2,16 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.sim.cluster.BackendSwitchStep;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.cluster.SimProvisioner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.core.lifecycle.StartRefusedException;
+import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
+import io.quorate.sim.disk.SimDisk;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

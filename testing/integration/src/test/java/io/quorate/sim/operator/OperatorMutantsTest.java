@@ -2,9 +2,9 @@
 
 package io.quorate.sim.operator;
 
+import io.quorate.core.client.ProxyClient;
 import io.quorate.core.identity.PeerSurvey;
 import io.quorate.core.identity.Roster;
-import io.quorate.core.client.ProxyClient;
 import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.sim.Minimiser;
@@ -164,7 +164,10 @@ final class OperatorMutantsTest implements MutantSuite {
             "another group"),
         MutantCase.story(
             SourceMutant.named("ask a moved peer about a switch at its old address")
-                .replace("io.quorate.core.identity.AdmissionHandler", "moved.onCall(from, theirs.address());", ""),
+                .replace(
+                    "io.quorate.core.identity.AdmissionHandler",
+                    "moved.onCall(from, theirs.address());",
+                    ""),
             SkippedVoterTest.class,
             "voterThatMissedAMoveAndASwitchFollowsTheMovedPeer",
             "a leader"));

@@ -46,7 +46,8 @@ final class ProcedureMutantsTest implements MutantSuite {
             "without a declaration"),
         detected(
             SourceMutant.named("let a copy use the bucket of its original")
-                .replace("io.quorate.core.runtime.switching.StoreGuard", "!allows(backend)", "false"),
+                .replace(
+                    "io.quorate.core.runtime.switching.StoreGuard", "!allows(backend)", "false"),
             CopySwitches.class,
             "the bucket of its original"),
         detected(

@@ -80,7 +80,8 @@ final class ProcedureTableTest {
       case MOVE_GROUP_BACK -> group.moveGroupAndBack();
       case COPY_GROUP -> group.copyGroup();
       case RESTORE_COPIES -> group.restoreCopies(/* withMembersFiles= */ true);
-      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES -> group.restoreCopies(/* withMembersFiles= */ false);
+      case RESTORE_COPIES_WITHOUT_MEMBERS_FILES ->
+          group.restoreCopies(/* withMembersFiles= */ false);
       case LOST_DISK -> group.recoverLostDisk();
       case LOST_DISK_OF_TWO -> group.recoverLostDiskOfTwo();
       case OLD_MAJORITY_REPLACED -> group.recoverFromOldMajority(/* keepCopies= */ false);

@@ -69,7 +69,8 @@ final class SkippedVoterTest extends OperatorFixture {
     admin.remove(second);
 
     admin.awaitCaughtUp(inventory.intact());
-    assertThat(first.membership().configuration().voters()).containsExactly(first.id(), skipped.id());
+    assertThat(first.membership().configuration().voters())
+        .containsExactly(first.id(), skipped.id());
   }
 
   @Test

@@ -2,8 +2,6 @@
 
 package io.quorate.sim.operator;
 
-import java.util.function.BooleanSupplier;
-import io.quorate.core.protocol.StopReason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -14,6 +12,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimAddresses;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -377,7 +377,8 @@ final class WrongHolderTest extends OperatorFixture {
     var change = new ChangeRequest(new MemberChange.Add(added.id(), "d", false), null, true);
     AdminClient.send(admin.leaders().getFirst(), new AdminCommand.ChangeMembers(change));
     long deadlineNanos = fleet.world().now() + 5 * Fleet.SECOND;
-    BooleanSupplier isRecorded = () -> Replicas.status(added).report().roster().holderOf(added.id()) != 0;
+    BooleanSupplier isRecorded =
+        () -> Replicas.status(added).report().roster().holderOf(added.id()) != 0;
     assertThat(fleet.world().runUntil(isRecorded, deadlineNanos)).isTrue();
 
     startApart(added, lagging);

@@ -44,7 +44,9 @@ final class NodeDataLoss {
     return rolledBack || hasLostCheckedDirectory();
   }
 
-  /** Returns true if a switch from S3 has recorded a directory that was replaced after its check. */
+  /**
+   * Returns true if a switch from S3 has recorded a directory that was replaced after its check.
+   */
   private boolean hasLostCheckedDirectory() {
     if (!replacedOnS3 || cluster.bucket() != null || cluster.isOperated()) {
       return false;

@@ -61,8 +61,8 @@ public final class BackendSwitchScheduler {
   }
 
   /**
-   * Returns the replicas that a switch must check, or none if it must wait. A switch from S3 records
-   * the directories of the running members.
+   * Returns the replicas that a switch must check, or none if it must wait. A switch from S3
+   * records the directories of the running members.
    */
   public static List<SimNode> runningMembers(
       SimCluster cluster, SimNode leader, Configuration members) {

@@ -198,7 +198,8 @@ public final class PeerConnections {
           locates(sender)
               && (isMember(sender.self) || !sender.locates(this))
               && !(sender.isClosed() && sender.closedAtNanos < createdAtNanos);
-      // Both ends dial until they are connected. A leader records a new member only in its own call.
+      // Both ends dial until they are connected. A leader records a new member only in its own
+      // call.
       boolean isDialed = !dials || (sender.isOpen() && sender.isMember(self));
       if ((dials && dial(sender.self, sender))
           || (isDialed && sender.locates(this) && sender.dial(self, this))) {
@@ -242,7 +243,9 @@ public final class PeerConnections {
     return false;
   }
 
-  /** Ends the connection to a stopped process, which keeps a new directory from getting its name. */
+  /**
+   * Ends the connection to a stopped process, which keeps a new directory from getting its name.
+   */
   private void dropPredecessorOf(PeerConnections rejected) {
     PeerConnections earlier = latest.get(rejected.self);
     if (rejected.isOpen() && earlier != null && earlier.isClosed()) {

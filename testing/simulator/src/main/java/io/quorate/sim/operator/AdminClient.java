@@ -2,7 +2,6 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.sim.cluster.SimProvisioner;
 import static io.quorate.sim.operator.Replicas.address;
 import static io.quorate.sim.operator.Replicas.generation;
 import static io.quorate.sim.operator.Replicas.hasRole;
@@ -30,6 +29,7 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.BackendSwitchStep;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,13 +2,13 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupHistory.Relation;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;

@@ -2,9 +2,9 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,14 +2,14 @@
 
 package io.quorate.sim.operator;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.quorate.core.port.Backend;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.sim.cluster.ClusterOperator;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

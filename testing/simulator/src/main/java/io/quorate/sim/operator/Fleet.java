@@ -2,9 +2,9 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.sim.cluster.BackendCatalog;
 import io.quorate.sim.cluster.NodeLocation;

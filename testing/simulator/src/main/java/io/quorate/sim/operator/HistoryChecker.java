@@ -2,12 +2,6 @@
 
 package io.quorate.sim.operator;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.Collection;
-import io.quorate.core.group.GroupIdentity;
-import java.util.List;
 import static io.quorate.sim.operator.Replicas.generation;
 import static io.quorate.sim.operator.Replicas.hasRole;
 import static io.quorate.sim.operator.Replicas.report;
@@ -16,6 +10,7 @@ import static io.quorate.sim.operator.Replicas.writes;
 
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.StopReason;
@@ -25,9 +20,13 @@ import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.net.PeerConnections;
 import io.quorate.sim.workload.LoadProfile;
 import io.quorate.sim.world.World;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -157,7 +156,8 @@ final class HistoryChecker {
         fleet.machines(machine -> Replicas.stored(machine).identity().equals(chosen));
     Set<String> listed = new TreeSet<>();
     adopters.forEach(machine -> listed.addAll(fleet.file(machine).members().values()));
-    if (!adopters.isEmpty() && 2 * configured.stream().filter(listed::contains).count() <= configured.size()) {
+    if (!adopters.isEmpty()
+        && 2 * configured.stream().filter(listed::contains).count() <= configured.size()) {
       world.fail(client + " uses a second group at " + listed + " instead of " + configured);
     }
   }
@@ -283,8 +283,7 @@ final class HistoryChecker {
         rivalSinceNanos.put(contact, world.now());
         watch(contact, member.membership(), leader.membership());
       } else if (world.now() - sinceNanos > GRACE_NANOS) {
-        world.fail(
-            leader + " keeps serving a superseded history although it can reach " + member);
+        world.fail(leader + " keeps serving a superseded history although it can reach " + member);
       }
     }
   }

@@ -2,16 +2,16 @@
 
 package io.quorate.sim.operator;
 
-import java.util.HashMap;
-import java.util.Map;
-import io.quorate.core.group.GroupIdentity;
-import java.util.HashSet;
 import static io.quorate.sim.operator.Replicas.address;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.sim.cluster.SimNode;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

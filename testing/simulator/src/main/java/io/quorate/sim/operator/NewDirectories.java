@@ -29,8 +29,7 @@ record NewDirectories(Fleet fleet, Inventory inventory) {
 
   private void poll(SimNode machine, Set<GroupIdentity> credible) {
     credible.addAll(groupsWithLeader(machine));
-    GroupIdentity id =
-        machine.isUp() ? Replicas.status(machine).identity() : GroupIdentity.UNKNOWN;
+    GroupIdentity id = machine.isUp() ? Replicas.status(machine).identity() : GroupIdentity.UNKNOWN;
     if (id.equals(inventory.groupId) || !inventory.members.containsValue(machine)) {
       inventory.unconfirmed.remove(machine);
       return;

@@ -2,7 +2,6 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.group.GroupIdentity;
 import static io.quorate.sim.operator.Fleet.MILLI;
 import static io.quorate.sim.operator.Fleet.SECOND;
 import static io.quorate.sim.operator.Replicas.address;
@@ -13,6 +12,7 @@ import static io.quorate.sim.operator.Replicas.status;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.Backend;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.SimAddresses;

@@ -2,12 +2,11 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.runtime.switching.BackendMetadata;
-import io.quorate.core.identity.DirectoryTools;
 import static io.quorate.sim.operator.Replicas.snapshots;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -18,6 +17,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.recovery.LostDiskRecovery;
 import io.quorate.core.recovery.RestoredGroupState;
+import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.RemoteLogPlugin;

@@ -2,8 +2,8 @@
 
 package io.quorate.sim.operator;
 
-import io.quorate.core.identity.Membership;
 import io.quorate.api.Role;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.replica.Replica;
