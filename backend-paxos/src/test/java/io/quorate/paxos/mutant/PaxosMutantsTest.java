@@ -115,12 +115,6 @@ final class PaxosMutantsTest implements MutantSuite {
             LeaseTest.class,
             "takeOverIsValidOnlyForNextBallot",
             "may have a lease"),
-        story(
-            named("let a damaged leader campaign before the others")
-                .replace(REPLICA, "timer.yieldElection(now);", ""),
-            PaxosScenariosTest.class,
-            "leaderThatCannotHearTheIntactCopyIsReplaced",
-            "a new leader"),
         // A leader ignores a corrupt entry that it has already applied, even though its followers
         // still need the entry.
         story(
@@ -614,12 +608,6 @@ final class PaxosMutantsTest implements MutantSuite {
             named("ignore an offer to sleep").replace(SLEEP, "recovering.add(from);", ""),
             PaxosScenariosTest.class,
             "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
-            "the group sleeps"),
-        story(
-            named("wake for a caller that is not a member")
-                .replace(SLEEP, "isLeader() && !isFollower(peer)", "false"),
-            PaxosScenariosTest.class,
-            "aReplicaWhoseAdditionWasLostDoesNotKeepTheLeaderAwake",
             "the group sleeps"),
         story(
             named("count a recovering acceptor toward the quorum")

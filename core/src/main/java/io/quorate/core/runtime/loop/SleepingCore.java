@@ -250,9 +250,6 @@ public final class SleepingCore implements ReplicaCore {
   }
 
   private void onReturned(NodeId peer, long nowNanos) {
-    if (isLeader() && !isFollower(peer)) {
-      return; // A replica that waits to be added may call again and again.
-    }
     if (asleep) {
       peerReturned |= isLeader() || partners.contains(peer);
       peerReturned |= isRecovering(); // The recovery may be waiting for this peer.
@@ -464,10 +461,6 @@ public final class SleepingCore implements ReplicaCore {
 
   private boolean isAlive(NodeId peer) {
     return partners.contains(peer) && !overdue.contains(peer) && !recovering.contains(peer);
-  }
-
-  private boolean isFollower(NodeId node) {
-    return core.status().peers().stream().anyMatch(peer -> peer.node().equals(node));
   }
 
   private boolean isRecovering() {
