@@ -492,9 +492,9 @@ final class VsrMutantsTest implements MutantSuite {
                     PROTOCOL + "recovery.DiskLossRecovery",
                     "recoveryCount = firstView + 1;\n      responses.clear();",
                     "recoveryCount = firstView + 1;"),
-            DiskLossDuringReconfigurationTest.class,
-            "recoveryIgnoresResponseFromRemovedVoter",
-            "decreased to"),
+            DiskLossRecoveryTest.class,
+            "discardsResponsesAfterReconfiguration",
+            "requests after one response"),
         // The voters of a previous configuration may already have granted the count.
         story(
             named("reuse a recovery count (rule: Count only responses from current voters)")

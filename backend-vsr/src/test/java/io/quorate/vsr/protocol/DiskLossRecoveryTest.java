@@ -197,6 +197,20 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.lastSentTo(n4, Recovery.class).recoveryCount()).isGreaterThan(1_000_000);
   }
 
+  @Test // Rule: Count only responses from current voters
+  public void discardsResponsesAfterReconfiguration() {
+    NodeId n4 = NodeId.of("n4");
+    Configuration next = Configuration.ofVoters(List.of(N1, N2, n4)).from(1_000_000);
+    VsrFixture n1 = replicaAfterDiskLoss();
+    n1.receive(N3, recoveryResponse(n1, 1, false)).persist();
+    n1.receive(N2, new Members(1_000_000, new GroupView(7, next))).persist().run(100).persist();
+
+    n1.receive(N2, recoveryResponse(n1, 1_000_000, true)).persist();
+    assertThat(n1.sentTo(N2, RequestStartView.class)).as("requests after one response").isEmpty();
+    n1.receive(n4, recoveryResponse(n1, 1_000_000, false)).persist();
+    assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
+  }
+
   @Test // A response is invalid if its sender has since lost its own disk.
   public void ignoresResponseFromBeforeDiskLoss() {
     VsrFixture n1 = replicaAfterDiskLoss();
