@@ -17,7 +17,6 @@ import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateNode.Belonging;
 import io.quorate.node.config.Endpoint;
-import io.quorate.node.plugin.StartException;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
@@ -252,7 +251,7 @@ class MemberCommandsTest {
    * acknowledge writes.
    */
   @Test
-  void refusesToStartBesideConflictingGroup() throws IOException {
+  void membersThatWereOnlyAddedToTheFileCreateNoSecondGroup() throws IOException {
     LocalCluster group = new LocalCluster(tempDir, "raft", 1, KvStateMachine::new);
     try (QuorateNode alone = group.start("n1");
         KvClient store = KvClient.open(alone.log()).join()) {
@@ -261,16 +260,11 @@ class MemberCommandsTest {
     group.set("members.n2", FreePorts.address()).set("members.n3", FreePorts.address());
     try (QuorateNode n2 = group.start("n2");
         QuorateNode n3 = group.start("n3");
-        KvClient store = KvClient.open(n2.log()).join()) {
-      store.put("key", "new").join();
-      assertThatThrownBy(() -> group.start("n1"))
-          .isInstanceOf(StartException.class)
-          .hasMessageContaining(
-              "n1 belongs to group orders with members n1, but n2 belongs to another group")
-          .hasMessageContaining("move " + tempDir.resolve("data/orders/n1") + " aside");
-      assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
-    }
-    try (QuorateNode back = group.start("n1")) {
+        QuorateNode back = group.start("n1")) {
+      for (QuorateNode added : List.of(n2, n3)) {
+        Await.untilAsserted(
+            () -> assertThat(added.status().health()).contains("restart it with --join"));
+      }
       assertThat(valueOfKey(back.log(), "key")).isEqualTo("old");
     }
   }

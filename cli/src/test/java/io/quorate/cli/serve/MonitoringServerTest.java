@@ -100,7 +100,12 @@ class MonitoringServerTest {
         LocalCluster group = new LocalCluster(tempDir, "raft", 3, KvStateMachine::new)) {
       QuorateNode n1 = group.start("n1");
       QuorateNode n3 = group.start(group.config("n3", Map.of("backend", "vsr")));
+      group.start("n2");
       pages.attach(n1, () -> false);
+      Await.until(
+          "all members have the group id",
+          () -> group.nodes().stream().allMatch(node -> node.status().identity().isKnown()));
+      group.kill("n2");
       Await.untilAsserted(
           () -> assertThat(n1.status().health()).contains("configuration mismatch"));
       assertThat(get(at, "/health").statusCode()).as("without a leader").isEqualTo(200);
