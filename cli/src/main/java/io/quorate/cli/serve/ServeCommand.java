@@ -312,6 +312,9 @@ public final class ServeCommand extends Subcommand {
   static String notReadyMessage(ReplicaReport report, QuorateNode replica) {
     ReplicaStatus status = report.protocol();
     QuorateConfig config = replica.config();
+    if (!report.identity().isKnown() && report.health().startsWith("waiting")) {
+      return status.self() + " is " + report.health();
+    }
     if (replica.belonging() == QuorateNode.Belonging.WAITS) {
       return status.self()
           + " is waiting to become a member of group "
@@ -336,9 +339,6 @@ public final class ServeCommand extends Subcommand {
     }
     if (replica.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();
-    }
-    if (!report.identity().isKnown() && report.health().startsWith("waiting")) {
-      return status.self() + " is " + report.health();
     }
     if (status.role() == Role.RECOVERING) {
       return status.self()

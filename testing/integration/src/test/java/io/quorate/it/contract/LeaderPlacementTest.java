@@ -10,6 +10,7 @@ import io.quorate.api.Session;
 import io.quorate.node.ConfigBuilder;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.node.QuorateStorage;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.ContractTestStateMachine;
 import io.quorate.sim.contract.FreePorts;
@@ -41,6 +42,10 @@ class LeaderPlacementTest {
     // Hash-based leader placement prefers n3 for the first group and n1 for the second.
     ConfigBuilder spread = config("customer-0");
     ConfigBuilder preferred = config("customer-1").set("leader.preferred", "n3");
+    for (ConfigBuilder config : List.of(spread, preferred)) {
+      config.set("group-id", "4000000000000001"); // Lets a majority create the group.
+      addresses.keySet().forEach(name -> QuorateStorage.initialize(config.node(name)));
+    }
     start(spread, "n1");
     start(preferred, "n1");
     Session idle = Await.value(start(spread, "n2").log().openSession());

@@ -115,7 +115,8 @@ final class MovedMembersTest {
         var group =
             new LocalCluster(directory, "raft", 3)
                 .set("members.n2", name.address())
-                .set("members.n3", third);
+                .set("members.n3", third)
+                .initialize();
         var neighbor =
             new LocalCluster(directory.resolve("neighbor"), "raft", 1)
                 .set("group", "neighbor")

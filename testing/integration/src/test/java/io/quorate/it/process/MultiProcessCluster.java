@@ -146,9 +146,10 @@ final class MultiProcessCluster implements AutoCloseable {
    * ready.
    */
   String startToJoin(String node) throws IOException {
+    Path members = write(node + ".conf", nodes); // It asks these for the group id.
     ports.put(node, FreePorts.nextPort());
     nodes.add(node);
-    processes.put(node, QuorateJvm.serve(config, node, "--join", address(node)).start());
+    processes.put(node, QuorateJvm.serve(members, node, "--join", address(node)).start());
     return address(node);
   }
 

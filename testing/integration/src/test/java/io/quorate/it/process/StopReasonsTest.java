@@ -151,7 +151,7 @@ final class StopReasonsTest {
   @Tag("full")
   @Test
   void replicaRejoinsWithItsOriginalDisk() throws IOException {
-    try (LocalCluster group = counters(2).startAll()) {
+    try (LocalCluster group = counters(3).startAll()) {
       awaitServing(group);
       group.kill("n2");
       Path original = Files.move(group.data("n2"), tempDir.resolve("original"));
