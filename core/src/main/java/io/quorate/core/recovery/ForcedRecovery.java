@@ -2,6 +2,7 @@
 
 package io.quorate.core.recovery;
 
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.apply.SealedLogScanner;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * However, the lost majority may also have replaced them and given their indexes to other commands.
  * The recovery therefore closes the sessions that these entries open or use. Otherwise two clients
  * could have the same session id, or a retry could be answered with an index that was already
- * reported to another client.
+ * reported to another client. The rows that hold group ids are not sessions, and stay.
  */
 public final class ForcedRecovery {
   private static final int READ_BYTES_MAX = 4 << 20;
@@ -209,7 +210,8 @@ public final class ForcedRecovery {
         if (entry.kind() == EntryKind.COMMANDS) {
           cursor.reset(entry);
           for (long index = entry.firstIndex(); cursor.advance(); index++) {
-            if (cursor.kind() == CommandKind.OPEN_SESSION) {
+            if (cursor.kind() == CommandKind.OPEN_SESSION
+                && !GroupMetadata.isGroupIdProposal(cursor.payload(), 0, cursor.payloadBytes())) {
               sessions.add(index);
             } else if (cursor.kind() == CommandKind.SESSION) {
               sessions.add(cursor.session());

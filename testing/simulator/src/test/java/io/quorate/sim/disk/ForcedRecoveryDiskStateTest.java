@@ -2,6 +2,8 @@
 
 package io.quorate.sim.disk;
 
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.session.GroupMetadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,8 +90,12 @@ class ForcedRecoveryDiskStateTest {
   }
 
   private void append(CommandKind kind, long session, boolean committed) {
+    append(kind, session, new byte[0], committed);
+  }
+
+  private void append(CommandKind kind, long session, byte[] payload, boolean committed) {
     Slab.Writer slab = new Slab.Writer(32);
-    slab.append(kind, session, 1, 0, new byte[0], 0, 0);
+    slab.append(kind, session, 1, 0, payload, 0, payload.length);
     long slot = head.slot() + 1;
     Entry entry =
         Entry.seal(slab.frame(), EntryKind.COMMANDS, slot, epoch, slot, 1, slot, head.hash());
@@ -118,6 +124,17 @@ class ForcedRecoveryDiskStateTest {
     assertThat(commands).containsExactly("CLOSE_SESSION 2", "CLOSE_SESSION 4");
     assertThat(entry(5).firstIndex()).isEqualTo(FLOOR + 1);
     assertThat(entry(6).firstIndex()).isEqualTo(FLOOR + 3);
+  }
+
+  // Closing its row would drop an ancestor of the group, and the events that snapshots attach to it.
+  @Test
+  void uncommittedGroupIdIsKept() throws Backend.CannotRecover {
+    append(CommandKind.OPEN_SESSION, 0, GroupMetadata.groupIdProposal(GroupIdentity.of(7)), false);
+    
+
+    plan().execute(1);
+
+    assertThat(entry(2).kind()).isEqualTo(EntryKind.CONFIGURATION);
   }
 
   // Another survivor may have committed other entries in the slots that are uncommitted here.
