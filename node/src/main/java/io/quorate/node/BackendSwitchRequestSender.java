@@ -4,26 +4,19 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import io.quorate.node.plugin.NotAllowed;
+import io.quorate.node.client.Responses;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,36 +62,38 @@ final class BackendSwitchRequestSender {
 
   /** Refreshes the client's member list, and fetches the status of all members. */
   GroupBackendSwitchStatus discover() throws InterruptedException {
-    client.findMembers(statusTimeout);
-    Set<NodeId> asked = new HashSet<>();
-    while (true) {
-      GroupBackendSwitchStatus group = poll();
-      asked.addAll(group.replicas().keySet());
-      asked.addAll(group.failures().keySet());
-      Set<NodeId> joined =
-          group
-              .mostRecent()
-              .map(replica -> client.findJoinedMembers(replica.report().node(), statusTimeout))
-              .orElse(Set.of());
-      if (!asked.addAll(joined)) {
-        return group;
-      }
-    }
+    return withSwitchStatus(GroupStatus.discover(client, statusTimeout));
   }
 
   /** Fetches the status of all known members in parallel. */
   GroupBackendSwitchStatus poll() throws InterruptedException {
+    return withSwitchStatus(GroupStatus.query(client, client.members().keySet(), statusTimeout));
+  }
+
+  private GroupBackendSwitchStatus withSwitchStatus(GroupStatus group) throws InterruptedException {
     SortedMap<NodeId, GroupBackendSwitchStatus.Entry> replicas = new TreeMap<>();
     SortedMap<NodeId, Response> failures = new TreeMap<>();
-    Map<NodeId, ReplicaReport> reports = new ConcurrentHashMap<>();
-    // Each replica gets two requests, and the first may be retried at another address.
-    sendToAll(
-            client.members().keySet(),
-            statusTimeout.multipliedBy(3),
-            node -> fetchStatus(node, reports))
-        .forEach((node, response) -> {
-          ReplicaReport report = reports.get(node);
-          if (report != null && response.succeeded()) {
+    group
+        .failures()
+        .forEach((node, failure) -> {
+          RefusalCode code =
+              group.wasRefusedBy(node) ? RefusalCode.UNSUPPORTED : RefusalCode.NOT_READY;
+          failures.put(node, Response.failure(code, String.valueOf(failure.getMessage())));
+        });
+    SortedMap<NodeId, Response> responses =
+        sendToAll(
+            group.reports().keySet(),
+            statusTimeout,
+            node -> send(node, new BackendSwitchRequest.Status()));
+    group
+        .reports()
+        .forEach((node, report) -> {
+          Response response = Objects.requireNonNull(responses.get(node));
+          if (!report.node().equals(node)) {
+            failures.put(
+                node,
+                Response.failure(RefusalCode.NOT_READY, "its address is used by " + report.node()));
+          } else if (response.succeeded()) {
             replicas.put(
                 node,
                 new GroupBackendSwitchStatus.Entry(
@@ -110,25 +105,6 @@ final class BackendSwitchRequestSender {
     return new GroupBackendSwitchStatus(replicas, failures);
   }
 
-  private CompletableFuture<Response> fetchStatus(NodeId node, Map<NodeId, ReplicaReport> reports) {
-    return client
-        .report(node, statusTimeout)
-        .thenCompose(report -> {
-          if (!report.node().equals(node)) {
-            return CompletableFuture.completedFuture(
-                Response.failure(RefusalCode.NOT_READY, "its address is used by " + report.node()));
-          }
-          reports.put(node, report);
-          return send(node, new BackendSwitchRequest.Status());
-        })
-        .exceptionally(failure -> {
-          Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-          return Response.failure(
-              cause instanceof NotAllowed ? RefusalCode.UNSUPPORTED : RefusalCode.NOT_READY,
-              String.valueOf(cause.getMessage()));
-        });
-  }
-
   /** Sends a request and waits for the response, up to the timeout for status requests. */
   Response sendAndWait(NodeId node, BackendSwitchRequest request) throws InterruptedException {
     return sendAndWait(node, request, statusTimeout);
@@ -136,7 +112,7 @@ final class BackendSwitchRequestSender {
 
   Response sendAndWait(NodeId node, BackendSwitchRequest request, Duration limit)
       throws InterruptedException {
-    return await(send(node, request), System.nanoTime(), limit);
+    return sendToAll(List.of(node), limit, _ -> send(node, request)).firstEntry().getValue();
   }
 
   CompletableFuture<Response> send(NodeId node, BackendSwitchRequest request) {
@@ -153,20 +129,10 @@ final class BackendSwitchRequestSender {
       Gateway gateway, Consumer<Gateway.ReplySink> request) {
     CompletableFuture<Response> response = new CompletableFuture<>();
     request.accept(
-        new Gateway.ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            response.complete(new Response(result, null, ""));
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            response.complete(Response.failure(refusal.code().general(), refusal.text()));
-          }
-
-          @Override
-          public void flush() {}
-        });
+        ReplyUtils.sink(
+            result -> response.complete(new Response(result, null, "")),
+            refusal ->
+                response.complete(Response.failure(refusal.code().general(), refusal.text()))));
     gateway.flush();
     return response;
   }
@@ -177,28 +143,18 @@ final class BackendSwitchRequestSender {
       Duration limit,
       Function<NodeId, CompletableFuture<Response>> request)
       throws InterruptedException {
-    long startNanos = System.nanoTime();
-    Map<NodeId, CompletableFuture<Response>> calls = new TreeMap<>();
-    nodes.forEach(node -> calls.put(node, request.apply(node)));
-    SortedMap<NodeId, Response> responses = new TreeMap<>();
-    for (Map.Entry<NodeId, CompletableFuture<Response>> call : calls.entrySet()) {
-      responses.put(call.getKey(), await(call.getValue(), startNanos, limit));
+    Responses<NodeId, Response> responses = Responses.await(nodes, limit, request);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
-    return responses;
-  }
-
-  private static Response await(
-      CompletableFuture<Response> response, long startNanos, Duration limit)
-      throws InterruptedException {
-    try {
-      return response.get(
-          limit.minusNanos(System.nanoTime() - startNanos).toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return Response.failure(
-          RefusalCode.INDETERMINATE, "no response within " + limit.toSeconds() + " s");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
-    }
+    SortedMap<NodeId, Response> all = new TreeMap<>(responses.results());
+    responses
+        .failures()
+        .forEach((node, timeout) ->
+            all.put(
+                node,
+                Response.failure(RefusalCode.INDETERMINATE, String.valueOf(timeout.getMessage()))));
+    return all;
   }
 
   /** Waits before the next poll or retry. */

@@ -4,7 +4,6 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Gateway;
@@ -20,9 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** Selects the replicas to back up from, and requests a snapshot from one of them. */
@@ -61,25 +57,20 @@ final class BackupSnapshotRequester {
 
   private static BackupSnapshotRequester of(QuorateClient client, Duration timeout)
       throws IOException {
-    // Refresh the member list, because the configured one may be outdated.
-    client.findMembers(timeout);
-    SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
-    client.members().keySet().forEach(node -> asked.put(node, client.report(node, timeout)));
+    GroupStatus group = GroupStatus.discover(client, timeout);
+    Waits.checkInterrupt();
     List<ReplicaReport> usable = new ArrayList<>();
     List<String> others = new ArrayList<>();
-    for (var each : asked.entrySet()) {
-      try {
-        ReplicaReport report = Waits.on(each.getValue(), timeout.multipliedBy(2));
-        Role role = report.protocol().role();
-        if (role == Role.HALTED || role == Role.RECOVERING) {
-          others.add(each.getKey() + " is excluded from the quorum: " + report.health());
-        } else {
-          usable.add(report);
-        }
-      } catch (ExecutionException e) {
-        others.add(each.getKey() + ": " + Waits.cause(e).getMessage());
-      }
-    }
+    group.failures().forEach((node, failure) -> others.add(node + ": " + failure.getMessage()));
+    group
+        .reports()
+        .forEach((node, report) -> {
+          if (report.role() == Role.HALTED || report.role() == Role.RECOVERING) {
+            others.add(node + " is excluded from the quorum: " + report.health());
+          } else {
+            usable.add(report);
+          }
+        });
     if (usable.isEmpty()) {
       throw new IOException("no replica is available for a backup: " + String.join("; ", others));
     }
@@ -95,11 +86,6 @@ final class BackupSnapshotRequester {
    */
   List<ReplicaReport> candidates() {
     return candidates;
-  }
-
-  /** Returns the group id that a replica reports. */
-  static GroupIdentity groupId(ReplicaReport from) {
-    return from.identity();
   }
 
   /**

@@ -133,8 +133,7 @@ public final class Backups {
     BackupSnapshotRequester source = BackupSnapshotRequester.of(client);
     List<String> failures = new ArrayList<>();
     for (ReplicaReport from : source.candidates()) {
-      if (expectedGroupId.isKnown()
-          && !isSameHistory(expectedGroupId, BackupSnapshotRequester.groupId(from))) {
+      if (expectedGroupId.isKnown() && !isSameHistory(expectedGroupId, from.identity())) {
         failures.add(
             from.protocol().self()
                 + " has no group id or belongs to another group with the same name. Correct the"
@@ -150,7 +149,7 @@ public final class Backups {
             manifest(
                 from.backend(),
                 from.protocol().epoch(),
-                BackupSnapshotRequester.groupId(from),
+                from.identity(),
                 snapshot.header(),
                 snapshot.sizeBytes(),
                 snapshot.sha256());

@@ -13,6 +13,7 @@ import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.Responses;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Identification;
@@ -30,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -238,27 +238,15 @@ final class DestroyRequestSender implements AutoCloseable {
       Duration timeout,
       Function<RemoteReplica, CompletableFuture<T>> request)
       throws InterruptedIOException {
-    Map<Endpoint, CompletableFuture<T>> calls = new TreeMap<>();
-    for (Endpoint target : targets) {
-      calls.put(
-          target,
-          request.apply(
-              connections.computeIfAbsent(
-                  target, address -> network.connect(group.group(), address))));
-    }
-    Map<Endpoint, T> responses = new TreeMap<>();
-    for (Map.Entry<Endpoint, CompletableFuture<T>> call : calls.entrySet()) {
-      try {
-        responses.put(call.getKey(), Waits.on(call.getValue(), timeout));
-      } catch (InterruptedIOException e) {
-        throw e;
-      } catch (IOException e) {
-        failures.put(call.getKey(), e);
-      } catch (ExecutionException e) {
-        failures.put(call.getKey(), Waits.cause(e));
-      }
-    }
-    return responses;
+    Responses<Endpoint, T> responses =
+        Responses.await(targets, timeout, request.compose(this::connection));
+    Waits.checkInterrupt();
+    failures.putAll(responses.failures());
+    return responses.results();
+  }
+
+  private RemoteReplica connection(Endpoint address) {
+    return connections.computeIfAbsent(address, _ -> network.connect(group.group(), address));
   }
 
   @Override

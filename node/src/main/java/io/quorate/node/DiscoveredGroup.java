@@ -7,8 +7,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.client.ExpectedHistory;
 import io.quorate.core.client.ExpectedHistory.Response;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.node.backup.Waits;
 import io.quorate.node.client.NetworkConnector;
+import io.quorate.node.client.Responses;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -18,14 +18,11 @@ import io.quorate.node.plugin.StartException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -104,25 +101,23 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
 
   private static Map<Endpoint, Location> locate(
       List<Endpoint> endpoints, @Nullable GroupId group, Network network, Duration timeout) {
-    List<RemoteReplica> asked = endpoints.stream().map(at -> network.connect(group, at)).toList();
-    List<CompletableFuture<Location>> responses =
-        asked.stream().map(replica -> replica.locate(timeout.toNanos())).toList();
-    Map<Endpoint, Location> reached = new LinkedHashMap<>();
-    List<String> failures = new ArrayList<>();
-    for (int i = 0; i < responses.size(); i++) {
-      try {
-        reached.put(endpoints.get(i), responses.get(i).get());
-      } catch (ExecutionException e) {
-        failures.add(endpoints.get(i) + ": " + Waits.cause(e).getMessage());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        failures.add(endpoints.get(i) + ": interrupted");
-      }
-    }
+    List<RemoteReplica> asked = new ArrayList<>();
+    Responses<Endpoint, Location> responses =
+        Responses.await(
+            endpoints,
+            timeout.multipliedBy(2),
+            address -> {
+              asked.add(network.connect(group, address));
+              return asked.getLast().locate(timeout.toNanos());
+            });
     asked.forEach(RemoteReplica::close);
-    if (reached.isEmpty()) {
+    if (responses.results().isEmpty()) {
+      List<String> failures = new ArrayList<>();
+      responses
+          .failures()
+          .forEach((address, failure) -> failures.add(address + ": " + failure.getMessage()));
       throw new StartException("no replica can be reached: " + String.join("; ", failures));
     }
-    return reached;
+    return responses.results();
   }
 }

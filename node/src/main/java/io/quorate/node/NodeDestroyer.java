@@ -5,9 +5,9 @@ package io.quorate.node;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 

@@ -16,6 +16,7 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.NetworkConnector;
+import io.quorate.node.client.Responses;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -207,28 +208,19 @@ final class PeerProbe implements StartupProbe {
       List<NodeId> nodes,
       Function<RemoteReplica, CompletableFuture<T>> request) {
     List<RemoteReplica> asked = new ArrayList<>();
-    SortedMap<NodeId, CompletableFuture<T>> responses = new TreeMap<>();
-    NavigableMap<NodeId, T> known = new TreeMap<>();
     try {
-      config
-          .members()
-          .forEach((node, address) -> {
-            if (nodes.contains(node)) {
-              RemoteReplica other = connector.apply(config.group(), address);
-              asked.add(other);
-              responses.put(node, request.apply(other));
-            }
-          });
-      responses.forEach((node, answer) -> {
-        try {
-          known.put(node, Waits.on(answer, RESPONSE_TIMEOUT));
-        } catch (IOException | ExecutionException e) {
-          // Ignore a node that is down or belongs to another group. A group mismatch is reported
-          // later, during the peer handshake.
-          return;
-        }
-      });
-      return known;
+      // Ignore a node that is down or belongs to another group. A group mismatch is reported
+      // later, during the peer handshake.
+      return Responses.await(
+              nodes,
+              RESPONSE_TIMEOUT,
+              node -> {
+                asked.add(
+                    connector.apply(
+                        config.group(), Objects.requireNonNull(config.members().get(node))));
+                return request.apply(asked.getLast());
+              })
+          .results();
     } finally {
       asked.forEach(RemoteReplica::close);
     }

@@ -154,7 +154,7 @@ public final class ReplicaRepair {
 
   private void requireSameGroup(ReplicaReport peer) throws IOException {
     GroupIdentity own = replica.membership().identity();
-    GroupHistory theirs = GroupHistory.of(BackupSnapshotRequester.groupId(peer));
+    GroupHistory theirs = GroupHistory.of(peer.identity());
     if (GroupHistory.of(own).relationTo(theirs).differs()) {
       throw groupMismatchError(peer.node());
     }

@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import io.grpc.Metadata;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DataSize;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

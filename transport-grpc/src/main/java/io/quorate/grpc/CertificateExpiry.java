@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import io.quorate.node.config.Endpoint;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.Certificate;

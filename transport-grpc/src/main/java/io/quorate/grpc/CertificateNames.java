@@ -3,6 +3,7 @@
 package io.quorate.grpc;
 
 import io.quorate.api.NodeId;
+import io.quorate.node.config.Endpoint;
 import java.net.IDN;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

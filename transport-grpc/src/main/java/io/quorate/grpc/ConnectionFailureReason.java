@@ -3,6 +3,7 @@
 package io.quorate.grpc;
 
 import io.grpc.Status;
+import io.quorate.node.config.Endpoint;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Locale;

@@ -9,9 +9,13 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.node.config.Endpoint;
 import java.net.IDN;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +70,7 @@ public final class GrpcChannelFactory {
           try {
             channel =
                 createChannel(
-                    loop, endpoint, endpoint.resolve(attempt), tls, token, messageBytesMax);
+                    loop, endpoint, resolve(endpoint, attempt), tls, token, messageBytesMax);
             onOpened.accept(channel);
           } catch (UnknownHostException e) {
             onFailure.accept(Status.UNAVAILABLE.withDescription("unknown host").withCause(e));
@@ -78,7 +82,7 @@ public final class GrpcChannelFactory {
                 Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
           }
         };
-    if (tls == null && token == null && endpoint.isLocalOrLiteral()) {
+    if (tls == null && token == null && !needsDns(endpoint.host())) {
       work.run();
       return;
     }
@@ -116,7 +120,7 @@ public final class GrpcChannelFactory {
             .disableServiceConfigLookUp()
             .proxyDetector(to -> null);
     loops.options().forEach(builder::withOption);
-    if (tls != null && !endpoint.isLiteral()) {
+    if (tls != null && !isLiteral(endpoint.host())) {
       // Use the host name as the authority, because TLS verifies the server's certificate against
       // it.
       builder.overrideAuthority(IDN.toASCII(endpoint.host()));
@@ -126,5 +130,31 @@ public final class GrpcChannelFactory {
           MetadataUtils.newAttachHeadersInterceptor(token.headers(endpoint, tls != null)));
     }
     return builder.build();
+  }
+
+  private static boolean isLiteral(String host) {
+    return host.indexOf(':') >= 0 || NetUtil.isValidIpV4Address(host);
+  }
+
+  static boolean needsDns(String host) {
+    return !host.equals("localhost") && !isLiteral(host);
+  }
+
+  /**
+   * Resolves the host through the JVM's DNS cache. May block on DNS. The result omits the host
+   * name, because gRPC parses names as part of a URI and rejects those that contain an underscore
+   * or end in a number, as container names often do.
+   *
+   * @param attempt the attempt number, used to rotate through the host's addresses
+   */
+  private static InetSocketAddress resolve(Endpoint endpoint, int attempt)
+      throws UnknownHostException {
+    InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
+    InetAddress address = addresses[Math.floorMod(attempt, addresses.length)];
+    InetAddress nameless =
+        address instanceof Inet6Address scoped && scoped.getScopeId() != 0
+            ? Inet6Address.getByAddress(null, address.getAddress(), scoped.getScopeId())
+            : InetAddress.getByAddress(address.getAddress());
+    return new InetSocketAddress(nameless, endpoint.port());
   }
 }

@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
+import io.quorate.node.config.Endpoint;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -3,6 +3,7 @@
 package io.quorate.grpc;
 
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

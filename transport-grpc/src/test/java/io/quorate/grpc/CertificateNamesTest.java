@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.node.config.Endpoint;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

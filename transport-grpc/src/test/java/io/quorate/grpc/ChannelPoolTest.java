@@ -19,6 +19,7 @@ import io.quorate.grpc.mux.SharedStreamAcceptor;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse;
 import io.quorate.grpc.proto.health.HealthGrpc;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;

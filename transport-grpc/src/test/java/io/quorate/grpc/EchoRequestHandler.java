@@ -13,13 +13,12 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.core.session.Nonce;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -112,25 +111,14 @@ public final class EchoRequestHandler implements ReplicaDoor {
   }
 
   @Override
-  public synchronized void submit(
-      GroupIdentity openedIn,
-      Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
+  public synchronized void submit(SubmitRequest request, ReplySink sink, long tag) {
     Command command =
         new Command(
-            kind,
-            session,
-            sequence,
-            acknowledgedBelow,
-            Arrays.copyOfRange(payload, offset, offset + payloadBytes));
+            request.kind(),
+            request.session(),
+            request.sequence(),
+            request.acknowledgedBelow(),
+            request.payload());
     commands.add(command);
     Refusal refusal = refusals == null ? null : refusals.apply(command);
     if (refusal != null) {

@@ -5,6 +5,7 @@ package io.quorate.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

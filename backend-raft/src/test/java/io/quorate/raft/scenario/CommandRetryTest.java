@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
@@ -53,7 +54,7 @@ final class CommandRetryTest {
     assertThat(
             node.ask(handler -> {
               handler.submit(
-                  kind, session, sequence, 1, payload, 0, payload.length, caller, sequence);
+                  SubmitRequest.of(kind, session, sequence, 1, payload), caller, sequence);
               handler.flush();
             }))
         .isTrue();

@@ -13,6 +13,7 @@ import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.RuntimeLimits;
@@ -99,7 +100,7 @@ final class NonLeaderRepliesTest extends S3ScenarioTestBase {
         call(
             follower,
             (gateway, sink) ->
-                gateway.submit(CommandKind.EFFECT, 0, 0, 1, drop, 0, drop.length, sink, 0));
+                gateway.submit(SubmitRequest.of(CommandKind.EFFECT, 0, 0, 1, drop), sink, 0));
 
     assertThat(await(caller).refusal).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(pendingEffects()).hasSize(1);
@@ -153,7 +154,7 @@ final class NonLeaderRepliesTest extends S3ScenarioTestBase {
     return call(
         node,
         (gateway, sink) ->
-            gateway.submit(CommandKind.OPEN_SESSION, 0, 0, 0, open, 0, open.length, sink, 0));
+            gateway.submit(SubmitRequest.of(CommandKind.OPEN_SESSION, open), sink, 0));
   }
 
   /** Writes a value that the follower reads from the bucket, while the leader gets no response. */

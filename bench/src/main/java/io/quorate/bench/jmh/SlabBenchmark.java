@@ -9,6 +9,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
+import io.quorate.core.port.SubmitRequest;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -118,7 +119,7 @@ public class SlabBenchmark extends ComponentBenchmark {
     for (int i = 0; i < batch; i++) {
       long sequence = before + i + 1;
       batcher.append(
-          CommandKind.SESSION, 1, sequence, sequence, payload, 0, payload.length, null, sequence);
+          SubmitRequest.of(CommandKind.SESSION, 1, sequence, sequence, payload), null, sequence);
     }
     return Objects.requireNonNull(batcher.pollBatch());
   }

@@ -16,7 +16,7 @@ import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupConnectionOptions;
-import io.quorate.cli.support.ReplicaStatusResult;
+import io.quorate.cli.support.LeaderLookup;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
@@ -78,7 +78,7 @@ public final class AdminCommands extends CommandGroup {
     @Override
     public Integer call() throws Exception {
       try (QuorateClient client = group.connect()) {
-        ReplicaReport leader = ReplicaStatusResult.awaitLeader(client, group.timeout());
+        ReplicaReport leader = LeaderLookup.await(client, group.timeout());
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> requireMember(client, name));
         if (target.isPresent() && target.get().equals(from)) {
@@ -86,7 +86,11 @@ public final class AdminCommands extends CommandGroup {
         }
         ReplicaReport former = transfer(client, leader, target);
         NodeId elected =
-            ReplicaStatusResult.awaitLeaderAfter(client, former.epoch(), group.timeout()).node();
+            LeaderLookup.awaitAfter(
+                    () -> LeaderLookup.status(client, group.timeout()),
+                    former.epoch(),
+                    group.timeout())
+                .node();
         boolean asRequested = target.map(elected::equals).orElse(!elected.equals(former.node()));
         out()
             .println(
@@ -120,7 +124,7 @@ public final class AdminCommands extends CommandGroup {
           }
         }
         Thread.sleep(RETRY_BACKOFF_MILLIS);
-        ReplicaReport next = ReplicaStatusResult.awaitLeader(client, group.timeout());
+        ReplicaReport next = LeaderLookup.await(client, group.timeout());
         if (target.equals(Optional.of(next.node()))) {
           return leader;
         }
@@ -145,7 +149,7 @@ public final class AdminCommands extends CommandGroup {
     public Integer call() {
       try (QuorateClient client = group.connect()) {
         // The file may be outdated, so find the current members and their addresses first.
-        ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(group.timeout()));
+        LeaderLookup.status(client, group.timeout());
         List<NodeId> nodes = new ArrayList<>();
         if (node == null) {
           nodes.addAll(client.members().keySet());

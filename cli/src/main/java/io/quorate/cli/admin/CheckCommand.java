@@ -11,10 +11,11 @@ import io.quorate.cli.admin.GroupHealthCheck.StatusSample;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ReplicaStatusResult;
+import io.quorate.cli.support.LeaderLookup;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.config.ConfigDocument;
@@ -54,29 +55,25 @@ final class CheckCommand extends Subcommand {
   public Integer call() {
     List<Finding> findings = new ArrayList<>();
     try (QuorateClient client = group.connect()) {
-      SortedMap<NodeId, ReplicaStatusResult> responses =
-          ReplicaStatusResult.queryAll(client, group.statusTimeout());
-      ReplicaReport leader = ReplicaStatusResult.leader(responses);
+      GroupStatus status = GroupStatus.discover(client, group.statusTimeout());
       SortedMap<NodeId, StatusSample> samples = new TreeMap<>();
-      responses.forEach((node, answer) -> {
+      for (NodeId node : status.failures().keySet()) {
+        findings.add(
+            new Finding(node, "health", CheckResult.BAD, LeaderLookup.failureOf(status, node)));
+      }
+      for (NodeId node : status.reports().keySet()) {
         try {
-          if (answer.report() == null) {
-            findings.add(new Finding(node, "health", CheckResult.BAD, answer.failure()));
-          } else {
-            samples.put(
-                // Request the status again, so that the timing excludes connection setup.
-                node, fetchStatus(client, node, group.statusTimeout()));
-          }
+          // Request the status again, so that the timing excludes connection setup.
+          samples.put(node, fetchStatus(client, node, group.statusTimeout()));
         } catch (CompletionException e) {
           String reason = ErrorHandler.describe(ErrorHandler.unwrap(e));
           findings.add(new Finding(node, "health", CheckResult.BAD, reason));
         }
-      });
-      NodeId leaderId = leader == null ? null : leader.protocol().self();
+      }
       findings.addAll(
           GroupHealthCheck.evaluate(
               samples,
-              leaderId,
+              status.leader().map(ReplicaReport::node).orElse(null),
               group
                   .settings()
                   .filter(settings -> usesConfiguredBackend(settings, samples))

@@ -5,8 +5,7 @@ package io.quorate.cli.admin;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupConnectionOptions;
-import io.quorate.cli.support.ReplicaStatusResult;
+import io.quorate.cli.support.LeaderLookup;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
@@ -31,15 +30,15 @@ record LeaderMembershipView(
   /** Fetches the leader's view, and fails the command if no leader is elected in time. */
   static LeaderMembershipView of(QuorateClient client, Duration timeout)
       throws InterruptedException {
-    return fetch(client, ReplicaStatusResult.awaitLeader(client, timeout));
+    return fetch(client, LeaderLookup.await(client, timeout));
   }
 
   /** Fetches the leader's view, or returns null if there is no leader. */
   static @Nullable LeaderMembershipView tryFetch(QuorateClient client, Duration timeout) {
-    ReplicaReport leader =
-        ReplicaStatusResult.leader(
-            ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(timeout)));
-    return leader == null ? null : fetch(client, leader);
+    return LeaderLookup.status(client, timeout)
+        .leader()
+        .map(leader -> fetch(client, leader))
+        .orElse(null);
   }
 
   private static LeaderMembershipView fetch(QuorateClient client, ReplicaReport leader) {

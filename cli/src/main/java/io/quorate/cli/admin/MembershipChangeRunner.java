@@ -13,7 +13,7 @@ import io.quorate.cli.support.EscapingWriter;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ReplicaStatusResult;
+import io.quorate.cli.support.LeaderLookup;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
@@ -21,6 +21,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -149,14 +150,13 @@ final class MembershipChangeRunner {
     if (rejection != null) {
       throw CommandException.failed(rejection);
     }
-    LeaderMembershipView finalView = LeaderMembershipView.tryFetch(client, timeout);
-    if (finalView == null) {
-      throw CommandException.failed(
-          ReplicaStatusResult.noLeaderMessage(
-              ReplicaStatusResult.queryAll(client, GroupConnectionOptions.statusTimeout(timeout))));
-    }
+    GroupStatus status = LeaderLookup.status(client, timeout);
+    ReplicaReport leader =
+        status
+            .leader()
+            .orElseThrow(() -> CommandException.failed(LeaderLookup.noLeaderMessage(status)));
     throw CommandException.failed(
-        finalView.leader()
+        leader.node()
             + " did not accept the request within "
             + FormatUtils.formatDuration(timeout)
             + "; nothing was changed");

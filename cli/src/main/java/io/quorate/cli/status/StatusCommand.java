@@ -9,7 +9,7 @@ import io.quorate.api.Role;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ReplicaStatusResult;
+import io.quorate.cli.support.LeaderLookup;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.batch.WaitingTimeLimiter;
@@ -20,6 +20,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.PrintWriter;
@@ -29,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -93,19 +93,17 @@ public final class StatusCommand extends Subcommand {
     }
     try (QuorateClient client = group.connect()) {
       Duration timeout = group.statusTimeout();
-      SortedMap<NodeId, ReplicaStatusResult> responses =
-          ReplicaStatusResult.queryAll(client, timeout);
+      GroupStatus responses = GroupStatus.discover(client, timeout);
       SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
-      if (responses.values().stream().anyMatch(StatusCommand::usesObjectStore)) {
-        SortedMap<NodeId, ReplicaStatusResult> earlier =
-            sampleTime.isZero() ? new TreeMap<>() : responses;
+      if (responses.reports().values().stream().anyMatch(StatusCommand::usesObjectStore)) {
+        Map<NodeId, ReplicaReport> earlier = sampleTime.isZero() ? Map.of() : responses.reports();
         if (!sampleTime.isZero()) {
           Thread.sleep(sampleTime.toMillis());
-          responses = ReplicaStatusResult.queryAll(client, timeout);
+          responses = GroupStatus.discover(client, timeout);
         }
-        loads.putAll(computeStoreLoads(earlier, responses));
+        loads.putAll(computeStoreLoads(earlier, responses.reports()));
       }
-      @Nullable ReplicaReport leader = ReplicaStatusResult.leader(responses);
+      @Nullable ReplicaReport leader = responses.leader().orElse(null);
       PrintWriter out = out();
       if (json) {
         out.println(toJson(responses, client.members(), leader, loads));
@@ -128,10 +126,8 @@ public final class StatusCommand extends Subcommand {
     }
   }
 
-  private static long countServingGroups(SortedMap<NodeId, ReplicaStatusResult> responses) {
-    return responses.values().stream()
-        .map(ReplicaStatusResult::report)
-        .filter(Objects::nonNull)
+  private static long countServingGroups(GroupStatus responses) {
+    return responses.reports().values().stream()
         .filter(report -> report.role() == Role.LEADER)
         .map(ReplicaReport::identity)
         .filter(GroupIdentity::isKnown)
@@ -140,14 +136,11 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static SortedMap<NodeId, ObjectStoreLoad> computeStoreLoads(
-      SortedMap<NodeId, ReplicaStatusResult> earlier,
-      SortedMap<NodeId, ReplicaStatusResult> later) {
+      Map<NodeId, ReplicaReport> earlier, Map<NodeId, ReplicaReport> later) {
     SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
-    later.forEach((node, answer) -> {
-      ReplicaReport report = answer.report();
-      ReplicaStatusResult before = earlier.get(node);
-      ReplicaReport first = before == null ? null : before.report();
-      if (report != null && usesObjectStore(answer)) {
+    later.forEach((node, report) -> {
+      ReplicaReport first = earlier.get(node);
+      if (usesObjectStore(report)) {
         ObjectStoreLoad.between(first == null ? null : first.counters(), report.counters())
             .ifPresent(load -> loads.put(node, load));
       }
@@ -157,15 +150,19 @@ public final class StatusCommand extends Subcommand {
 
   /** Prints each replica's details below the table, because the fields differ between backends. */
   private static void printDetails(
-      SortedMap<NodeId, ReplicaStatusResult> responses,
-      SortedMap<NodeId, ObjectStoreLoad> loads,
-      PrintWriter out) {
-    responses.forEach((node, response) -> {
+      GroupStatus responses, SortedMap<NodeId, ObjectStoreLoad> loads, PrintWriter out) {
+    for (NodeId node : responses.nodes()) {
+      ReplicaReport report = responses.reports().get(node);
+      List<String> details =
+          report == null
+              ? List.of(
+                  failureKind(responses, node) + ": " + LeaderLookup.failureOf(responses, node))
+              : formatDetails(report, loads.get(node));
       out.println();
-      for (String detail : formatDetails(response, loads.get(node))) {
+      for (String detail : details) {
         FormatUtils.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
       }
-    });
+    }
   }
 
   /**
@@ -176,12 +173,7 @@ public final class StatusCommand extends Subcommand {
     return key.equals("patience") ? "timing" : key.replace('_', ' ');
   }
 
-  private static List<String> formatDetails(
-      ReplicaStatusResult response, @Nullable ObjectStoreLoad load) {
-    ReplicaReport report = response.report();
-    if (report == null) {
-      return List.of(failureKind(response) + ": " + response.failure());
-    }
+  private static List<String> formatDetails(ReplicaReport report, @Nullable ObjectStoreLoad load) {
     SnapshotRef snapshot = report.snapshot();
     List<String> details = new ArrayList<>();
     details.add("health: " + formatHealth(report));
@@ -214,8 +206,8 @@ public final class StatusCommand extends Subcommand {
     return List.copyOf(details);
   }
 
-  private static String failureKind(ReplicaStatusResult response) {
-    return response.isRefusal() ? "refused" : "unreachable";
+  private static String failureKind(GroupStatus responses, NodeId node) {
+    return responses.wasRefusedBy(node) ? "refused" : "unreachable";
   }
 
   private static String formatRoleChange(RoleHistory.Moment moment) {
@@ -265,20 +257,18 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static Table buildTable(
-      SortedMap<NodeId, ReplicaStatusResult> responses,
-      SortedMap<NodeId, Endpoint> members,
-      @Nullable ReplicaReport leader) {
+      GroupStatus responses, SortedMap<NodeId, Endpoint> members, @Nullable ReplicaReport leader) {
     Table table =
         new Table(
             "NODE", "ADDRESS", "ROLE", "EPOCH", "LEADER", "COMMIT", "APPLIED", "LAG", "VERSION",
             "ACTIVE", "HEALTH");
-    for (Map.Entry<NodeId, ReplicaStatusResult> entry : responses.entrySet()) {
-      String node = entry.getKey().value();
-      String address = String.valueOf(members.get(entry.getKey()));
-      ReplicaReport report = entry.getValue().report();
+    for (NodeId id : responses.nodes()) {
+      String node = id.value();
+      String address = String.valueOf(members.get(id));
+      ReplicaReport report = responses.reports().get(id);
       if (report == null) {
         table.add(
-            node, address, "-", "-", "-", "-", "-", "-", "-", "-", failureKind(entry.getValue()));
+            node, address, "-", "-", "-", "-", "-", "-", "-", "-", failureKind(responses, id));
         continue;
       }
       ReplicaStatus status = report.protocol();
@@ -329,29 +319,31 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static ObjectNode toJson(
-      SortedMap<NodeId, ReplicaStatusResult> responses,
+      GroupStatus responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader,
       SortedMap<NodeId, ObjectStoreLoad> loads) {
     ObjectNode object = Json.object();
     object.put("leader", leader == null ? null : leader.protocol().self().value());
     ArrayNode replicas = object.putArray("replicas");
-    responses.forEach((node, answer) -> {
-      ObjectNode replica = replicas.addObject();
-      replica.put("node", node.value());
-      replica.put("address", String.valueOf(members.get(node)));
-      ReplicaReport report = answer.report();
-      replica.put("reachable", report != null);
-      if (report == null) {
-        replica.put("why", answer.failure());
-      } else {
-        addReplicaFields(replica, report, leader);
-        ObjectStoreLoad load = loads.get(node);
-        if (load != null) {
-          load.write(replica.putObject("load"));
-        }
-      }
-    });
+    responses
+        .nodes()
+        .forEach(node -> {
+          ObjectNode replica = replicas.addObject();
+          replica.put("node", node.value());
+          replica.put("address", String.valueOf(members.get(node)));
+          ReplicaReport report = responses.reports().get(node);
+          replica.put("reachable", report != null);
+          if (report == null) {
+            replica.put("why", LeaderLookup.failureOf(responses, node));
+          } else {
+            addReplicaFields(replica, report, leader);
+            ObjectStoreLoad load = loads.get(node);
+            if (load != null) {
+              load.write(replica.putObject("load"));
+            }
+          }
+        });
     return object;
   }
 
@@ -410,8 +402,7 @@ public final class StatusCommand extends Subcommand {
     }
   }
 
-  private static boolean usesObjectStore(ReplicaStatusResult answer) {
-    ReplicaReport report = answer.report();
-    return report != null && ObjectStoreLoad.hasStoreCounters(report.counters());
+  private static boolean usesObjectStore(ReplicaReport report) {
+    return ObjectStoreLoad.hasStoreCounters(report.counters());
   }
 }

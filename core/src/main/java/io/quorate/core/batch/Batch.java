@@ -9,6 +9,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Refusal;
 import java.util.Arrays;
@@ -35,16 +36,7 @@ public final class Batch implements Proposal {
     tags = new long[expectedCommands];
   }
 
-  void append(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      @Nullable ReplySink sink,
-      long tag) {
+  void append(SubmitRequest command, @Nullable ReplySink sink, long tag) {
     int ordinal = slab.count();
     if (ordinal == tags.length) {
       sinks = Arrays.copyOf(sinks, ordinal * 2);
@@ -52,8 +44,15 @@ public final class Batch implements Proposal {
     }
     sinks[ordinal] = sink;
     tags[ordinal] = tag;
-    switchesBackend |= kind == CommandKind.SEAL;
-    slab.append(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes);
+    switchesBackend |= command.kind() == CommandKind.SEAL;
+    slab.append(
+        command.kind(),
+        command.session(),
+        command.sequence(),
+        command.acknowledgedBelow(),
+        command.buffer(),
+        command.offset(),
+        command.length());
   }
 
   /** Returns the monotonic time at which the first command arrived. */

@@ -5,6 +5,7 @@ package io.quorate.core.batch;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,10 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread may append, and the replica loop removes batches. The lock is held for at most the
  * time needed to copy one command.
- *
- * <p>A command is passed as separate arguments because a parameter object would allocate 48 bytes
- * per command. The JIT compiler does not inline the whole path from the caller to the batch's
- * buffer; see {@code SlabBenchmark.append} with {@code -prof gc}.
  */
 public final class Batcher {
   private final AdmissionLimiter admission;
@@ -76,7 +73,7 @@ public final class Batcher {
   public boolean tryAppend(CommandKind kind, byte[] payload, @Nullable ReplySink sink) {
     boolean fits = admission.tryAdmit(Slab.RECORD_HEADER_BYTES + payload.length);
     if (fits) {
-      append(kind, 0, 0, 0, payload, 0, payload.length, sink, 0);
+      append(SubmitRequest.of(kind, payload), sink, 0);
     }
     return fits;
   }
@@ -95,18 +92,9 @@ public final class Batcher {
    * Adds a command to the open batch. The caller must already have reserved the command's size with
    * the admission limiter.
    */
-  public synchronized void append(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      @Nullable ReplySink sink,
-      long tag) {
+  public synchronized void append(SubmitRequest command, @Nullable ReplySink sink, long tag) {
     Batch batch = openBatch;
-    int recordBytes = Slab.RECORD_HEADER_BYTES + payloadBytes;
+    int recordBytes = command.sizeBytes();
     if (batch != null
         && (batch.sizeBytes() + recordBytes > batchBytesMax || batch.count() >= batchCommandsMax)) {
       onBatchFull();
@@ -122,8 +110,7 @@ public final class Batcher {
               rocksDigest);
       openBatch = batch;
     }
-    batch.append(
-        kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes, sink, tag);
+    batch.append(command, sink, tag);
     pendingCommands++;
     unappliedCommands.incrementAndGet();
   }
@@ -139,7 +126,7 @@ public final class Batcher {
       return false;
     }
     Batch batch = new Batch(bytes, 1, monotonicNanos.getAsLong(), rocksDigest);
-    batch.append(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
+    batch.append(SubmitRequest.of(kind, payload), sink, tag);
     onBatchFull();
     fullBatches.addFirst(batch);
     pendingCommands++;
@@ -154,27 +141,11 @@ public final class Batcher {
    *     does not change, the original command is in flight or has been applied
    */
   public synchronized long appendUnlessDuplicate(
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      @Nullable ReplySink sink,
-      long tag) {
-    if (!admitted.admit(session, sequence)) {
+      SubmitRequest command, @Nullable ReplySink sink, long tag) {
+    if (!admitted.admit(command.session(), command.sequence())) {
       return admitted.round();
     }
-    append(
-        CommandKind.SESSION,
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        payloadBytes,
-        sink,
-        tag);
+    append(command, sink, tag);
     return 0;
   }
 

@@ -6,7 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.protocol.Refusal;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.session.KeepAliveCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class ClientRouter {
     byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
     for (NodeId node : nodes()) {
       if (!node.equals(unresponsive)) {
-        new Probe(unresponsive, node).send(payload);
+        probe(unresponsive, node, payload);
       }
     }
   }
@@ -195,39 +196,22 @@ final class ClientRouter {
     onLeaderReplaced.accept(unresponsive);
   }
 
-  private final class Probe implements ReplySink {
-    private final NodeId unresponsive;
-    private final NodeId target;
-
-    Probe(NodeId unresponsive, NodeId target) {
-      this.unresponsive = unresponsive;
-      this.target = target;
+  private void probe(NodeId unresponsive, NodeId target, byte[] payload) {
+    ReplySink sink =
+        ReplyUtils.sink(
+            _ -> replaceLeader(unresponsive, target),
+            refusal -> {
+              NodeId hint = refusal.leader();
+              if (hint != null && !hint.equals(unresponsive)) {
+                replaceLeader(unresponsive, hint);
+              }
+            });
+    try {
+      Gateway gateway = gateway(target);
+      gateway.submit(SubmitRequest.of(CommandKind.KEEP_ALIVE, payload), sink, 0);
+      gateway.flush();
+    } catch (RuntimeException e) {
+      directory.unreachable(target); // The remaining replicas must still be probed.
     }
-
-    void send(byte[] payload) {
-      try {
-        Gateway gateway = gateway(target);
-        gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, this, 0);
-        gateway.flush();
-      } catch (RuntimeException e) {
-        directory.unreachable(target); // The remaining replicas must still be probed.
-      }
-    }
-
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      replaceLeader(unresponsive, target);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      NodeId hint = refusal.leader();
-      if (hint != null && !hint.equals(unresponsive)) {
-        replaceLeader(unresponsive, hint);
-      }
-    }
-
-    @Override
-    public void flush() {}
   }
 }

@@ -5,11 +5,13 @@ package io.quorate.core.client;
 import io.quorate.api.Receipt;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.OpenSessionCommand;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -27,7 +29,7 @@ final class CommandResubmission implements RetryingCall.Request {
 
   private final RetryTicket ticket;
   private final SessionRef session;
-  private volatile int refusals;
+  private final AtomicInteger refusals = new AtomicInteger();
 
   private CommandResubmission(RetryTicket ticket, SessionRef session) {
     this.session = session;
@@ -99,37 +101,20 @@ final class CommandResubmission implements RetryingCall.Request {
     session.submit(
         gateway,
         ticket.sequence(),
-        refusals < REFUSALS_MAX ? ticket.acknowledgedBelow() : ticket.sequence(),
+        refusals.get() < REFUSALS_MAX ? ticket.acknowledgedBelow() : ticket.sequence(),
         ticket.command(),
-        new RefusalCountingSink(sink),
+        new RefusalCountingSink(sink, refusals),
         tag);
   }
 
-  private final class RefusalCountingSink implements ReplySink {
-    private final ReplySink caller;
-
-    RefusalCountingSink(ReplySink caller) {
-      this.caller = caller;
-    }
-
+  private record RefusalCountingSink(ReplySink sink, AtomicInteger refusals)
+      implements ForwardingSink {
     @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      caller.done(tag, index, epoch, result);
-    }
-
-    @Override
-    // The increment need not be atomic: attempts run one at a time, and a lost update is harmless.
-    @SuppressWarnings("NonAtomicVolatileUpdate")
     public void refused(long tag, Refusal refusal) {
       if (refusal.code() == RefusalCode.OUT_OF_ORDER) {
-        refusals++;
+        refusals.incrementAndGet();
       }
-      caller.refused(tag, refusal);
-    }
-
-    @Override
-    public void flush() {
-      caller.flush();
+      sink.refused(tag, refusal);
     }
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
@@ -223,7 +224,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
     byte[] copy = copyOf(command, "command");
     return calls.callThrottled(
         (gateway, sink, tag) ->
-            gateway.submit(CommandKind.UNDER_EPOCH, 0, epoch, 0, copy, 0, copy.length, sink, tag),
+            gateway.submit(SubmitRequest.of(CommandKind.UNDER_EPOCH, 0, epoch, 0, copy), sink, tag),
         RetryingCall.Kind.COMMAND_ONCE,
         commandResult,
         timeoutNanos);

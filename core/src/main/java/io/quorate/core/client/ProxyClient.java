@@ -7,6 +7,7 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
@@ -122,26 +123,12 @@ public record ProxyClient(
    * Reports a stale sequence number like an expired session. It would otherwise look like a lost
    * response, and the caller would retry forever.
    */
-  private record StaleSequenceSink(ReplySink call) implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      call.done(tag, index, epoch, result);
-    }
+  private record StaleSequenceSink(ReplySink sink) implements ForwardingSink {
 
     @Override
     public void refused(long tag, Refusal refusal) {
       boolean stale = refusal.code() == RefusalCode.STALE_SEQUENCE;
-      call.refused(tag, stale ? Refusal.of(RefusalCode.SESSION_EXPIRED, refusal.text()) : refusal);
-    }
-
-    @Override
-    public void flush() {
-      call.flush();
-    }
-
-    @Override
-    public Object client() {
-      return call.client();
+      sink.refused(tag, stale ? Refusal.of(RefusalCode.SESSION_EXPIRED, refusal.text()) : refusal);
     }
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.api.error.Indeterminate;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.time.Backoff;
@@ -54,8 +55,7 @@ final class RetryingCall<T> implements ReplySink {
 
     /** Returns a request for a command that belongs to no session. */
     static Request of(CommandKind kind, byte[] payload) {
-      return (gateway, sink, tag) ->
-          gateway.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
+      return (gateway, sink, tag) -> gateway.submit(SubmitRequest.of(kind, payload), sink, tag);
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +21,16 @@ public record SessionRef(GroupIdentity group, long id, @Nullable Nonce nonce) {
   void submit(
       Gateway to, long sequence, long acknowledgedBelow, byte[] command, ReplySink sink, long tag) {
     to.submit(
-        group,
-        nonce,
-        CommandKind.SESSION,
-        id,
-        sequence,
-        acknowledgedBelow,
-        command,
-        0,
-        command.length,
+        new SubmitRequest(
+            group,
+            nonce,
+            CommandKind.SESSION,
+            id,
+            sequence,
+            acknowledgedBelow,
+            command,
+            0,
+            command.length),
         sink,
         tag);
   }
@@ -42,7 +44,7 @@ public record SessionRef(GroupIdentity group, long id, @Nullable Nonce nonce) {
   }
 
   private RetryingCall.Request request(CommandKind kind, long session, byte[] payload) {
-    return (gateway, sink, tag) ->
-        gateway.submit(group, nonce, kind, session, 0, 0, payload, 0, payload.length, sink, tag);
+    var command = new SubmitRequest(group, nonce, kind, session, 0, 0, payload, 0, payload.length);
+    return (gateway, sink, tag) -> gateway.submit(command, sink, tag);
   }
 }

@@ -12,8 +12,8 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,7 +208,7 @@ public final class OutboxRunner implements Actor {
     replica.submit(
         CommandKind.EFFECT,
         settlement.encode(),
-        new ListenerSink(
+        ReplyUtils.onReply(
             applied -> enqueue(new Completion.OutcomeLogged(origin, leaderEpoch, applied))),
         0);
   }
@@ -235,7 +235,7 @@ public final class OutboxRunner implements Actor {
     long leaderEpoch = epoch;
     replica.query(
         query,
-        new ListenerSink(answered ->
+        ReplyUtils.onReply(answered ->
             enqueue(
                 new Completion.QueryCompleted(
                     leaderEpoch, answered && isLeaderIn(leaderEpoch) ? query : null))),
@@ -365,25 +365,5 @@ public final class OutboxRunner implements Actor {
         effect.attempt.stop();
       }
     }
-  }
-
-  /** A callback that is notified whether a call succeeded. */
-  private interface Listener {
-    void onComplete(boolean succeeded);
-  }
-
-  private record ListenerSink(Listener listener) implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      listener.onComplete(true);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      listener.onComplete(false);
-    }
-
-    @Override
-    public void flush() {}
   }
 }

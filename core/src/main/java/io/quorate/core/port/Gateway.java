@@ -3,12 +3,9 @@
 package io.quorate.core.port;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,49 +45,10 @@ public interface Gateway {
   }
 
   /**
-   * Submits one command and copies its payload. See {@link io.quorate.core.log.Slab} for the
-   * fields. The replica rejects the command as expired if its session was opened in a different
-   * group, or with another nonce.
-   *
-   * @param nonce the nonce with which the session was opened, or null if it is unknown
+   * Submits one command and copies its payload. The replica rejects the command as expired if its
+   * session was opened in a different group, or with another nonce.
    */
-  void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag);
-
-  /** Submits a command without checking the group or the nonce of its session. */
-  default void submit(
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
-    submit(
-        GroupIdentity.UNKNOWN,
-        null,
-        kind,
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        payloadBytes,
-        sink,
-        tag);
-  }
+  void submit(SubmitRequest command, ReplySink sink, long tag);
 
   /** Queries the state machine. */
   void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag);

@@ -2,7 +2,6 @@
 
 package io.quorate.core.recovery;
 
-import io.quorate.core.session.GroupMetadata;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.apply.SealedLogScanner;
@@ -25,6 +24,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.session.GroupMetadata;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

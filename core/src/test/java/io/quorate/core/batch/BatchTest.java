@@ -5,6 +5,7 @@ package io.quorate.core.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import org.junit.jupiter.api.Test;
 
 final class BatchTest {
@@ -21,6 +22,6 @@ final class BatchTest {
   }
 
   private static void append(Batch batch, CommandKind kind) {
-    batch.append(kind, 0, 0, 0, new byte[1], 0, 1, null, 0);
+    batch.append(SubmitRequest.of(kind, new byte[1]), null, 0);
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ class BatcherTest {
   private final Sink sink = new Sink();
 
   private long appendTo(Batcher batcher, long session, long sequence) {
-    return batcher.appendUnlessDuplicate(session, sequence, 1, new byte[1], 0, 1, sink, 0);
+    return batcher.appendUnlessDuplicate(
+        SubmitRequest.of(CommandKind.SESSION, session, sequence, 1, new byte[1]), sink, 0);
   }
 
   @Test
@@ -208,7 +210,7 @@ class BatcherTest {
 
   private void append(Batcher batcher, String payload, long tag) {
     byte[] bytes = payload.getBytes(UTF_8);
-    batcher.append(CommandKind.PLAIN, 0, 0, 0, bytes, 0, bytes.length, sink, tag);
+    batcher.append(SubmitRequest.of(CommandKind.PLAIN, bytes), sink, tag);
   }
 
   private static List<Integer> counts(Batcher batcher) {

@@ -6,13 +6,12 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -67,25 +66,14 @@ final class FakeReplicas implements GatewayDirectory {
     @Nullable RuntimeException failure;
 
     @Override
-    public void submit(
-        GroupIdentity openedIn,
-        Nonce nonce,
-        CommandKind kind,
-        long session,
-        long sequence,
-        long acknowledgedBelow,
-        byte[] payload,
-        int offset,
-        int payloadBytes,
-        ReplySink sink,
-        long tag) {
+    public void submit(SubmitRequest command, ReplySink sink, long tag) {
       receive(
           new ReceivedRequest(
-              kind,
-              session,
-              sequence,
-              acknowledgedBelow,
-              new String(payload, offset, payloadBytes, StandardCharsets.UTF_8),
+              command.kind(),
+              command.session(),
+              command.sequence(),
+              command.acknowledgedBelow(),
+              new String(command.payload(), StandardCharsets.UTF_8),
               sink,
               tag));
     }

@@ -15,14 +15,13 @@ import io.quorate.core.group.GroupPast;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -645,18 +644,7 @@ final class MemberLocatorTest {
     }
 
     @Override
-    public void submit(
-        GroupIdentity openedIn,
-        Nonce nonce,
-        CommandKind kind,
-        long session,
-        long sequence,
-        long acknowledgedBelow,
-        byte[] payload,
-        int offset,
-        int payloadBytes,
-        ReplySink sink,
-        long tag) {}
+    public void submit(SubmitRequest command, ReplySink sink, long tag) {}
 
     @Override
     public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {}

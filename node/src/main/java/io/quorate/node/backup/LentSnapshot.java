@@ -3,6 +3,7 @@
 package io.quorate.node.backup;
 
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
@@ -157,20 +158,9 @@ public final class LentSnapshot extends InputStream {
     gateway.ask(
         Gateway.Subject.SNAPSHOTS,
         query.encode(),
-        new Gateway.ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            response.complete(result);
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            response.completeExceptionally(new RefusedException(refusal));
-          }
-
-          @Override
-          public void flush() {}
-        },
+        ReplyUtils.sink(
+            response::complete,
+            refusal -> response.completeExceptionally(new RefusedException(refusal))),
         0);
     gateway.flush();
     return response;

@@ -49,7 +49,15 @@ public final class Waits {
     }
   }
 
-  private static InterruptedIOException interrupted() {
+  /** Throws if the thread is interrupted, and keeps its interrupt status. */
+  public static void checkInterrupt() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw interrupted();
+    }
+  }
+
+  /** Sets the thread's interrupt status again, and returns the exception that reports it. */
+  public static InterruptedIOException interrupted() {
     Thread.currentThread().interrupt();
     return new InterruptedIOException("interrupted while waiting");
   }

@@ -13,6 +13,7 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import java.time.Duration;
@@ -48,20 +49,9 @@ public final class AdminRequestSender {
       Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
     ResponseFuture<T> response = new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     request.accept(
-        new Gateway.ReplySink() {
-          @Override
-          public void done(long tag, long index, long epoch, byte[] result) {
-            response.setResult(decode.apply(result));
-          }
-
-          @Override
-          public void refused(long tag, Refusal refusal) {
-            response.setFailure(toException(refusal));
-          }
-
-          @Override
-          public void flush() {}
-        });
+        ReplyUtils.sink(
+            result -> response.setResult(decode.apply(result)),
+            refusal -> response.setFailure(toException(refusal))));
     gateway.flush();
     return response;
   }

@@ -2,6 +2,8 @@
 
 package io.quorate.grpc.client;
 
+import static io.quorate.core.port.ReplyUtils.reject;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -23,7 +25,6 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
@@ -36,6 +37,7 @@ import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
+import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -311,11 +313,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     return offer;
   }
 
-  static void reject(ReplySink sink, long tag, Refusal refusal) {
-    sink.refused(tag, refusal);
-    sink.flush();
-  }
-
   /**
    * Sends the queued calls. Response callbacks often issue new calls, so the flush is deferred
    * until a whole batch of callbacks has run. The new calls can then share a frame and a log entry.
@@ -450,7 +447,6 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             group,
             node,
             members,
-            hello.getCommandBytesMax(),
             GroupHistory.of(new GroupIdentity(hello.getGroupId())),
             new TreeMap<>(),
             GroupPast.UNKNOWN));

@@ -8,20 +8,19 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ExpectedHistory;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.Nonce;
 import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
+import io.quorate.node.config.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -274,34 +273,23 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   @Override
-  public void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
+  public void submit(SubmitRequest command, ReplySink sink, long tag) {
     ClientStream currentStream = currentStream();
     if (currentStream == null) {
-      ClientStream.reject(sink, tag, notConnectedRefusal());
+      ReplyUtils.reject(sink, tag, notConnectedRefusal());
       return;
     }
     currentStream.offer(
-        kind.usesSession() ? openedIn : null,
-        nonce,
+        command.kind().usesSession() ? command.openedIn() : null,
+        command.nonce(),
         RecordBatch.RecordType.COMMAND,
-        kind.number(),
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        payloadBytes,
+        command.kind().number(),
+        command.session(),
+        command.sequence(),
+        command.acknowledgedBelow(),
+        command.buffer(),
+        command.offset(),
+        command.length(),
         sink,
         tag,
         true);
@@ -354,7 +342,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       boolean changesState) {
     ClientStream currentStream = currentStream();
     if (currentStream == null) {
-      ClientStream.reject(sink, tag, notConnectedRefusal());
+      ReplyUtils.reject(sink, tag, notConnectedRefusal());
       return;
     }
     currentStream.offer(

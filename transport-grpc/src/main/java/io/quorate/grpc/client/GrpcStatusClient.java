@@ -26,7 +26,6 @@ import io.quorate.core.runtime.ProcessResources;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.TlsFiles;
@@ -39,6 +38,7 @@ import io.quorate.grpc.proto.HostGrpc;
 import io.quorate.grpc.proto.MembersRequest;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.StatusRequest;
+import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -135,7 +135,6 @@ public final class GrpcStatusClient {
                 GroupId.of(future.getGroup()),
                 NodeId.of(future.getNode()),
                 StatusReportCodec.decode(future.getMembersList()),
-                0,
                 new GroupHistory(
                     new GroupIdentity(future.getGroupId()),
                     future.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),

@@ -6,7 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupPast;
-import io.quorate.grpc.Endpoint;
+import io.quorate.node.config.Endpoint;
 import java.util.SortedMap;
 
 /**
@@ -15,7 +15,6 @@ import java.util.SortedMap;
  * @param group the replica's group
  * @param node the replica's name
  * @param members the addresses of all members, used to look up the leader by name
- * @param commandBytesMax the maximum command size, or 0 if not reported
  * @param history the history of the group. Only a membership response contains its ancestors
  * @param announced other addresses that members advertise, also only in a membership response
  * @param past also only in a membership response
@@ -24,7 +23,6 @@ public record ServerInfo(
     GroupId group,
     NodeId node,
     SortedMap<NodeId, Endpoint> members,
-    long commandBytesMax,
     GroupHistory history,
     SortedMap<NodeId, Endpoint> announced,
     GroupPast past) {}

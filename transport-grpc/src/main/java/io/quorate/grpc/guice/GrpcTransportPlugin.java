@@ -4,7 +4,7 @@ package io.quorate.grpc.guice;
 
 import com.google.inject.Module;
 import io.quorate.grpc.BearerToken;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.network.GrpcNetwork;
@@ -13,6 +13,7 @@ import io.quorate.grpc.network.ListenSettings;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.TransportPlugin;
@@ -60,7 +61,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
       section.problem("reconnect", "must have a minimum greater than 0");
       reconnect = new DurationRange(reconnect.max(), reconnect.max());
     }
-    Endpoint listen = readListenAddress(section.parent());
+    ListenAddress listen = readListenAddress(section.parent());
     Duration resolveTimeout =
         section.duration(
             "resolve-timeout",
@@ -82,7 +83,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
       } else if (exposed != null && rules != null && !rules.tokens().isEmpty()) {
         access.orElseThrow().problem("tokens", BearerToken.plaintextError(exposed));
       } else if (listen != null
-          && !listen.isLoopback()
+          && !new Endpoint(listen.host(), 1).isLoopback()
           && rules != null
           && !rules.tokens().isEmpty()) {
         section
@@ -108,7 +109,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
   }
 
   /** Reads {@code quorate.listen}. The result has port 0 if only a host is given. */
-  private static @Nullable Endpoint readListenAddress(ConfigSection root) {
+  private static @Nullable ListenAddress readListenAddress(ConfigSection root) {
     String text = root.optionalText("listen").orElse(null);
     if (text == null) {
       return null;
@@ -117,8 +118,8 @@ public final class GrpcTransportPlugin implements TransportPlugin {
     // parse it as an IP address.
     boolean hostOnly = text.endsWith("]") || !(text.contains(":") || text.strip().matches("\\d+"));
     try {
-      var parsed = io.quorate.node.config.Endpoint.parse(hostOnly ? text + ":1" : text);
-      return new Endpoint(parsed.host(), hostOnly ? 0 : parsed.port());
+      var parsed = Endpoint.parse(hostOnly ? text + ":1" : text);
+      return new ListenAddress(parsed.host(), hostOnly ? 0 : parsed.port());
     } catch (IllegalArgumentException e) {
       root.problem(
           "listen",

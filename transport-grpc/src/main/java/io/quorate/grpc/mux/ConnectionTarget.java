@@ -3,8 +3,8 @@
 package io.quorate.grpc.mux;
 
 import io.quorate.grpc.BearerToken;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

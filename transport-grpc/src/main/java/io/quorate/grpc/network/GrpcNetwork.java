@@ -14,8 +14,8 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessRules;
@@ -30,6 +30,7 @@ import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.HostService;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.NotAllowed;
 import io.quorate.node.plugin.StartException;
@@ -73,17 +74,17 @@ public final class GrpcNetwork implements Network {
   }
 
   @Override
-  public void checkMayOpen(io.quorate.node.config.@Nullable Endpoint advertised) {
-    Endpoint listen =
+  public void checkMayOpen(@Nullable Endpoint advertised) {
+    ListenAddress listen =
         advertised == null
             ? settings.listen().address()
-            : settings.listen().bindAddress(endpoint(advertised));
+            : settings.listen().bindAddress(advertised);
     if (listen != null) {
       var _ = protect(listen);
     }
   }
 
-  private AccessControl protect(Endpoint listen) {
+  private AccessControl protect(ListenAddress listen) {
     TlsFiles tls = settings.tls();
     if (tls != null && !tls.hasCertificate()) {
       throw new StartException(
@@ -95,8 +96,8 @@ public final class GrpcNetwork implements Network {
 
   @Override
   public ReplicaEnd open(Place place) {
-    SortedMap<NodeId, Endpoint> members = endpoints(place.members());
-    Endpoint listen = settings.listen().bindAddress(endpoint(place.address()));
+
+    ListenAddress listen = settings.listen().bindAddress(place.address());
     AccessControl access = protect(listen);
     callsAsReplica = true; // Even without rules, because the leader may have some.
     ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
@@ -105,12 +106,11 @@ public final class GrpcNetwork implements Network {
             place.group(),
             place.self(),
             listen,
-            members,
+            place.members(),
             settings.tls(),
             access,
             new ServerConfig.Limits(
                 settings.messageBytesMax(),
-                defaults.commandBytesMax(),
                 defaults.callsMax(),
                 defaults.repliesBytesMax(),
                 defaults.frameBytes()));
@@ -187,15 +187,12 @@ public final class GrpcNetwork implements Network {
   }
 
   private PeerConfig peerConfig(Place place, AccessControl access, int generation) {
-    // Append the generation (the number of backend switches) to the configuration hashes. Earlier
-    // releases ignore the generation field, but they reject a peer whose hash differs.
-    String suffix = generation == 0 ? "" : "-" + generation;
     return new PeerConfig(
         place.group(),
         place.self(),
         UUID.randomUUID(),
-        place.agreement() + suffix,
-        endpoints(place.members()),
+        place.agreement(),
+        place.members(),
         settings.tls(),
         access,
         peerLimits(),
@@ -215,7 +212,7 @@ public final class GrpcNetwork implements Network {
   }
 
   @Override
-  public RemoteReplica connect(@Nullable GroupId group, io.quorate.node.config.Endpoint address) {
+  public RemoteReplica connect(@Nullable GroupId group, Endpoint address) {
     TlsFiles tls = settings.tls();
     BearerToken token = settings.token();
     try {
@@ -229,14 +226,14 @@ public final class GrpcNetwork implements Network {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
     return new RemoteReplicaClient(
-        new ClientConfig(group, tls, token, clientLimits(), callsAsReplica), endpoint(address));
+        new ClientConfig(group, tls, token, clientLimits(), callsAsReplica), address);
   }
 
   @Override
-  public RemoteReplica connectAsReplica(GroupId group, io.quorate.node.config.Endpoint address) {
+  public RemoteReplica connectAsReplica(GroupId group, Endpoint address) {
     // Send no token. As on a peer connection, the replica authenticates only with its certificate.
     var config = new ClientConfig(group, settings.tls(), null, clientLimits(), /* replica= */ true);
-    return new RemoteReplicaClient(config, endpoint(address));
+    return new RemoteReplicaClient(config, address);
   }
 
   private ClientConfig.Limits clientLimits() {
@@ -252,11 +249,10 @@ public final class GrpcNetwork implements Network {
   }
 
   @Override
-  public Runnable listStopped(
-      HostedGroup status, SortedMap<NodeId, io.quorate.node.config.Endpoint> members) {
-    SortedMap<NodeId, Endpoint> addresses = endpoints(members);
-    Endpoint listen =
-        settings.listen().bindAddress(Objects.requireNonNull(addresses.get(status.node())));
+  public Runnable listStopped(HostedGroup status, SortedMap<NodeId, Endpoint> members) {
+
+    ListenAddress listen =
+        settings.listen().bindAddress(Objects.requireNonNull(members.get(status.node())));
     AccessControl access = ListenGuard.accessControl(settings);
     Supplier<AccessControl> current =
         () -> {
@@ -264,24 +260,13 @@ public final class GrpcNetwork implements Network {
           return access;
         };
     return HostService.add(
-        new HostService.Listing(listen, status.group(), current, () -> addresses, () -> status));
+        new HostService.Listing(listen, status.group(), current, () -> members, () -> status));
   }
 
   @Override
   public List<String> notices() {
     TlsFiles tls = settings.tls();
     return tls == null ? List.of() : tls.expiryWarnings();
-  }
-
-  private static Endpoint endpoint(io.quorate.node.config.Endpoint address) {
-    return new Endpoint(address.host(), address.port());
-  }
-
-  private static SortedMap<NodeId, Endpoint> endpoints(
-      SortedMap<NodeId, io.quorate.node.config.Endpoint> members) {
-    SortedMap<NodeId, Endpoint> endpoints = new TreeMap<>();
-    members.forEach((node, address) -> endpoints.put(node, endpoint(address)));
-    return endpoints;
   }
 
   /** The server and peer transport of a local replica. */
@@ -426,20 +411,10 @@ public final class GrpcNetwork implements Network {
     }
 
     private CompletableFuture<Location> location(ServerInfo info) {
-      var introduction = new Introduction(info.group(), info.node(), addresses(info.members()));
+      var introduction = new Introduction(info.group(), info.node(), info.members());
       var identification = new Identification(introduction, info.history());
       return ifSameGroup(
-          info.group(),
-          info.node(),
-          new Location(identification, addresses(info.announced()), info.past()));
-    }
-
-    private static SortedMap<NodeId, io.quorate.node.config.Endpoint> addresses(
-        SortedMap<NodeId, Endpoint> endpoints) {
-      SortedMap<NodeId, io.quorate.node.config.Endpoint> addresses = new TreeMap<>();
-      endpoints.forEach((node, at) ->
-          addresses.put(node, new io.quorate.node.config.Endpoint(at.host(), at.port())));
-      return addresses;
+          info.group(), info.node(), new Location(identification, info.announced(), info.past()));
     }
 
     @Override

@@ -2,7 +2,7 @@
 
 package io.quorate.grpc.network;
 
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
@@ -23,7 +23,7 @@ final class ListenGuard {
    *
    * @throws ConfigurationException if the replica must not listen there
    */
-  static AccessControl protect(GrpcSettings settings, Endpoint listen) {
+  static AccessControl protect(GrpcSettings settings, ListenAddress listen) {
     TlsFiles tls = settings.tls();
     Supplier<AccessRules> source = settings.access();
     if ((tls != null && tls.clientCertificates())
@@ -67,7 +67,7 @@ final class ListenGuard {
         tls != null && tls.clientCertificates() ? AccessRules.CERTIFIED : AccessRules.OPEN);
   }
 
-  private static ConfigurationException refusal(Endpoint listen, String fix) {
+  private static ConfigurationException refusal(ListenAddress listen, String fix) {
     return new ConfigurationException(
         "%s is not a loopback address, and callers there would need no credentials. %s. To run without authentication, set 'quorate.insecure = true'"
             .formatted(listen.host(), fix));

@@ -2,7 +2,8 @@
 
 package io.quorate.grpc.network;
 
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
+import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -15,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param insecure whether the replica may listen beyond loopback without authentication
  */
 public record ListenSettings(
-    @Nullable Endpoint address, Duration resolveTimeout, boolean insecure) {
+    @Nullable ListenAddress address, Duration resolveTimeout, boolean insecure) {
   /**
    * The default settings, which bind the advertised address and wait up to five minutes for DNS.
    */
   public static final ListenSettings DEFAULT =
       new ListenSettings(null, Duration.ofMinutes(5), false);
 
-  Endpoint bindAddress(Endpoint advertised) {
+  ListenAddress bindAddress(Endpoint advertised) {
     if (address == null) {
-      return advertised;
+      return ListenAddress.of(advertised);
     }
-    return address.port() == 0 ? new Endpoint(address.host(), advertised.port()) : address;
+    return address.port() == 0 ? new ListenAddress(address.host(), advertised.port()) : address;
   }
 }

@@ -18,13 +18,13 @@ import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.session.SessionSlots;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
@@ -36,6 +36,7 @@ import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
+import io.quorate.node.config.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -252,7 +253,6 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
                 .setGroup(config.group().value())
                 .setNode(config.self().value())
                 .addAllMembers(StatusReportCodec.encode(members))
-                .setCommandBytesMax(config.limits().commandBytesMax())
                 .setGroupId(history.get().id().value())
                 .build()
                 .toByteArray()));
@@ -376,18 +376,18 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     if (!owner.equals(sessionOwner)) {
       sessionOwner = owner;
     }
-    handler.submit(
-        sessionsOpenedIn,
-        nonces.get(record.first()),
-        CommandKind.ofNumber(kind),
-        record.first(),
-        record.second(),
-        record.third(),
-        record.bytes(),
-        record.payloadOffset(),
-        record.payloadBytes(),
-        this,
-        tag);
+    var command =
+        new SubmitRequest(
+            sessionsOpenedIn,
+            nonces.get(record.first()),
+            CommandKind.ofNumber(kind),
+            record.first(),
+            record.second(),
+            record.third(),
+            record.bytes(),
+            record.payloadOffset(),
+            record.payloadBytes());
+    handler.submit(command, this, tag);
   }
 
   /**

@@ -15,7 +15,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.CallerIdentity;
@@ -25,6 +25,7 @@ import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.plain.PlainGroup;
 import io.quorate.grpc.plain.PlainServices;
+import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,11 +76,15 @@ public final class GrpcServer implements AutoCloseable {
     port = SharedServerPort.open(config, services, reloadInterval);
     endpoint = port.endpoint();
     AccessControl access = config.access();
-    services.add(HostService.at(endpoint));
+    services.add(HostService.at(ListenAddress.of(endpoint)));
     unlist =
         HostService.add(
             new HostService.Listing(
-                endpoint, config.group(), config::access, clients::members, this::summary));
+                ListenAddress.of(endpoint),
+                config.group(),
+                config::access,
+                clients::members,
+                this::summary));
     reloader = access.canChange() ? PeriodicReloader.start(access::reload, reloadInterval) : null;
   }
 

@@ -11,7 +11,7 @@ import io.quorate.api.HostedGroup;
 import io.quorate.api.NodeId;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ThreadPools;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
@@ -19,6 +19,7 @@ import io.quorate.grpc.codec.HostedGroupCodec;
 import io.quorate.grpc.proto.GroupsReply;
 import io.quorate.grpc.proto.GroupsRequest;
 import io.quorate.grpc.proto.HostGrpc;
+import io.quorate.node.config.Endpoint;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +37,7 @@ public final class HostService {
 
   /** A replica in this process, which need not be running. */
   public record Listing(
-      Endpoint listen,
+      ListenAddress listen,
       GroupId group,
       Supplier<AccessControl> access,
       Supplier<SortedMap<NodeId, Endpoint>> members,
@@ -52,12 +53,12 @@ public final class HostService {
   }
 
   /** Returns true if this process lists a replica of the group, which need not be running. */
-  static boolean lists(Endpoint listen, String group) {
+  static boolean lists(ListenAddress listen, String group) {
     return LISTINGS.get().stream()
         .anyMatch(each -> each.group().value().equals(group) && each.listen().equals(listen));
   }
 
-  static ServerServiceDefinition at(Endpoint listen) {
+  static ServerServiceDefinition at(ListenAddress listen) {
     return ServerServiceDefinition.builder(HostGrpc.SERVICE_NAME)
         .addMethod(
             HostGrpc.getGroupsMethod(),
@@ -74,7 +75,7 @@ public final class HostService {
   }
 
   private static void respond(
-      Endpoint listen, ServerCall<GroupsRequest, GroupsReply> call, Metadata headers) {
+      ListenAddress listen, ServerCall<GroupsRequest, GroupsReply> call, Metadata headers) {
     GroupsReply.Builder reply = GroupsReply.newBuilder();
     for (Listing each : LISTINGS.get()) {
       if (call.isCancelled()) {

@@ -4,9 +4,10 @@ package io.quorate.grpc.server;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
+import io.quorate.node.config.Endpoint;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerConfig(
     GroupId group,
     NodeId self,
-    Endpoint listen,
+    ListenAddress listen,
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
     AccessControl access,
@@ -33,7 +34,7 @@ public record ServerConfig(
   public ServerConfig(
       GroupId group,
       NodeId self,
-      Endpoint listen,
+      ListenAddress listen,
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
       Limits limits) {
@@ -49,21 +50,14 @@ public record ServerConfig(
    * The server's size and concurrency limits.
    *
    * @param messageBytesMax the maximum size of a frame from a peer or client
-   * @param commandBytesMax the command size limit advertised to clients, or 0 if unknown. The
-   *     replica enforces it.
    * @param callsMax the number of pending calls above which a connection stops reading
    * @param repliesBytesMax the size of queued responses above which a connection stops reading
    * @param frameBytes the frame size at which responses are sent without a flush
    */
-  public record Limits(
-      int messageBytesMax,
-      long commandBytesMax,
-      int callsMax,
-      long repliesBytesMax,
-      int frameBytes) {
+  public record Limits(int messageBytesMax, int callsMax, long repliesBytesMax, int frameBytes) {
 
     /** Defaults suitable for clients with many commands in flight. */
-    public static final Limits DEFAULT = new Limits(80 << 20, 0, 1 << 17, 16L << 20, 64 << 10);
+    public static final Limits DEFAULT = new Limits(80 << 20, 1 << 17, 16L << 20, 64 << 10);
 
     /** Validates the limits. */
     public Limits {

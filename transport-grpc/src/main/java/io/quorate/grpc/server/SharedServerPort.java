@@ -16,10 +16,10 @@ import io.quorate.api.GroupId;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ProcessResource;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.InboundConnections;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
@@ -30,6 +30,7 @@ import io.quorate.grpc.mux.SharedStreamAcceptor;
 import io.quorate.grpc.plain.PlainGroup;
 import io.quorate.grpc.plain.PlainServices;
 import io.quorate.grpc.proto.ReplicaGrpc;
+import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -57,11 +58,11 @@ final class SharedServerPort {
    * The ports that this process has bound, so that other groups can share them. Guarded by the
    * map's monitor.
    */
-  private static final ProcessResource<Map<Endpoint, SharedServerPort>> PORTS =
+  private static final ProcessResource<Map<ListenAddress, SharedServerPort>> PORTS =
       new ProcessResource<>(HashMap::new);
 
-  private final Map<Endpoint, SharedServerPort> open = PORTS.get();
-  private final Endpoint listen;
+  private final Map<ListenAddress, SharedServerPort> open = PORTS.get();
+  private final ListenAddress listen;
   private final @Nullable TlsFiles files;
   private final int messageBytesMax;
   private final @Nullable ReloadingServerTlsContext tls;
@@ -101,7 +102,7 @@ final class SharedServerPort {
    */
   static SharedServerPort open(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
-    Map<Endpoint, SharedServerPort> open = PORTS.get();
+    Map<ListenAddress, SharedServerPort> open = PORTS.get();
     synchronized (open) {
       SharedServerPort known = open.get(config.listen());
       if (known != null && !known.groups.containsKey(config.group().value())) {
@@ -109,7 +110,7 @@ final class SharedServerPort {
         return known;
       }
       SharedServerPort port = new SharedServerPort(config, services, tlsReloadInterval);
-      open.put(port.endpoint(), port);
+      open.put(ListenAddress.of(port.endpoint()), port);
       return port;
     }
   }
@@ -145,7 +146,7 @@ final class SharedServerPort {
         return;
       }
       closed = true;
-      open.remove(endpoint(), this);
+      open.remove(ListenAddress.of(endpoint()), this);
       // Unbind under the lock, or a group that is starting would find the address in use.
       server.shutdown();
       EventLoops.get().awaitClosedSockets(CLOSE_GRACE_MILLIS);
@@ -265,7 +266,8 @@ final class SharedServerPort {
    * address.
    */
   private static String addressSource(ServerConfig config) {
-    return config.listen().equals(config.members().get(config.self()))
+    Endpoint advertised = config.members().get(config.self());
+    return advertised != null && config.listen().equals(ListenAddress.of(advertised))
         ? " of node " + config.self() + " in quorate.members, or set quorate.listen"
         : " in quorate.listen";
   }

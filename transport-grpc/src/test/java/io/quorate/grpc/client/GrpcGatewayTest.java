@@ -9,25 +9,28 @@ import io.grpc.ManagedChannel;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.GrpcChannelFactory;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.ServerHello;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -83,7 +86,7 @@ final class GrpcGatewayTest {
         new ServerConfig(
             ORDERS,
             NodeId.of("n1"),
-            new Endpoint("127.0.0.1", port),
+            new ListenAddress("127.0.0.1", port),
             members,
             null,
             ServerConfig.Limits.DEFAULT));
@@ -114,7 +117,11 @@ final class GrpcGatewayTest {
   private static void submit(GrpcGateway gateway, long sequence, RecordingReplySink replies) {
     byte[] payload = new byte[16];
     Bytes.putLong(payload, 4, sequence);
-    gateway.submit(CommandKind.SESSION, 9, sequence, 1, payload, 4, 8, replies, sequence);
+    gateway.submit(
+        new SubmitRequest(
+            GroupIdentity.UNKNOWN, null, CommandKind.SESSION, 9, sequence, 1, payload, 4, 8),
+        replies,
+        sequence);
   }
 
   @Test
@@ -159,7 +166,10 @@ final class GrpcGatewayTest {
             GrpcGateway.connect(
                 limits(10, 1 << 20, Duration.ofSeconds(1)),
                 new Endpoint("127.0.0.1", silent.getLocalPort()))) {
-      gateway.submit(CommandKind.PLAIN, 0, 0, 0, payload, 0, 1, throwing, 1);
+      gateway.submit(
+          new SubmitRequest(GroupIdentity.UNKNOWN, null, CommandKind.PLAIN, 0, 0, 0, payload, 0, 1),
+          throwing,
+          1);
       submit(gateway, 2, replies);
       gateway.flush();
       replies.await(1);
@@ -178,7 +188,11 @@ final class GrpcGatewayTest {
     try (GrpcServer server = startServer(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       byte[] payload = {0, 1, 2, 3, 0};
-      gateway.submit(CommandKind.OPEN_SESSION, 5, 6, 7, payload, 1, 3, replies, -12);
+      gateway.submit(
+          new SubmitRequest(
+              GroupIdentity.UNKNOWN, null, CommandKind.OPEN_SESSION, 5, 6, 7, payload, 1, 3),
+          replies,
+          -12);
       gateway.flush();
       replies.await(1);
       EchoRequestHandler.Command command = handler.commands().get(0);
@@ -304,7 +318,7 @@ final class GrpcGatewayTest {
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      gateway.submit(CommandKind.PLAIN, 0, 0, 0, large, 0, large.length, replies, 1);
+      gateway.submit(SubmitRequest.of(CommandKind.PLAIN, large), replies, 1);
       submit(gateway, 2, replies);
       gateway.flush();
       replies.await(2);
@@ -318,7 +332,7 @@ final class GrpcGatewayTest {
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       RecordingReplySink replies = new RecordingReplySink();
       byte[] oversized = new byte[QUICK.limits().messageBytesMax()];
-      gateway.submit(CommandKind.SESSION, 7, 1, 1, oversized, 0, oversized.length, replies, 1);
+      gateway.submit(SubmitRequest.of(CommandKind.SESSION, 7, 1, 1, oversized), replies, 1);
       gateway.read(ReadConsistency.LINEARIZABLE, oversized, replies, 2);
       submit(gateway, 3, replies);
       gateway.flush();
@@ -376,7 +390,7 @@ final class GrpcGatewayTest {
           "the send queue is full",
           () -> {
             gateway.submit(
-                CommandKind.SESSION, 1, next[0], 0, payload, 0, payload.length, replies, next[0]);
+                SubmitRequest.of(CommandKind.SESSION, 1, next[0], 0, payload), replies, next[0]);
             gateway.flush();
             if (replies.refusals().containsKey(next[0])) {
               overloaded.add(next[0]);

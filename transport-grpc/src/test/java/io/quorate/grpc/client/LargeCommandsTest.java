@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.sim.contract.Await;
@@ -30,7 +31,7 @@ final class LargeCommandsTest {
             new ServerConfig(
                 group,
                 NodeId.of("n1"),
-                new Endpoint("127.0.0.1", 0),
+                new ListenAddress("127.0.0.1", 0),
                 new TreeMap<>(),
                 null,
                 ServerConfig.Limits.DEFAULT))) {
@@ -38,7 +39,7 @@ final class LargeCommandsTest {
       server.serveClients(handler);
       try (GrpcGateway gateway = GrpcGateway.connect(ClientConfig.of(group), server.endpoint())) {
         for (int i = 0; i < COMMANDS; i++) {
-          gateway.submit(CommandKind.SESSION, 1, i, 0, command, 0, command.length, answers, i);
+          gateway.submit(SubmitRequest.of(CommandKind.SESSION, 1, i, 0, command), answers, i);
         }
         gateway.flush();
         // One connection may use a sixth of the budget, which is a quarter of the heap.

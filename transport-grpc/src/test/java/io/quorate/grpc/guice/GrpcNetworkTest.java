@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TlsFiles;
@@ -126,7 +127,8 @@ final class GrpcNetworkTest {
       first.serve(handler);
       remote
           .gateway()
-          .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new FutureReplySink(result), 1);
+          .submit(
+              SubmitRequest.of(CommandKind.PLAIN, new byte[] {7}), new FutureReplySink(result), 1);
       remote.gateway().flush();
       assertThat(Await.value(result)).containsExactly(7);
       var report = Await.value(remote.report(TIMEOUT_NANOS));

@@ -4,9 +4,9 @@ package io.quorate.grpc.guice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigDocument;
+import io.quorate.node.config.Endpoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,9 +7,10 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.TransportContract;
 import io.quorate.sim.contract.TransportHarness;
@@ -45,7 +46,12 @@ final class GrpcTransportContractTest extends TransportContract {
       GrpcServer server =
           GrpcServer.bind(
               new ServerConfig(
-                  GROUP, self, members.get(self), members, null, ServerConfig.Limits.DEFAULT));
+                  GROUP,
+                  self,
+                  ListenAddress.of(members.get(self)),
+                  members,
+                  null,
+                  ServerConfig.Limits.DEFAULT));
       GrpcTransport transport =
           new GrpcTransport(
               new PeerConfig(

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
@@ -18,6 +18,7 @@ import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class HostResolutionTest {
             new ServerConfig(
                 GroupId.of("orders"),
                 node,
-                new Endpoint(address, port),
+                new ListenAddress(address, port),
                 new TreeMap<>(
                     node.equals(B) ? Map.of() : Map.of(B, new Endpoint("127.0.0.2", port))),
                 null,
@@ -105,8 +106,7 @@ final class HostResolutionTest {
     var wrong = new EchoRequestHandler().withGroupId(groupId);
     GrpcServer first = server("127.0.0.1", 0, B, moved);
     int port = first.port();
-    try (var client =
-        QuorateClient.connect(List.of(new io.quorate.node.config.Endpoint(host, port)))) {
+    try (var client = QuorateClient.connect(List.of(new Endpoint(host, port)))) {
       client.findMembers(Duration.ofSeconds(20));
       first.close();
       try (GrpcServer reused = server("127.0.0.1", port, NodeId.of(successor), wrong);

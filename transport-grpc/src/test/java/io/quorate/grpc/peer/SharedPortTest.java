@@ -12,13 +12,14 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.Test;
 final class SharedPortTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final GroupId STOCK = GroupId.of("stock");
-  private static final Endpoint ANY_PORT = new Endpoint("127.0.0.1", 0);
+  private static final ListenAddress ANY_PORT = new ListenAddress("127.0.0.1", 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final List<TestReplica> replicas = new ArrayList<>();
@@ -55,7 +56,7 @@ final class SharedPortTest {
     private final List<String> events = new CopyOnWriteArrayList<>();
     private GrpcTransport transport;
 
-    TestReplica(GroupId group, NodeId self, Endpoint listen) {
+    TestReplica(GroupId group, NodeId self, ListenAddress listen) {
       this.group = group;
       this.self = self;
       server = GrpcServer.bind(config(group, self, listen, ServerConfig.Limits.DEFAULT));
@@ -102,7 +103,7 @@ final class SharedPortTest {
   }
 
   private static ServerConfig config(
-      GroupId group, NodeId self, Endpoint listen, ServerConfig.Limits limits) {
+      GroupId group, NodeId self, ListenAddress listen, ServerConfig.Limits limits) {
     return new ServerConfig(group, self, listen, new TreeMap<>(), null, limits);
   }
 
@@ -113,13 +114,13 @@ final class SharedPortTest {
 
   /** Starts two groups of two replicas each, on two shared ports. */
   private void startAll() {
-    TestReplica first = new TestReplica(ORDERS, A, new Endpoint("127.0.0.1", 0));
-    TestReplica second = new TestReplica(ORDERS, B, new Endpoint("127.0.0.1", 0));
+    TestReplica first = new TestReplica(ORDERS, A, new ListenAddress("127.0.0.1", 0));
+    TestReplica second = new TestReplica(ORDERS, B, new ListenAddress("127.0.0.1", 0));
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(A, first.server.endpoint());
     members.put(B, second.server.endpoint());
-    TestReplica third = new TestReplica(STOCK, A, first.server.endpoint());
-    TestReplica fourth = new TestReplica(STOCK, B, second.server.endpoint());
+    TestReplica third = new TestReplica(STOCK, A, ListenAddress.of(first.server.endpoint()));
+    TestReplica fourth = new TestReplica(STOCK, B, ListenAddress.of(second.server.endpoint()));
     List.of(first, second, third, fourth).forEach(replica -> replica.start(members));
     assertThat(third.server.endpoint()).isEqualTo(first.server.endpoint());
     for (TestReplica replica : replicas) {
@@ -190,10 +191,12 @@ final class SharedPortTest {
   }
 
   /** Binds one replica of each of many groups to the same port. */
-  private List<TestReplica> bindProcess(NodeId node, int groups, Endpoint listen) {
+  private List<TestReplica> bindProcess(NodeId node, int groups, ListenAddress listen) {
     List<TestReplica> process = new ArrayList<>();
     for (int i = 0; i < groups; i++) {
-      process.add(new TestReplica(GroupId.of("g" + i), node, i == 0 ? listen : endpoint(process)));
+      process.add(
+          new TestReplica(
+              GroupId.of("g" + i), node, i == 0 ? listen : ListenAddress.of(endpoint(process))));
     }
     return process;
   }
@@ -250,7 +253,7 @@ final class SharedPortTest {
           replica ->
               replica.transport.peerProblems().toString().contains("no server is listening"));
 
-      start(bindProcess(B, groups, port), toA.endpoint(), port);
+      start(bindProcess(B, groups, ListenAddress.of(port)), toA.endpoint(), port);
       awaitAll(a, "is monitored again", replica -> replica.transport.isMonitored(B));
     }
   }
@@ -297,7 +300,8 @@ final class SharedPortTest {
     GrpcServer server = GrpcServer.bind(config(ORDERS, A, ANY_PORT, ServerConfig.Limits.DEFAULT));
     Endpoint port = server.endpoint();
     for (int i = 0; i < 200; i++) {
-      ServerConfig next = config(GroupId.of("g" + i), A, port, ServerConfig.Limits.DEFAULT);
+      ServerConfig next =
+          config(GroupId.of("g" + i), A, ListenAddress.of(port), ServerConfig.Limits.DEFAULT);
       GrpcServer previous = server;
       Phaser together = new Phaser(2);
       CompletableFuture<Void> stopped =
@@ -320,12 +324,12 @@ final class SharedPortTest {
     ServerConfig.Limits other =
         new ServerConfig.Limits(
             usual.messageBytesMax() / 2,
-            usual.commandBytesMax(),
             usual.callsMax(),
             usual.repliesBytesMax(),
             usual.frameBytes());
     Endpoint port = replicas.get(0).server.endpoint();
-    assertThatThrownBy(() -> GrpcServer.bind(config(GroupId.of("bills"), A, port, other)))
+    assertThatThrownBy(
+            () -> GrpcServer.bind(config(GroupId.of("bills"), A, ListenAddress.of(port), other)))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("group orders in this process already uses the port with different")
         .hasMessageContaining("Configure group bills with the same settings or a different port");

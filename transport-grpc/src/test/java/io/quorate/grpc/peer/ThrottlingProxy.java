@@ -2,7 +2,7 @@
 
 package io.quorate.grpc.peer;
 
-import io.quorate.grpc.Endpoint;
+import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TestCertificates;
@@ -114,7 +115,7 @@ final class TlsTest {
       CompletableFuture<byte[]> result = new CompletableFuture<>();
       try (GrpcGateway gateway = GrpcGateway.connect(config, group.members.get(A))) {
         gateway.submit(
-            CommandKind.PLAIN, 0, 0, 0, new byte[] {8}, 0, 1, new FutureReplySink(result), 1);
+            SubmitRequest.of(CommandKind.PLAIN, new byte[] {8}), new FutureReplySink(result), 1);
         gateway.flush();
         assertThat(Await.value(result)).containsExactly(8);
       }

@@ -7,10 +7,11 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.port.Transport.Rejection;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class TransportTestCluster implements AutoCloseable {
             new ServerConfig(
                 GroupId.of("orders"),
                 node,
-                new Endpoint("127.0.0.1", port),
+                new ListenAddress("127.0.0.1", port),
                 new TreeMap<>(),
                 tls,
                 ServerConfig.Limits.DEFAULT));

@@ -12,13 +12,14 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessControl;
@@ -27,6 +28,7 @@ import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +83,7 @@ final class AccessControlTest {
             new ServerConfig(
                 ORDERS,
                 NodeId.of("n1"),
-                new Endpoint("127.0.0.1", 0),
+                new ListenAddress("127.0.0.1", 0),
                 members,
                 tls,
                 access,
@@ -132,7 +134,8 @@ final class AccessControlTest {
   private static final Call EVENTS =
       (gateway, sink) -> gateway.ask(Gateway.Subject.EVENTS, new byte[1], sink, 1);
   private static final Call WRITE =
-      (gateway, sink) -> gateway.submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, sink, 1);
+      (gateway, sink) ->
+          gateway.submit(SubmitRequest.of(CommandKind.PLAIN, new byte[] {7}), sink, 1);
   private static final Call TRANSFER =
       (gateway, sink) -> gateway.admin(new AdminCommand.TransferLeadership(null), sink, 1);
   private static final Call BACKUP =
@@ -197,7 +200,7 @@ final class AccessControlTest {
                 new ServerConfig(
                     stock,
                     NodeId.of("n1"),
-                    server.endpoint(),
+                    ListenAddress.of(server.endpoint()),
                     new TreeMap<>(),
                     null,
                     ServerConfig.Limits.DEFAULT));

@@ -15,7 +15,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
@@ -40,7 +40,7 @@ final class ClientMemoryTest {
       new ServerConfig(
           GroupId.of("orders"),
           NodeId.of("n1"),
-          new Endpoint("127.0.0.1", 0),
+          new ListenAddress("127.0.0.1", 0),
           new TreeMap<>(),
           null,
           ServerConfig.Limits.DEFAULT);

@@ -8,12 +8,13 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ final class ExpiredCertificatesTest {
             new ServerConfig(
                 GroupId.of("orders"),
                 NodeId.of("n1"),
-                new Endpoint("127.0.0.1", 0),
+                new ListenAddress("127.0.0.1", 0),
                 new TreeMap<>(),
                 tls,
                 ServerConfig.Limits.DEFAULT),

@@ -17,7 +17,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.ServerInfo;
@@ -25,6 +25,7 @@ import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.grpc.proto.health.HealthGrpc;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 final class GrpcServerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private static ServerConfig config(Endpoint listen) {
+  private static ServerConfig config(ListenAddress listen) {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
     return new ServerConfig(
@@ -47,9 +48,9 @@ final class GrpcServerTest {
 
   @Test
   void reportsPortInUse() {
-    try (GrpcServer first = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
+    try (GrpcServer first = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
       assertThat(first.port()).isPositive();
-      assertThatThrownBy(() -> GrpcServer.bind(config(first.endpoint())))
+      assertThatThrownBy(() -> GrpcServer.bind(config(ListenAddress.of(first.endpoint()))))
           .isInstanceOf(ServerBindException.class)
           .hasMessageStartingWith("cannot listen on 127.0.0.1:" + first.port())
           .hasMessageContaining("in use")
@@ -59,11 +60,12 @@ final class GrpcServerTest {
 
   @Test
   void reportsNonLocalAddress() {
-    assertThatThrownBy(() -> GrpcServer.bind(config(new Endpoint("192.0.2.1", 0))))
+    assertThatThrownBy(() -> GrpcServer.bind(config(new ListenAddress("192.0.2.1", 0))))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("192.0.2.1")
         .hasMessageContaining("address of this machine");
-    assertThatThrownBy(() -> GrpcServer.bind(config(new Endpoint("no-such-host.invalid", 7101))))
+    assertThatThrownBy(
+            () -> GrpcServer.bind(config(new ListenAddress("no-such-host.invalid", 7101))))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("no-such-host.invalid")
         .hasMessageContaining("cannot be resolved");
@@ -71,7 +73,7 @@ final class GrpcServerTest {
 
   @Test
   void peerGetsTransientErrorDuringStartup() {
-    GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
+    GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)));
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     try (server) {
@@ -98,11 +100,11 @@ final class GrpcServerTest {
 
   @Test
   void closedServerFreesItsPort() {
-    GrpcServer first = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
+    GrpcServer first = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)));
     Endpoint endpoint = first.endpoint();
     first.close();
     first.close();
-    try (GrpcServer second = GrpcServer.bind(config(endpoint))) {
+    try (GrpcServer second = GrpcServer.bind(config(ListenAddress.of(endpoint)))) {
       assertThat(second.port()).isEqualTo(endpoint.port());
     }
   }
@@ -111,7 +113,7 @@ final class GrpcServerTest {
   void servesStatus() {
     EchoRequestHandler handler = new EchoRequestHandler();
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
-    try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
+    try (GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
       Throwable early = Await.failure(client.fetchReport(server.endpoint(), TIMEOUT));
       assertThat(early)
           .isInstanceOf(ConnectionFailedException.class)
@@ -135,7 +137,7 @@ final class GrpcServerTest {
   @Test
   void servesGrpcHealthChecks() {
     EchoRequestHandler handler = new EchoRequestHandler();
-    GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
+    GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)));
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
     try (server) {
@@ -157,7 +159,7 @@ final class GrpcServerTest {
   @Test
   void servesMembersDuringStartup() {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
-    try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
+    try (GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
       ServerInfo welcome = Await.value(client.fetchMembers(server.endpoint(), TIMEOUT));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));

@@ -9,9 +9,10 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.EchoRequestHandler;
-import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.TestProcess;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ final class OpensslCertificatesTest {
             new ServerConfig(
                 GroupId.of("orders"),
                 NodeId.of("n1"),
-                new Endpoint("127.0.0.1", 0),
+                new ListenAddress("127.0.0.1", 0),
                 new TreeMap<>(),
                 tls,
                 ServerConfig.Limits.DEFAULT));

@@ -6,7 +6,6 @@ import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.batch.Batcher;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
@@ -94,11 +93,15 @@ public final class RetryDeduplicator {
     RetryStatus status =
         role.get().role() == Role.LEADER
             ? applier.answerRetry(
-                retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())
+                retry.command().session(),
+                retry.command().sequence(),
+                logNanos(now),
+                sink,
+                retry.tag())
             : RetryStatus.UNKNOWN;
     switch (status) {
       case ANSWERED -> {
-        batcher.admission().release(retry.admittedBytes());
+        batcher.admission().release(retry.command().sizeBytes());
         metrics.retriesAnswered().increment();
         replies.markForFlush(sink);
       }
@@ -123,22 +126,13 @@ public final class RetryDeduplicator {
       reject(retry, Refusal.notLeader(current.leader()));
       return;
     }
-    batcher.append(
-        CommandKind.SESSION,
-        retry.session(),
-        retry.sequence(),
-        retry.acknowledgedBelow(),
-        retry.payload(),
-        0,
-        retry.payload().length,
-        retry.sink(),
-        retry.tag());
+    batcher.append(retry.command(), retry.sink(), retry.tag());
     wakeLoop.run();
   }
 
   /** Rejects a retry. This attempt was definitely not logged. */
   void reject(Retry retry, Refusal refusal) {
-    batcher.admission().release(retry.admittedBytes());
+    batcher.admission().release(retry.command().sizeBytes());
     metrics.commandsRefused().increment();
     replies.reject(retry.sink(), retry.tag(), refusal);
   }

@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.LogView;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
@@ -19,7 +20,6 @@ import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

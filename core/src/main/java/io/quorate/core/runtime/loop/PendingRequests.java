@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
@@ -18,7 +19,6 @@ import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.PendingReadRequest;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
 import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

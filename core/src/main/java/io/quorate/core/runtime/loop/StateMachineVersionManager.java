@@ -10,6 +10,7 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
+import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -239,20 +240,10 @@ public final class StateMachineVersionManager {
   }
 
   /** A sink that replaces the logged command's result with a fixed value. */
-  private record FixedResult(ReplySink sink, byte[] result) implements ReplySink {
+  private record FixedResult(ReplySink sink, byte[] result) implements ForwardingSink {
     @Override
     public void done(long tag, long index, long epoch, byte[] logged) {
       sink.done(tag, index, epoch, result);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      sink.refused(tag, refusal);
-    }
-
-    @Override
-    public void flush() {
-      sink.flush();
     }
   }
 }

@@ -6,14 +6,15 @@ import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
@@ -25,14 +26,12 @@ import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.version.UpgradeRequest;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -92,70 +91,38 @@ final class CommandHandler {
    * Validates and queues a command. Returns false if the command was not queued, in which case its
    * response has already been sent.
    */
-  boolean submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
+  boolean submit(SubmitRequest command, ReplySink sink, long tag) {
     if (validatesConcurrently) {
-      return submitNow(
-          openedIn,
-          nonce,
-          kind,
-          session,
-          sequence,
-          acknowledgedBelow,
-          payload,
-          offset,
-          bytes,
-          sink,
-          tag);
+      return submitNow(command, sink, tag);
     }
-    if (!admit(refusalOf(kind, sequence, bytes), bytes, sink, tag)) {
+    if (!admit(refusalOf(command), command, sink, tag)) {
       return false;
     }
     // Route all commands through the apply loop, even those that need no validation, to preserve
     // their order.
-    byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
+    SubmitRequest copy = command.copy();
     apply.offerSubmission(() -> {
-      batcher.admission().release((long) Slab.RECORD_HEADER_BYTES + bytes);
-      if (submitNow(
-          openedIn, nonce, kind, session, sequence, acknowledgedBelow, copy, 0, bytes, sink, tag)) {
+      batcher.admission().release(copy.sizeBytes());
+      if (submitNow(copy, sink, tag)) {
         wakeLoop.run();
       }
     });
     return true;
   }
 
-  private boolean submitNow(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
-    Refusal refusal = refusalOf(kind, sequence, bytes);
+  private boolean submitNow(SubmitRequest command, ReplySink sink, long tag) {
+    CommandKind kind = command.kind();
+    Nonce nonce = command.nonce();
+    Refusal refusal = refusalOf(command);
     if (refusal == null && kind.usesSession()) {
-      refusal = identity.check(openedIn, session);
+      refusal = identity.check(command.openedIn(), command.session());
     }
     long unconfirmed = 0;
     if (refusal == null && nonce != null && kind.usesSession()) {
       long id =
-          kind == CommandKind.KEEP_ALIVE && bytes == Long.BYTES
-              ? Bytes.getLong(payload, offset)
-              : session;
+          kind == CommandKind.KEEP_ALIVE && command.length() == Long.BYTES
+              ? Bytes.getLong(command.buffer(), command.offset())
+              : command.session();
       switch (nonces.check(id, nonce)) {
         case SAFE -> {}
         case REUSED -> refusal = SessionNonceChecker.lost(id);
@@ -163,9 +130,10 @@ final class CommandHandler {
       }
     }
     if (refusal == null && owners != null && unconfirmed == 0) {
-      refusal = owners.check(SessionOwner.of(sink.client()), kind, session, payload, offset, bytes);
+      refusal = owners.check(SessionOwner.of(sink.client()), command);
     }
-    if (kind == CommandKind.OPEN_SESSION && GroupMetadata.isProposal(payload, offset, bytes)) {
+    if (kind == CommandKind.OPEN_SESSION
+        && GroupMetadata.isProposal(command.buffer(), command.offset(), command.length())) {
       refusal =
           Refusal.of(
               RefusalCode.UNSUPPORTED,
@@ -181,16 +149,15 @@ final class CommandHandler {
       refusal = WaitingTimeLimiter.REFUSAL;
     }
     if (refusal == null && kind.isUserCommand()) {
-      byte[] command = Arrays.copyOfRange(payload, offset, offset + bytes);
-      refusal = versions.validate(command, loop.role());
+      refusal = versions.validate(command.payload(), loop.role());
     }
     if (refusal == null) {
-      refusal = disk.refusalOf(kind, payload, offset, bytes);
+      refusal = disk.refusalOf(command);
     }
     if (refusal == null && unconfirmed != 0) {
       return lookUpSession(unconfirmed, sink, tag);
     }
-    if (!admit(refusal, bytes, sink, tag)) {
+    if (!admit(refusal, command, sink, tag)) {
       return false;
     }
     if (kind != CommandKind.UNDER_EPOCH) {
@@ -200,42 +167,40 @@ final class CommandHandler {
       description.proposeIfMissing();
     }
     if (kind == CommandKind.SESSION) {
-      long repeated =
-          batcher.appendUnlessDuplicate(
-              session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+      long repeated = batcher.appendUnlessDuplicate(command, sink, tag);
       if (repeated != 0) {
-        byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
         long deadline = clock.monotonicNanos() + limits.readTimeout().toNanos();
-        apply.offer(
-            new Retry(session, sequence, acknowledgedBelow, copy, sink, tag, repeated, deadline));
+        apply.offer(new Retry(command.copy(), sink, tag, repeated, deadline));
       }
     } else if (kind == CommandKind.OPEN_SESSION) {
-      openSession(payload, offset, bytes, sink, tag);
+      openSession(command.payload(), sink, tag);
     } else {
       if (kind.isUserCommand()) {
         identity.proposeIfNone();
       }
-      batcher.append(kind, session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
+      batcher.append(command, sink, tag);
     }
     return true;
   }
 
   /** Logs a keep-alive in place of a command; see {@link SessionNonceChecker.LookupReply}. */
   private boolean lookUpSession(long session, ReplySink sink, long tag) {
-    byte[] payload = KeepAliveCommand.encode(new long[] {session}, 1);
-    if (!admit(null, payload.length, sink, tag)) {
+    var keepAlive =
+        SubmitRequest.of(CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[] {session}, 1));
+    if (!admit(null, keepAlive, sink, tag)) {
       return false;
     }
     var reply = new SessionNonceChecker.LookupReply(session, sink);
-    batcher.append(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, reply, tag);
+    batcher.append(keepAlive, reply, tag);
     return true;
   }
 
   /** Reserves memory for a command. Returns false if the command was rejected instead. */
-  private boolean admit(@Nullable Refusal earlier, int bytes, ReplySink sink, long tag) {
+  private boolean admit(
+      @Nullable Refusal earlier, SubmitRequest command, ReplySink sink, long tag) {
     Refusal refusal = earlier;
-    long admitted = (long) Slab.RECORD_HEADER_BYTES + bytes;
-    if (refusal == null && !batcher.admission().tryAdmit(admitted)) {
+
+    if (refusal == null && !batcher.admission().tryAdmit(command.sizeBytes())) {
       refusal =
           Refusal.of(
               RefusalCode.OVERLOADED,
@@ -256,11 +221,12 @@ final class CommandHandler {
    * it.
    */
   void seal(LogSeal seal, ReplySink sink, long tag) {
-    byte[] payload = seal.encode();
-    if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {
+    var command = SubmitRequest.of(CommandKind.SEAL, seal.encode());
+    // The size limit is for user commands, and must not prevent a switch.
+    if (admit(refusalOf(SubmitRequest.of(CommandKind.SEAL, new byte[0])), command, sink, tag)) {
       sealsInFlight.incrementAndGet();
       ReplySink reply = new SealReply(sink, sealsInFlight, this::announceCommit);
-      batcher.append(CommandKind.SEAL, 0, 0, 0, payload, 0, payload.length, reply, tag);
+      batcher.append(command, reply, tag);
       wakeLoop.run();
     }
   }
@@ -280,7 +246,7 @@ final class CommandHandler {
   }
 
   private record SealReply(ReplySink sink, AtomicInteger inFlight, Runnable onSealed)
-      implements ReplySink {
+      implements ForwardingSink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       inFlight.decrementAndGet();
@@ -292,11 +258,6 @@ final class CommandHandler {
     public void refused(long tag, Refusal refusal) {
       inFlight.decrementAndGet();
       sink.refused(tag, refusal);
-    }
-
-    @Override
-    public void flush() {
-      sink.flush();
     }
   }
 
@@ -312,34 +273,32 @@ final class CommandHandler {
     versions.upgrade(request, loop.role(), sink, tag);
   }
 
-  private void openSession(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
+  private void openSession(byte[] payload, ReplySink sink, long tag) {
     byte[] request = payload;
-    int from = offset;
-    if (OpenSessionCommand.usesDefaultExpiry(payload, offset, bytes)) {
+    if (OpenSessionCommand.usesDefaultExpiry(payload, 0, payload.length)) {
       // Write the default timeout into the command, so that all replicas apply the same value.
-      request =
-          OpenSessionCommand.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
-      from = 0;
+      request = OpenSessionCommand.withExpiry(payload, 0, limits.sessionExpireAfter().toNanos());
     }
-    if (bytes == OpenSessionCommand.BYTES) {
+    if (payload.length == OpenSessionCommand.BYTES) {
       SessionOwner owner = owners == null ? SessionOwner.UNCHECKED : SessionOwner.of(sink.client());
-      request = OpenSessionCommand.withOwner(request, from, owner);
-      from = 0;
+      request = OpenSessionCommand.withOwner(request, 0, owner);
     }
     identity.proposeIfMissing();
-    batcher.append(CommandKind.OPEN_SESSION, 0, 0, 0, request, from, bytes, sink, tag);
+    batcher.append(SubmitRequest.of(CommandKind.OPEN_SESSION, request), sink, tag);
   }
 
-  private @Nullable Refusal refusalOf(CommandKind kind, long sequence, int bytes) {
+  private @Nullable Refusal refusalOf(SubmitRequest command) {
+    CommandKind kind = command.kind();
+    long sequence = command.sequence();
     Refusal unavailable = health.refusalIfUnavailable();
     if (unavailable != null) {
       return unavailable;
     }
-    if (bytes > limits.commandBytesMax()) {
+    if (command.length() > limits.commandBytesMax()) {
       return Refusal.of(
           RefusalCode.TOO_LARGE,
           "a command of "
-              + bytes
+              + command.length()
               + " bytes exceeds the limit of "
               + limits.commandBytesMax()
               + " bytes (limits.command). Split the command, or raise the limit on all nodes");

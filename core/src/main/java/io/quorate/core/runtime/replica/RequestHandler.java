@@ -9,7 +9,6 @@ import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupPast;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.EffectPage;
@@ -19,6 +18,8 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -27,7 +28,6 @@ import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PendingReadRequest;
 import io.quorate.core.runtime.shared.ReplicaEventQueue;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionTable;
@@ -71,37 +71,15 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   }
 
   @Override
-  public void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
-    if (commands.submit(
-        openedIn,
-        nonce,
-        kind,
-        session,
-        sequence,
-        acknowledgedBelow,
-        payload,
-        offset,
-        bytes,
-        sink,
-        tag)) {
+  public void submit(SubmitRequest command, ReplySink sink, long tag) {
+    if (commands.submit(command, sink, tag)) {
       wakeIfHalted();
     }
   }
 
   @Override
   public void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag) {
-    submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
+    submit(SubmitRequest.of(kind, payload), sink, tag);
     flush();
   }
 

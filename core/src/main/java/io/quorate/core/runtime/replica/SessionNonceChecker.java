@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.replica;
 
+import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -64,7 +65,7 @@ final class SessionNonceChecker {
    * keep-alive. The replica cannot decide alone, because it may be a new or deposed leader. Nor can
    * it wait for the session's index, which a group that was rolled back may never reach.
    */
-  record LookupReply(long session, ReplySink sink) implements ReplySink {
+  record LookupReply(long session, ReplySink sink) implements ForwardingSink {
     @Override
     public void done(long tag, long index, long epoch, byte[] missingSessions) {
       sink.refused(
@@ -74,16 +75,6 @@ final class SessionNonceChecker {
               : Refusal.of(
                   RefusalCode.OUT_OF_ORDER,
                   "the leader did not know session " + session + " yet. Resend the command"));
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      sink.refused(tag, refusal);
-    }
-
-    @Override
-    public void flush() {
-      sink.flush();
     }
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ApplyProgress;
@@ -34,25 +35,27 @@ final class SessionOwnerChecker {
   }
 
   /** Returns the refusal, or null if the caller may submit the command. */
-  @Nullable Refusal check(
-      SessionOwner caller, CommandKind kind, long session, byte[] payload, int offset, int bytes) {
+  @Nullable Refusal check(SessionOwner caller, SubmitRequest command) {
     if (caller.mayUseAll()) {
       return null;
     }
+    CommandKind kind = command.kind();
+    byte[] payload = command.buffer();
+    int offset = command.offset();
     // A ticket contains the timeout, and thus the owner. A new leader's table may lag behind.
     if (kind == CommandKind.OPEN_SESSION
-        && bytes == OpenSessionCommand.BYTES
+        && command.length() == OpenSessionCommand.BYTES
         && !caller.mayUse(OpenSessionCommand.ttlNanosOf(payload, offset))) {
       remember(new TicketHolder(caller, OpenSessionCommand.nonceOf(payload, offset)));
     }
     if (kind == CommandKind.KEEP_ALIVE) {
       Refusal refusal = null;
-      for (int at = 0; refusal == null && at + Long.BYTES <= bytes; at += Long.BYTES) {
+      for (int at = 0; refusal == null && at + Long.BYTES <= command.length(); at += Long.BYTES) {
         refusal = checkUse(caller, Bytes.getLong(payload, offset + at));
       }
       return refusal;
     }
-    return kind.usesSession() ? checkUse(caller, session) : null;
+    return kind.usesSession() ? checkUse(caller, command.session()) : null;
   }
 
   private synchronized void remember(TicketHolder holder) {

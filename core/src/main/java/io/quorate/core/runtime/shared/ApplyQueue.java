@@ -7,9 +7,10 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,20 +46,8 @@ public final class ApplyQueue {
     record Watch(WatchRequestQueue.WatchRequest request) implements Request {}
 
     /** A retry of an admitted session command. Its bytes count towards the admission limit. */
-    record Retry(
-        long session,
-        long sequence,
-        long acknowledgedBelow,
-        byte[] payload,
-        ReplySink sink,
-        long tag,
-        long round,
-        long deadlineNanos)
-        implements Request {
-      public long admittedBytes() {
-        return (long) Slab.RECORD_HEADER_BYTES + payload.length;
-      }
-    }
+    record Retry(SubmitRequest command, ReplySink sink, long tag, long round, long deadlineNanos)
+        implements Request {}
 
     /**
      * A task that validates and submits a command on the apply loop. It is used unless the state

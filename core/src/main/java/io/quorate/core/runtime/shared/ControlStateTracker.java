@@ -17,6 +17,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.Slab;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.RoleChange;
 import java.util.ArrayList;
 import java.util.Arrays;

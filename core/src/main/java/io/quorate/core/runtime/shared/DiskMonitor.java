@@ -9,11 +9,11 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.port.DiskRoom;
 import io.quorate.core.port.DiskRoom.Level;
 import io.quorate.core.port.LogStore;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ReplicaLogger;
-import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -153,19 +153,19 @@ public final class DiskMonitor {
   }
 
   /** Returns a refusal if there is not enough disk space for the command, otherwise null. */
-  public @Nullable Refusal refusalOf(CommandKind kind, byte[] payload, int offset, int bytes) {
+  public @Nullable Refusal refusalOf(SubmitRequest command) {
     String reason = fullReason();
     if (reason.isEmpty()) {
       return null;
     }
-    boolean small =
-        !kind.isUserCommand() || freesSpace(Arrays.copyOfRange(payload, offset, offset + bytes));
+    boolean small = !command.kind().isUserCommand() || freesSpace(command.payload());
     if (small && logIsLocal && !isExhausted()) {
       return null;
     }
     // Clients retry OVERLOADED, which blocks their later commands. That is right while a leader
     // hands over, and for a full object store, which accepts no deletes either.
     boolean lasting = logIsLocal && clock.monotonicNanos() >= graceEndNanos;
+    CommandKind kind = command.kind();
     boolean fails = lasting && (kind.isUserCommand() || kind == CommandKind.OPEN_SESSION);
     return Refusal.of(fails ? RefusalCode.DISK_FULL : RefusalCode.OVERLOADED, reason);
   }

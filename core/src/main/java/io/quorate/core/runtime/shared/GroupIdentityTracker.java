@@ -11,6 +11,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.StopReason;
@@ -189,7 +190,8 @@ public final class GroupIdentityTracker implements ReplySink {
   private boolean tryClose(long session) {
     boolean admitted = batcher.admission().tryAdmit(Slab.RECORD_HEADER_BYTES);
     if (admitted) {
-      batcher.append(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0, this, 0);
+      batcher.append(
+          SubmitRequest.of(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0]), this, 0);
     }
     return admitted;
   }

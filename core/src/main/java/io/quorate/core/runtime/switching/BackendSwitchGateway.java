@@ -11,15 +11,15 @@ import io.quorate.api.Role;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.client.ProxyClient;
 import io.quorate.core.group.GroupHistory;
-import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.GroupPast;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.LifecycleState;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.ReplyUtils;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -27,7 +27,6 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.Nonce;
 import java.util.List;
 import java.util.Map;
@@ -73,34 +72,10 @@ record BackendSwitchGateway(
   }
 
   @Override
-  public void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acknowledgedBelow,
-      byte[] payload,
-      int offset,
-      int bytes,
-      ReplySink sink,
-      long tag) {
+  public void submit(SubmitRequest command, ReplySink sink, long tag) {
     Replica replica = replicaFor(sink, tag);
     if (replica != null) {
-      replica
-          .gateway()
-          .submit(
-              openedIn,
-              nonce,
-              kind,
-              session,
-              sequence,
-              acknowledgedBelow,
-              payload,
-              offset,
-              bytes,
-              sink,
-              tag);
+      replica.gateway().submit(command, sink, tag);
     }
   }
 
@@ -143,27 +118,12 @@ record BackendSwitchGateway(
     if (replica.isApplyingInheritedEntries()) {
       // Wait until those entries are applied. If one of them is a seal, the protocol would
       // acknowledge a change that never takes effect.
-      replica.readBarrier(ReadConsistency.LINEARIZABLE, new AfterBarrier(forward, sink, tag));
+      replica.readBarrier(
+          ReadConsistency.LINEARIZABLE,
+          ReplyUtils.sink(_ -> forward.run(), refusal -> ReplyUtils.reject(sink, tag, refusal)));
     } else {
       forward.run();
     }
-  }
-
-  /** Runs an action if a read barrier succeeds, and otherwise passes the error to the caller. */
-  private record AfterBarrier(Runnable action, ReplySink caller, long callerTag)
-      implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      action.run();
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      ReplyUtils.reject(caller, callerTag, refusal);
-    }
-
-    @Override
-    public void flush() {}
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Now;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ class DiskMonitorTest {
     DiskMonitor disk = new DiskMonitor(null, machine, true, clock);
     disk.setRemoteFullReason("no quorum has space");
 
-    assertThat(disk.refusalOf(CommandKind.SESSION, new byte[1], 0, 1)).isNotNull();
+    assertThat(disk.refusalOf(SubmitRequest.of(CommandKind.SESSION, new byte[1]))).isNotNull();
     assertThat(Thread.interrupted()).isFalse();
   }
 }

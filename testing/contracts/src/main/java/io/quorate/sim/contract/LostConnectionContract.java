@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.Role;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -74,8 +75,7 @@ public interface LostConnectionContract {
       byte[] command = KeepAliveCommand.encode(new long[] {1}, 1);
       assertThat(
               node.ask(handler -> {
-                handler.submit(
-                    CommandKind.KEEP_ALIVE, 0, 0, 0, command, 0, command.length, answer, 0);
+                handler.submit(SubmitRequest.of(CommandKind.KEEP_ALIVE, command), answer, 0);
                 handler.flush();
               }))
           .isTrue();

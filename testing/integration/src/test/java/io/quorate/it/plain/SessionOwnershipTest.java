@@ -11,14 +11,15 @@ import io.quorate.api.SessionOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.grpc.BearerToken;
-import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
 import io.quorate.samples.kv.KvCommand;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
@@ -204,7 +205,7 @@ final class SessionOwnershipTest {
     byte[] payload = renews ? KeepAliveCommand.encode(new long[] {0, session}, 2) : PUT;
     var reply = new Reply(new CompletableFuture<>());
     try (var gateway = GrpcGateway.connect(config, Endpoint.parse(leader.address().toString()))) {
-      gateway.submit(kind, renews ? 0 : session, 1, 1, payload, 0, payload.length, reply, 0);
+      gateway.submit(SubmitRequest.of(kind, renews ? 0 : session, 1, 1, payload), reply, 0);
       gateway.flush();
       return Await.value(reply.text());
     }

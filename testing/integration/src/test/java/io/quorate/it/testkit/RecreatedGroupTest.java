@@ -11,6 +11,7 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.Backends;
 import io.quorate.sim.cluster.ClusterOptions;
@@ -53,7 +54,7 @@ public class RecreatedGroupTest {
     group
         .leader()
         .ask(gateway -> {
-          gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, indexTo(index), 0);
+          gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), indexTo(index), 0);
           gateway.flush();
         });
     world.runUntil(index::isDone, world.now() + 10_000_000_000L);

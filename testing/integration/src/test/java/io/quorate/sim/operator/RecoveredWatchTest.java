@@ -11,6 +11,7 @@ import io.quorate.api.watch.Watch;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.sim.cluster.SimClients;
 import io.quorate.sim.cluster.SimNode;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class RecoveredWatchTest extends OperatorFixture {
       byte[] command = WriteList.encode("lost" + i + ",");
       survivor.ask(gateway -> {
         var sink = new ResultSink(state -> {});
-        gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
+        gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0);
         gateway.flush();
       });
     }

@@ -5,12 +5,9 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.client.ClientHistoryCheck.Need;
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.session.Nonce;
-import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,26 +29,14 @@ abstract class SimGateway implements Gateway {
   abstract void send(Request request, ReplySink sink, long tag);
 
   @Override
-  public void submit(
-      GroupIdentity openedIn,
-      @Nullable Nonce nonce,
-      CommandKind kind,
-      long session,
-      long sequence,
-      long acked,
-      byte[] payload,
-      int offset,
-      int payloadBytes,
-      ReplySink sink,
-      long tag) {
-    byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
-    RemoteCall call =
-        (to, reply, id) ->
-            to.submit(
-                openedIn, nonce, kind, session, sequence, acked, copy, 0, copy.length, reply, id);
+  public void submit(SubmitRequest command, ReplySink sink, long tag) {
+    SubmitRequest copy = command.copy();
+    RemoteCall call = (to, reply, id) -> to.submit(copy, reply, id);
     BiFunction<String, NodeId, CommandObserver.Attempt> attempt =
-        (client, replica) -> new CommandObserver.Attempt(client, replica, kind, sequence, copy);
-    send(new Request(64L + payloadBytes, attempt, null, Need.LATEST_STATE, call), sink, tag);
+        (client, replica) ->
+            new CommandObserver.Attempt(
+                client, replica, copy.kind(), copy.sequence(), copy.buffer());
+    send(new Request(64L + copy.length(), attempt, null, Need.LATEST_STATE, call), sink, tag);
   }
 
   @Override

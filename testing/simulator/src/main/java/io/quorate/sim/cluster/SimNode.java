@@ -12,12 +12,11 @@ import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
@@ -450,18 +449,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
-    dispatch(handler -> handler.admin(command, new DiscardingReplySink(), 0));
-  }
-
-  private static final class DiscardingReplySink implements ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {}
-
-    @Override
-    public void refused(long tag, Refusal refusal) {}
-
-    @Override
-    public void flush() {}
+    dispatch(handler -> handler.admin(command, ReplyUtils.IGNORED, 0));
   }
 
   void connect(ServerConnection connection) {

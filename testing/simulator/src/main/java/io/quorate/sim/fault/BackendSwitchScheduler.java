@@ -9,7 +9,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.protocol.Refusal;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
@@ -212,20 +212,7 @@ public final class BackendSwitchScheduler {
     if (!stopped) {
       cluster
           .gateway("operator", node.id())
-          .ask(Gateway.Subject.SWITCH, request.encode(), new ResponseSink(onSuccess), 0);
+          .ask(Gateway.Subject.SWITCH, request.encode(), ReplyUtils.sink(onSuccess, _ -> {}), 0);
     }
-  }
-
-  private record ResponseSink(Consumer<byte[]> onSuccess) implements Gateway.ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      onSuccess.accept(result);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {}
-
-    @Override
-    public void flush() {}
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.api.Role;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
@@ -206,7 +207,7 @@ final class HistoryChecker {
       byte[] command = WriteList.encode(write);
       var sink = new ResultSink(state -> onAcknowledged(leader, WriteList.stateIn(state)));
       leader.ask(gateway -> {
-        gateway.submit(CommandKind.PLAIN, 0, 0, 0, command, 0, command.length, sink, 0);
+        gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0);
         gateway.flush();
       });
     }

@@ -7,6 +7,7 @@ import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
@@ -66,7 +67,7 @@ public final class IdleSessionClient implements ReplySink {
     world.after(leader == null ? RETRY_DELAY_NANOS : REQUEST_TIMEOUT_NANOS, this::open);
     if (leader != null) {
       leader.ask(handler -> {
-        handler.submit(CommandKind.OPEN_SESSION, 0, 0, 0, request, 0, request.length, this, 0);
+        handler.submit(SubmitRequest.of(CommandKind.OPEN_SESSION, request), this, 0);
         handler.flush();
       });
     }

@@ -6,6 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.cluster.SimCluster;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,7 @@ final class NonRetryingClient {
     KvCommand command = new KvCommand(op, nextId(), true, key, value, 0, 0);
     byte[] bytes = command.encode();
     Reply reply = begin(command.id(), command, key);
-    cluster
-        .gateway(NAME, replica)
-        .submit(CommandKind.PLAIN, 0, 0, 0, bytes, 0, bytes.length, reply, 0);
+    cluster.gateway(NAME, replica).submit(SubmitRequest.of(CommandKind.PLAIN, bytes), reply, 0);
   }
 
   void get(NodeId replica, int key) {

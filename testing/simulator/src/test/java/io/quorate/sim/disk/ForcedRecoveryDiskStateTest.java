@@ -2,14 +2,13 @@
 
 package io.quorate.sim.disk;
 
-import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.session.GroupMetadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Membership;
@@ -31,6 +30,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.recovery.ForcedRecovery;
+import io.quorate.core.session.GroupMetadata;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
@@ -126,11 +126,11 @@ class ForcedRecoveryDiskStateTest {
     assertThat(entry(6).firstIndex()).isEqualTo(FLOOR + 3);
   }
 
-  // Closing its row would drop an ancestor of the group, and the events that snapshots attach to it.
+  // Closing its row would drop an ancestor of the group, and the events that snapshots attach to
+  // it.
   @Test
   void uncommittedGroupIdIsKept() throws Backend.CannotRecover {
     append(CommandKind.OPEN_SESSION, 0, GroupMetadata.groupIdProposal(GroupIdentity.of(7)), false);
-    
 
     plan().execute(1);
 

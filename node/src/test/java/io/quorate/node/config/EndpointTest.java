@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.grpc;
+package io.quorate.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EndpointTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"10.0.0.1:7101", "host.example:0", "[::1]:7101", "localhost:65535"})
+  @ValueSource(strings = {"10.0.0.1:7101", "host.example:1", "[::1]:7101", "localhost:65535"})
   void roundTripsThroughString(String text) {
     assertThat(Endpoint.parse(text)).hasToString(text);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.local.LocalCluster;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-class ReplicaStatusResultTest {
+class LeaderLookupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private LocalCluster cluster;
@@ -40,16 +41,17 @@ class ReplicaStatusResultTest {
   @Test
   void waitsForAnElection() throws Exception {
     ReplicaReport leader =
-        ReplicaStatusResult.awaitLeader(
+        LeaderLookup.awaitAfter(
             () -> {
-              var responses = ReplicaStatusResult.queryAll(client, Duration.ofSeconds(10));
+              var responses = GroupStatus.discover(client, Duration.ofSeconds(10));
               if (!cluster.names().contains("n2")) {
-                assertThat(ReplicaStatusResult.leader(responses)).isNull();
+                assertThat(responses.leader()).isEmpty();
                 cluster.start("n2");
                 cluster.start("n3");
               }
               return responses;
             },
+            0,
             TIMEOUT);
 
     assertThat(cluster.names()).hasSize(3).contains(leader.node().value());
@@ -57,18 +59,18 @@ class ReplicaStatusResultTest {
 
   @Test
   void failsIfNoLeaderIsElectedInTime() {
-    var responses = ReplicaStatusResult.queryAll(client, Duration.ofSeconds(10));
+    var responses = GroupStatus.discover(client, Duration.ofSeconds(10));
 
-    assertThatThrownBy(() -> ReplicaStatusResult.awaitLeader(() -> responses, Duration.ZERO))
+    assertThatThrownBy(() -> LeaderLookup.awaitAfter(() -> responses, 0, Duration.ZERO))
         .hasMessageContaining("no leader is reachable");
   }
 
   @Test
   void doesNotWaitIfAllReplicasAreDown() {
     cluster.kill("n1");
-    var responses = ReplicaStatusResult.queryAll(client, Duration.ofSeconds(1));
+    var responses = GroupStatus.discover(client, Duration.ofSeconds(1));
 
-    assertThatThrownBy(() -> ReplicaStatusResult.awaitLeader(() -> responses, Duration.ofDays(1)))
+    assertThatThrownBy(() -> LeaderLookup.awaitAfter(() -> responses, 0, Duration.ofDays(1)))
         .hasMessageContaining("none of the members n1, n2, n3 can be reached");
   }
 }

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.runtime.shared;
+package io.quorate.core.port;
 
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -27,15 +27,20 @@ public final class ReplyUtils {
 
   /** Returns a sink that calls {@code action} with true for a result and false for a refusal. */
   public static ReplySink onReply(Consumer<Boolean> action) {
+    return sink(_ -> action.accept(true), _ -> action.accept(false));
+  }
+
+  /** Returns a sink for one request, which passes the response to one of two callbacks. */
+  public static ReplySink sink(Consumer<byte[]> onResult, Consumer<Refusal> onRefusal) {
     return new ReplySink() {
       @Override
       public void done(long tag, long index, long epoch, byte[] result) {
-        action.accept(true);
+        onResult.accept(result);
       }
 
       @Override
       public void refused(long tag, Refusal refusal) {
-        action.accept(false);
+        onRefusal.accept(refusal);
       }
 
       @Override
