@@ -16,7 +16,6 @@ import io.quorate.core.snapshot.SnapshotInterval;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
-import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.plugin.BackendPlugin;
@@ -84,9 +83,7 @@ final class ConfigReader {
     if (document.problems().isEmpty()) {
       document.refuseUnknownKeys(ConfigSource.ROOT);
     }
-    if (!document.problems().isEmpty()) {
-      throw new ConfigurationException(document.problems());
-    }
+    reader.throwIfInvalid();
     return backend;
   }
 
@@ -151,9 +148,7 @@ final class ConfigReader {
             reader.readGroupId(),
             reader.readTransport(reader.readTls()));
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
-    if (!reader.document.problems().isEmpty()) {
-      throw new ConfigurationException(reader.document.problems());
-    }
+    reader.throwIfInvalid();
     return connections;
   }
 
@@ -161,10 +156,14 @@ final class ConfigReader {
   static Module defaultStorage() {
     ConfigReader reader = new ConfigReader(ConfigFactory.empty());
     Module storage = reader.readStorage();
-    if (!reader.document.problems().isEmpty()) {
-      throw new ConfigurationException(reader.document.problems());
-    }
+    reader.throwIfInvalid();
     return storage;
+  }
+
+  private void throwIfInvalid() {
+    if (!document.problems().isEmpty()) {
+      throw new ConfigurationException(document.problems());
+    }
   }
 
   private QuorateConfig read(
@@ -201,11 +200,11 @@ final class ConfigReader {
             ? root.path("data-dir", dataName) // Clients create no data directory.
             : root.newFolder("data-dir", dataName);
     NodeId node = readNode(requested, members, dataDir.resolve(group.value()));
-    @Nullable SessionSettings sessions = readOrRecordProblem(this::readSessionSettings);
-    @Nullable SnapshotSettings snapshot = readOrRecordProblem(this::readSnapshotSettings);
+    SessionSettings sessions = SessionSettings.read(root.section("sessions"));
+    SnapshotSettings snapshot = SnapshotSettings.read(root.section("snapshot"));
     int snapshotIntervalFactorMax = readSnapshotIntervalFactorMax();
-    @Nullable DiskSettings disk = readOrRecordProblem(this::readDiskSettings);
-    @Nullable LimitSettings limits = readOrRecordProblem(this::readLimits);
+    DiskSettings disk = DiskSettings.read(root.section("disk"));
+    LimitSettings limits = LimitSettings.read(root.section("limits"));
     Optional<BackupSchedule> backup =
         root.has("backup")
             ? Optional.ofNullable(readOrRecordProblem(this::readBackupSchedule))
@@ -236,11 +235,7 @@ final class ConfigReader {
     document.refuseUnknownKeys(ConfigSource.ROOT);
 
     List<String> warnings = new ArrayList<>(document.misplacedSettings(ConfigSource.ROOT));
-    if (!document.problems().isEmpty()
-        || sessions == null
-        || snapshot == null
-        || disk == null
-        || limits == null) {
+    if (!document.problems().isEmpty()) {
       throw new ConfigurationException(
           Stream.concat(document.problems().stream(), warnings.stream()).toList());
     }
@@ -249,29 +244,34 @@ final class ConfigReader {
       throw new ConfigurationException(unprotected);
     }
     warnings.addAll(document.warnings());
+    var replica =
+        new ReplicaSettings(
+            joins,
+            listsOwnAddress,
+            bootstrap,
+            dataDir.resolve(group.value()).resolve(node.value()),
+            sessions,
+            snapshot,
+            disk,
+            limits,
+            leader,
+            List.copyOf(warnings),
+            backup,
+            serve,
+            rocksDigest,
+            shutdownHashTimeout,
+            root.has("access"),
+            stateMachine);
+    var groupConfig =
+        new GroupConfig(
+            group, id, backend, members, pinsAddresses, tls, document.agreement(), transport);
     return new QuorateConfig(
         node,
-        new GroupConfig(
-            group, id, backend, members, pinsAddresses, tls, document.agreement(), transport),
-        joins,
-        listsOwnAddress,
-        bootstrap,
+        groupConfig,
+        replica,
         document,
-        dataDir.resolve(group.value()).resolve(node.value()),
-        sessions,
-        snapshot,
-        disk,
-        limits,
-        leader,
-        warnings,
         List.of(protocol, transport, storage),
-        backup,
-        serve,
-        snapshotIntervalFactorMax,
-        rocksDigest,
-        shutdownHashTimeout,
-        root.has("access"),
-        stateMachine);
+        snapshotIntervalFactorMax);
   }
 
   private GroupIdentity readGroupId() {
@@ -415,49 +415,12 @@ final class ConfigReader {
     }
   }
 
-  private SessionSettings readSessionSettings() {
-    ConfigSection section = root.section("sessions");
-    return new SessionSettings(
-        section.number("max", 100_000, 1, 10_000_000),
-        section.duration(
-            "expire-after", Duration.ofHours(1), Duration.ofSeconds(1), Duration.ofDays(30)));
-  }
-
-  private SnapshotSettings readSnapshotSettings() {
-    ConfigSection section = root.section("snapshot");
-    return new SnapshotSettings(
-        section.size(
-            "every-log-bytes",
-            DataSize.ofMebibytes(256),
-            SnapshotSettings.LOG_BYTES_MIN,
-            DataSize.ofMebibytes(1 << 20)),
-        section.number("keep", 2, 1, 100));
-  }
-
   /** By default, an interval that the user has set does not grow with the state. */
   private int readSnapshotIntervalFactorMax() {
     ConfigSection section = root.section("snapshot");
     boolean explicit = section.has("every-log-bytes") || root.has("s3.snapshot-every-slots");
     return section.number(
         "max-interval-factor", explicit ? 1 : SnapshotInterval.DEFAULT_FACTOR_MAX, 1, 1000);
-  }
-
-  private DiskSettings readDiskSettings() {
-    ConfigSection section = root.section("disk");
-    return new DiskSettings(
-        section.duration("scrub-every", Duration.ofHours(24), Duration.ZERO, Duration.ofDays(365)));
-  }
-
-  private LimitSettings readLimits() {
-    ConfigSection section = root.section("limits");
-    return new LimitSettings(
-        section.size(
-            "command", DataSize.ofMebibytes(1), DataSize.ofKibibytes(1), DataSize.ofMebibytes(16)),
-        section.size(
-            "in-flight",
-            DataSize.ofMebibytes(64),
-            DataSize.ofKibibytes(64),
-            DataSize.ofMebibytes(1024)));
   }
 
   private @Nullable BackupSchedule readBackupSchedule() {

@@ -2,7 +2,7 @@
 
 package io.quorate.node;
 
-import io.quorate.node.config.Require;
+import io.quorate.node.config.ConfigSection;
 import java.time.Duration;
 
 /**
@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param scrubEvery the interval between scans of the whole log for corruption; zero disables them
  */
 public record DiskSettings(Duration scrubEvery) {
-  /** Checks that the interval is between zero and 365 days. */
-  public DiskSettings {
-    Require.between(scrubEvery, Duration.ZERO, Duration.ofDays(365), "quorate.disk.scrub-every");
+  static DiskSettings read(ConfigSection section) {
+    return new DiskSettings(
+        section.duration("scrub-every", Duration.ofHours(24), Duration.ZERO, Duration.ofDays(365)));
   }
 }

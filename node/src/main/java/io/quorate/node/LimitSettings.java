@@ -2,8 +2,8 @@
 
 package io.quorate.node;
 
+import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
-import io.quorate.node.config.Require;
 
 /**
  * Admission limits of a replica.
@@ -13,14 +13,23 @@ import io.quorate.node.config.Require;
  *     replica responds with {@link io.quorate.api.error.Overloaded}
  */
 public record LimitSettings(DataSize command, DataSize inFlight) {
-  /** Checks that the limits are in range and that {@code inFlight} is at least {@code command}. */
-  public LimitSettings {
-    Require.between(
-        command, DataSize.ofKibibytes(1), DataSize.ofMebibytes(16), "quorate.limits.command");
-    Require.between(
-        inFlight, DataSize.ofKibibytes(64), DataSize.ofMebibytes(1024), "quorate.limits.in-flight");
-    Require.that(
-        inFlight.compareTo(command) >= 0,
-        "quorate.limits.in-flight must be at least quorate.limits.command (" + command + ")");
+  static LimitSettings read(ConfigSection section) {
+    var limits =
+        new LimitSettings(
+            section.size(
+                "command",
+                DataSize.ofMebibytes(1),
+                DataSize.ofKibibytes(1),
+                DataSize.ofMebibytes(16)),
+            section.size(
+                "in-flight",
+                DataSize.ofMebibytes(64),
+                DataSize.ofKibibytes(64),
+                DataSize.ofMebibytes(1024)));
+    if (limits.inFlight.compareTo(limits.command) < 0) {
+      section.problem(
+          "in-flight", "must be at least quorate.limits.command (" + limits.command + ")");
+    }
+    return limits;
   }
 }

@@ -235,8 +235,9 @@ public final class LogRebuilder implements AutoCloseable {
     directories.forEach(
         (directory, files) -> StateMachineNameFile.verify(files, directory, machine.name()));
     Applier applier =
-        new Applier(config.group(), machine, SessionLimits.DEFAULT, config.stateMachine());
-    applier.assumeRocksDigest(config.rocksDigest());
+        new Applier(
+            config.group(), machine, SessionLimits.DEFAULT, config.replica().stateMachine());
+    applier.assumeRocksDigest(config.replica().rocksDigest());
     if (plan.earlierRestoreFloor() > 0) {
       try (InputStream in = plan.openSnapshot()) {
         saveState(out ->

@@ -229,7 +229,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     Member self = members().membership().configuration().member(config.node());
     String listed = String.valueOf(config.members().get(config.node()));
     String logged = self == null ? "" : self.address();
-    if (config.listsOwnAddress() && !logged.isEmpty() && !logged.equals(listed)) {
+    if (config.replica().listsOwnAddress() && !logged.isEmpty() && !logged.equals(listed)) {
       LOG.warn(
           "{} of group {} listens at {}, but its log has the address {}. If the log is right,"
               + " update quorate.members and restart. Otherwise, check that 'quorate admin move'"
@@ -337,11 +337,11 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         shared.observer(),
         shared.application().effects(),
         shared.application().tracer(),
-        config.stateMachine(),
-        config.leader().preference(network()::sharesAddress),
+        config.replica().stateMachine(),
+        config.replica().leader().preference(network()::sharesAddress),
         config.snapshotIntervalFactorMax(),
-        config.rocksDigest(),
-        config.hasAccessControl());
+        config.replica().rocksDigest(),
+        config.replica().accessControl());
   }
 
   @Override
@@ -464,7 +464,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   private MemberAddresses<Endpoint> memberAddresses() {
-    return new MemberAddresses<>(config.members(), config.listsOwnAddress(), Endpoint::parse);
+    return new MemberAddresses<>(
+        config.members(), config.replica().listsOwnAddress(), Endpoint::parse);
   }
 
   @Override

@@ -33,8 +33,9 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
   /** See {@link ReplicaLifecycle#prepareShutdown}. */
   void prepare(ReplicaLifecycle replica) {
     CountDownLatch prepared = new CountDownLatch(1);
-    Duration timeout = PREPARE_TIMEOUT.plus(config.shutdownHashTimeout());
-    execute(() -> replica.prepareShutdown(config.shutdownHashTimeout(), prepared::countDown));
+    Duration timeout = PREPARE_TIMEOUT.plus(config.replica().shutdownHashTimeout());
+    execute(
+        () -> replica.prepareShutdown(config.replica().shutdownHashTimeout(), prepared::countDown));
     try {
       if (!prepared.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         log().info("the graceful shutdown timed out after {}", timeout);
@@ -55,7 +56,7 @@ record NodeShutdown(QuorateConfig config, ReplicaContext context) {
               return true;
             },
             this::execute);
-    Duration timeout = DISK_TIMEOUT.plus(config.stateMachine().applyTimeout());
+    Duration timeout = DISK_TIMEOUT.plus(config.replica().stateMachine().applyTimeout());
     while (!await(closed, timeout)) {
       // The process may exit next, which must not cut off a rescue snapshot.
       if (running == null || !running.hasLostBucket()) {

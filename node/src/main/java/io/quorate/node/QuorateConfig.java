@@ -5,8 +5,6 @@ package io.quorate.node;
 import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.lifecycle.Bootstrap;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.node.config.ConfigDocument;
@@ -14,9 +12,7 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.settings.ConfigSource;
-import io.quorate.node.settings.LeaderConfigSection;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,71 +29,24 @@ import java.util.SortedMap;
 public final class QuorateConfig {
   private final NodeId node;
   private final GroupConfig group;
-  private final boolean joins;
-  private final boolean listsOwnAddress;
-  private final Bootstrap bootstrap;
+  private final ReplicaSettings replica;
   private final ConfigDocument document;
-  private final Path dataDirectory;
-  private final SessionSettings sessions;
-  private final SnapshotSettings snapshot;
-  private final int snapshotIntervalFactorMax;
-  private final DiskSettings disk;
-  private final LimitSettings limits;
-  private final LeaderConfigSection leader;
-  private final List<String> warnings;
   private final List<Module> plugins;
-  private final Optional<BackupSchedule> backup;
-  private final ServeSettings serve;
-  private final ApplyOptions stateMachine;
-
-  private final RocksDigest rocksDigest;
-  private final Duration shutdownHashTimeout;
-  private final boolean accessControl;
+  private final int snapshotIntervalFactorMax;
 
   QuorateConfig(
       NodeId node,
       GroupConfig group,
-      boolean joins,
-      boolean listsOwnAddress,
-      Bootstrap bootstrap,
+      ReplicaSettings replica,
       ConfigDocument document,
-      Path dataDirectory,
-      SessionSettings sessions,
-      SnapshotSettings snapshot,
-      DiskSettings disk,
-      LimitSettings limits,
-      LeaderConfigSection leader,
-      List<String> warnings,
       List<Module> plugins,
-      Optional<BackupSchedule> backup,
-      ServeSettings serve,
-      int snapshotIntervalFactorMax,
-      RocksDigest rocksDigest,
-      Duration shutdownHashTimeout,
-      boolean accessControl,
-      ApplyOptions stateMachine) {
-    this.stateMachine = stateMachine;
-
-    this.accessControl = accessControl;
-    this.rocksDigest = rocksDigest;
-    this.shutdownHashTimeout = shutdownHashTimeout;
+      int snapshotIntervalFactorMax) {
     this.node = node;
     this.group = group;
-    this.joins = joins;
-    this.listsOwnAddress = listsOwnAddress;
-    this.bootstrap = bootstrap;
+    this.replica = replica;
     this.document = document;
-    this.dataDirectory = dataDirectory;
-    this.sessions = sessions;
-    this.snapshot = snapshot;
-    this.snapshotIntervalFactorMax = snapshotIntervalFactorMax;
-    this.disk = disk;
-    this.limits = limits;
-    this.leader = leader;
-    this.warnings = List.copyOf(warnings);
     this.plugins = List.copyOf(plugins);
-    this.backup = backup;
-    this.serve = serve;
+    this.snapshotIntervalFactorMax = snapshotIntervalFactorMax;
   }
 
   /**
@@ -163,7 +112,7 @@ public final class QuorateConfig {
    * {@code quorate} section. The replica logs them when it starts.
    */
   public List<String> warnings() {
-    return warnings;
+    return replica.warnings();
   }
 
   /** Returns the id of this replica. */
@@ -186,14 +135,14 @@ public final class QuorateConfig {
 
   /** Returns true if the replica only joins an existing group and never bootstraps one. */
   public boolean joins() {
-    return joins;
+    return replica.joins();
   }
 
   /**
    * Returns false if only {@code init} creates the group. See {@link QuorateStorage#initialize}.
    */
   public boolean bootstrapsAutomatically() {
-    return bootstrap == Bootstrap.AUTO && !groupConfig().id().isKnown();
+    return replica.bootstrap() == Bootstrap.AUTO && !groupConfig().id().isKnown();
   }
 
   /**
@@ -211,17 +160,17 @@ public final class QuorateConfig {
 
   /** Returns this replica's data directory, {@code <data-dir>/<group>/<node>}. */
   public Path dataDirectory() {
-    return dataDirectory;
+    return replica.dataDirectory();
   }
 
   /** Returns the limits on client sessions. */
   public SessionSettings sessions() {
-    return sessions;
+    return replica.sessions();
   }
 
   /** Returns the snapshot settings. */
   public SnapshotSettings snapshot() {
-    return snapshot;
+    return replica.snapshot();
   }
 
   int snapshotIntervalFactorMax() {
@@ -230,48 +179,22 @@ public final class QuorateConfig {
 
   /** Returns the log maintenance settings. */
   public DiskSettings disk() {
-    return disk;
+    return replica.disk();
   }
 
   /** Returns the admission limits. */
   public LimitSettings limits() {
-    return limits;
-  }
-
-  LeaderConfigSection leader() {
-    return leader;
+    return replica.limits();
   }
 
   /** Returns the settings for scheduled backups, or empty if they are disabled. */
   public Optional<BackupSettings> backup() {
-    return backup.map(BackupSchedule::settings);
-  }
-
-  Optional<BackupSchedule> backupSchedule() {
-    return backup;
-  }
-
-  boolean hasAccessControl() {
-    return accessControl;
-  }
-
-  /** Returns {@code quorate.state-machine.rocks-digest}. */
-  RocksDigest rocksDigest() {
-    return rocksDigest;
-  }
-
-  Duration shutdownHashTimeout() {
-    return shutdownHashTimeout;
-  }
-
-  /** Returns the settings of {@code quorate.state-machine}. */
-  ApplyOptions stateMachine() {
-    return stateMachine;
+    return replica.backup().map(BackupSchedule::settings);
   }
 
   /** Returns the settings used only by {@code quorate serve}. */
   public ServeSettings serve() {
-    return serve;
+    return replica.serve();
   }
 
   /** Returns the TLS settings, or empty for plaintext connections. */
@@ -297,9 +220,8 @@ public final class QuorateConfig {
     return document.effective(ConfigSource.ROOT);
   }
 
-  /** Returns true if the replica binds the address that its file lists for it. */
-  boolean listsOwnAddress() {
-    return listsOwnAddress;
+  ReplicaSettings replica() {
+    return replica;
   }
 
   /** Returns the settings that decide how the replica starts. */
@@ -307,11 +229,11 @@ public final class QuorateConfig {
     return new StartupConfig(
         group(),
         node,
-        dataDirectory.toAbsolutePath().toString(),
+        dataDirectory().toAbsolutePath().toString(),
         List.copyOf(members().keySet()),
-        joins,
+        joins(),
         BackendSpecs.of(this),
-        bootstrap,
+        replica.bootstrap(),
         groupConfig().id(),
         members().values().stream().allMatch(Endpoint::isLoopback));
   }
@@ -341,26 +263,11 @@ public final class QuorateConfig {
             tls(),
             settings.agreement(),
             group.transport()),
-        joins,
-        listsOwnAddress,
-        bootstrap,
+        replica,
         settings,
-        dataDirectory,
-        sessions,
-        snapshot,
-        disk,
-        limits,
-        leader,
-        warnings,
         modules,
-        backup,
-        serve,
         settings.config().hasPath("quorate.s3.snapshot-every-slots")
             ? 1
-            : snapshotIntervalFactorMax,
-        rocksDigest,
-        shutdownHashTimeout,
-        accessControl,
-        stateMachine);
+            : snapshotIntervalFactorMax);
   }
 }

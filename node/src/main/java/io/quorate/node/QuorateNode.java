@@ -262,13 +262,17 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private RoleNotifier.Callbacks withBackups(RoleNotifier.Callbacks roles) {
-    if (config.backupSchedule().isEmpty()) {
+    if (config.replica().backup().isEmpty()) {
       return roles;
     }
     List<Lead.Duty> duties = new ArrayList<>(roles.leaderTasks());
     duties.add(
         new ScheduledBackupTask(
-            runtime, config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
+            runtime,
+            config.groupConfig(),
+            config.replica().backup().get(),
+            backups,
+            this::groupId));
     return new RoleNotifier.Callbacks(roles.listeners(), duties);
   }
 

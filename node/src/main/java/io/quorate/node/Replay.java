@@ -229,8 +229,8 @@ public final class Replay {
             /* autoUpgrade= */ true,
             /* verifyResults= */ true,
             ApplyOptions.DEFAULT.applyTimeout(),
-            group == null ? List.of() : group.stateMachine().skipped());
-    RocksDigest configured = group == null ? RocksDigest.AUTO : group.rocksDigest();
+            group == null ? List.of() : group.replica().stateMachine().skipped());
+    RocksDigest configured = group == null ? RocksDigest.AUTO : group.replica().rocksDigest();
     var replayer =
         new LogReplayer(
             stored,

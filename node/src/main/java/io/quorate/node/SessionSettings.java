@@ -2,7 +2,7 @@
 
 package io.quorate.node;
 
-import io.quorate.node.config.Require;
+import io.quorate.node.config.ConfigSection;
 import java.time.Duration;
 
 /**
@@ -13,10 +13,11 @@ import java.time.Duration;
  *     the session opens
  */
 public record SessionSettings(int max, Duration expireAfter) {
-  /** Checks the bounds, which limit the size of the session table and its snapshot. */
-  public SessionSettings {
-    Require.between(max, 1, 10_000_000, "quorate.sessions.max");
-    Require.between(
-        expireAfter, Duration.ofSeconds(1), Duration.ofDays(30), "quorate.sessions.expire-after");
+  /** Reads the settings. Their bounds limit the size of the session table and its snapshot. */
+  static SessionSettings read(ConfigSection section) {
+    return new SessionSettings(
+        section.number("max", 100_000, 1, 10_000_000),
+        section.duration(
+            "expire-after", Duration.ofHours(1), Duration.ofSeconds(1), Duration.ofDays(30)));
   }
 }

@@ -33,7 +33,7 @@ public final class SkippedCommandsSetting {
   private SkippedCommandsSetting(Path file) {
     this.file = file;
     this.settings = ConfigSource.read(file, Map.of());
-    this.ids = new ConfigReader(settings).readAnyNode().stateMachine().skipped();
+    this.ids = new ConfigReader(settings).readAnyNode().replica().stateMachine().skipped();
   }
 
   /**

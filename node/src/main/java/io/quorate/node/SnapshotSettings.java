@@ -2,8 +2,8 @@
 
 package io.quorate.node;
 
+import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
-import io.quorate.node.config.Require;
 
 /**
  * Settings for snapshot frequency and retention.
@@ -12,16 +12,13 @@ import io.quorate.node.config.Require;
  * @param keep the number of complete snapshots to keep on disk
  */
 public record SnapshotSettings(DataSize everyLogBytes, int keep) {
-  /** The minimum of {@code everyLogBytes}, which prevents constant snapshotting. */
-  public static final DataSize LOG_BYTES_MIN = DataSize.ofKibibytes(64);
-
-  /** Checks that {@code everyLogBytes} is 64 KiB to 1 TiB and {@code keep} is 1 to 100. */
-  public SnapshotSettings {
-    Require.between(
-        everyLogBytes,
-        LOG_BYTES_MIN,
-        DataSize.ofMebibytes(1 << 20),
-        "quorate.snapshot.every-log-bytes");
-    Require.between(keep, 1, 100, "quorate.snapshot.keep");
+  static SnapshotSettings read(ConfigSection section) {
+    return new SnapshotSettings(
+        section.size(
+            "every-log-bytes",
+            DataSize.ofMebibytes(256),
+            DataSize.ofKibibytes(64), // Less would cause constant snapshotting.
+            DataSize.ofMebibytes(1 << 20)),
+        section.number("keep", 2, 1, 100));
   }
 }

@@ -23,7 +23,7 @@ class EventsConfigSectionTest {
         }
         """
             .formatted(settings);
-    return QuorateConfig.parse(config, NodeId.of("n1")).stateMachine().events();
+    return QuorateConfig.parse(config, NodeId.of("n1")).replica().stateMachine().events();
   }
 
   @Test

@@ -39,6 +39,6 @@ class LeaderConfigSectionTest {
   }
 
   private boolean isEnabled(boolean sharesAddress) {
-    return config.node("n1").leader().preference(() -> sharesAddress).isEnabled();
+    return config.node("n1").replica().leader().preference(() -> sharesAddress).isEnabled();
   }
 }

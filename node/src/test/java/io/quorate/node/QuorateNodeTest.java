@@ -128,28 +128,12 @@ class QuorateNodeTest {
                                     true)))));
     plugins.set(0, overriding);
     plugins.addAll(List.of(others));
+    return withPlugins(plugins);
+  }
+
+  private QuorateConfig withPlugins(List<Module> plugins) {
     return new QuorateConfig(
-        config.node(),
-        config.groupConfig(),
-        false,
-        /* listsOwnAddress= */ true,
-        Bootstrap.AUTO,
-        config.document(),
-        config.dataDirectory(),
-        config.sessions(),
-        config.snapshot(),
-        config.disk(),
-        config.limits(),
-        config.leader(),
-        config.warnings(),
-        plugins,
-        Optional.empty(),
-        config.serve(),
-        1,
-        config.rocksDigest(),
-        config.shutdownHashTimeout(),
-        /* accessControl= */ false,
-        ApplyOptions.DEFAULT);
+        config.node(), config.groupConfig(), config.replica(), config.document(), plugins, 1);
   }
 
   @Test
@@ -282,29 +266,7 @@ class QuorateNodeTest {
 
   @Test
   void reportsMissingBindingBeforeStart() {
-    QuorateConfig without =
-        new QuorateConfig(
-            config.node(),
-            config.groupConfig(),
-            false,
-            /* listsOwnAddress= */ true,
-            Bootstrap.AUTO,
-            config.document(),
-            config.dataDirectory(),
-            config.sessions(),
-            config.snapshot(),
-            config.disk(),
-            config.limits(),
-            config.leader(),
-            config.warnings(),
-            List.of(),
-            Optional.empty(),
-            config.serve(),
-            1,
-            config.rocksDigest(),
-            config.shutdownHashTimeout(),
-            /* accessControl= */ false,
-            ApplyOptions.DEFAULT);
+    QuorateConfig without = withPlugins(List.of());
 
     assertThatThrownBy(
             () -> Guice.createInjector(new QuorateModule(without, new EchoStateMachine())))

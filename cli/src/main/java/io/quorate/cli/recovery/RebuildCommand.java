@@ -4,24 +4,23 @@ package io.quorate.cli.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.cli.serve.StateMachineLoader;
+import io.quorate.cli.serve.MachineOptions;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.recovery.RebuildPlan;
 import io.quorate.node.LogRebuilder;
-import io.quorate.samples.kv.KvStateMachine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate admin rebuild}: rebuilds an S3 log that has lost objects. */
@@ -35,12 +34,7 @@ import picocli.CommandLine.Option;
           + " interrupted rebuild can be repeated."
     })
 public final class RebuildCommand extends Subcommand {
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The configuration file of the damaged group.")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--to-prefix",
@@ -67,26 +61,7 @@ public final class RebuildCommand extends Subcommand {
       description = "The group to rebuild, if the sources belong to several groups.")
   private @Nullable String groupId;
 
-  @Option(
-      names = "--machine",
-      paramLabel = "<class>",
-      description =
-          "The state machine that applies entries after the best snapshot; default: the key-value"
-              + " store.")
-  private @Nullable String machine;
-
-  @Option(
-      names = "--jars",
-      defaultValue = "",
-      paramLabel = "<path>",
-      description = "Class path of the state machine: jars, or directories that contain jars.")
-  private String jars;
-
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
+  @Mixin private MachineOptions machine;
 
   @Option(names = "--dry-run", description = "Print the plan without changing anything.")
   private boolean dryRun;
@@ -98,7 +73,7 @@ public final class RebuildCommand extends Subcommand {
   public Integer call() throws IOException {
     GroupIdentity wanted = parseGroupId();
     PrintWriter out = out();
-    try (LogRebuilder rebuilder = new LogRebuilder(config, overrides, prefix)) {
+    try (LogRebuilder rebuilder = new LogRebuilder(config.file(), config.overrides(), prefix)) {
       RebuildPlan plan = rebuilder.plan(directories, backups, wanted);
       print(plan, rebuilder.unreadMembers(), out);
       rebuilder.prepare(plan, () -> loadMachine(out));
@@ -129,8 +104,7 @@ public final class RebuildCommand extends Subcommand {
   }
 
   private StateMachine loadMachine(PrintWriter out) {
-    StateMachine loaded =
-        machine == null ? new KvStateMachine() : StateMachineLoader.load(machine, jars);
+    StateMachine loaded = machine.factory().get();
 
     out.println("applying the entries with the state machine " + loaded.name());
     return loaded;

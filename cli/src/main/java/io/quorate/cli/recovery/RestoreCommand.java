@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ConfigFileOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
@@ -13,15 +14,13 @@ import io.quorate.node.Backups;
 import io.quorate.node.RestorePlan;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,12 +44,7 @@ public final class RestoreCommand extends Subcommand {
       description = "The backup to restore: a file or s3://bucket/prefix.")
   private String from;
 
-  @Option(
-      names = "--config",
-      required = true,
-      paramLabel = "<file>",
-      description = "The configuration file of the new group.")
-  private Path config;
+  @Mixin private ConfigFileOptions config;
 
   @Option(
       names = "--node",
@@ -65,12 +59,6 @@ public final class RestoreCommand extends Subcommand {
           "The restore number that this command printed when it prepared the first member.")
   private @Nullable Long restore;
 
-  @Option(
-      names = "--set",
-      paramLabel = "<key=value>",
-      description = "Override a configuration setting. Can be repeated.")
-  private Map<String, String> overrides = new LinkedHashMap<>();
-
   @Option(names = "--dry-run", description = "Print the plan without changing anything.")
   private boolean dryRun;
 
@@ -83,11 +71,11 @@ public final class RestoreCommand extends Subcommand {
         Optional.ofNullable(node).map(name -> ArgumentUtils.parseNodeId("--node", name));
     Long number = restore;
     RestorePlan plan =
-        Backups.configured(config, overrides)
+        Backups.configured(config.file(), config.overrides())
             .planRestore(
                 from,
-                config,
-                overrides,
+                config.file(),
+                config.overrides(),
                 only,
                 number == null ? OptionalLong.empty() : OptionalLong.of(number));
     RecoveryClockCheck.warnIfBehind(
@@ -144,7 +132,7 @@ public final class RestoreCommand extends Subcommand {
               "  quorate admin restore "
                   + from
                   + " --config "
-                  + config
+                  + config.file()
                   + " --node "
                   + member
                   + " --restore "

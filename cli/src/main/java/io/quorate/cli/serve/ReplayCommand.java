@@ -7,12 +7,12 @@ import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.Replay;
-import io.quorate.samples.kv.KvStateMachine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,17 +27,7 @@ public final class ReplayCommand extends Subcommand {
       description = "A backup, or a data directory that is not in use.")
   private String source;
 
-  @Option(
-      names = "--machine",
-      paramLabel = "<class>",
-      description = "The state machine class to run instead of the key-value store.")
-  private String machine = KvStateMachine.class.getName();
-
-  @Option(
-      names = "--jars",
-      paramLabel = "<path>",
-      description = "Class path of the new code: jars, or directories that contain jars.")
-  private String jars = "";
+  @Mixin private MachineOptions machine;
 
   @Option(
       names = "--old-jars",
@@ -67,11 +57,6 @@ public final class ReplayCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    boolean builtIn = machine.equals(KvStateMachine.class.getName());
-    if (builtIn && !jars.isEmpty()) {
-      throw CommandException.usageError(
-          "--jars requires --machine with your state machine's class");
-    }
     Replay replay = Replay.of(source);
     if (config != null) {
       replay = replay.config(config);
@@ -85,9 +70,9 @@ public final class ReplayCommand extends Subcommand {
     if (oldJars != null || oldMachine != null) {
       replay = replay.comparedWith(this::loadOldCode);
     }
-    Replay.Report report = replay.run(StateMachineLoader.load(machine, jars));
+    Replay.Report report = replay.run(machine.factory().get());
     PrintWriter out = out();
-    if (builtIn && report.difference().isPresent()) {
+    if (machine.isBuiltIn() && report.difference().isPresent()) {
       out.println("ran the built-in key-value store. To run your own code, pass --machine");
     }
     report
@@ -102,7 +87,8 @@ public final class ReplayCommand extends Subcommand {
   private StateMachine loadOldCode() {
     try {
       return StateMachineLoader.load(
-          oldMachine == null ? machine : oldMachine, oldJars == null ? jars : oldJars);
+          oldMachine == null ? machine.machine() : oldMachine,
+          oldJars == null ? machine.jars() : oldJars);
     } catch (CommandException e) {
       throw CommandException.usageError(
           String.valueOf(e.getMessage()).replaceAll("--(jars|machine)", "--old-$1"));

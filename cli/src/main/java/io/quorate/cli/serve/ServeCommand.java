@@ -24,7 +24,6 @@ import io.quorate.node.ServeSettings;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
-import io.quorate.samples.kv.KvStateMachine;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +37,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate serve}: runs one replica of the key-value store or of a user's state machine. */
@@ -97,20 +96,7 @@ public final class ServeCommand extends Subcommand {
           "Override a configuration setting, such as raft.pre-vote=false. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
-  @Option(
-      names = "--machine",
-      paramLabel = "<class>",
-      description =
-          "The state machine class to run instead of the key-value store, or 'coordination' for"
-              + " locks, elections, counters and maps.")
-  private @Nullable String machine;
-
-  @Option(
-      names = "--jars",
-      defaultValue = "",
-      paramLabel = "<path>",
-      description = "Class path of the state machine: jars, or directories that contain jars.")
-  private String jars;
+  @Mixin private MachineOptions machine;
 
   @Option(
       names = "--ignore-failed-groups",
@@ -183,7 +169,7 @@ public final class ServeCommand extends Subcommand {
               new QuorateHost(),
               new ConcurrentHashMap<>(),
               files,
-              stateMachines(),
+              machine.factory(),
               settings,
               monitoring,
               out(),
@@ -206,7 +192,7 @@ public final class ServeCommand extends Subcommand {
     Runtime.getRuntime().addShutdownHook(hook);
     QuorateNode replica;
     try {
-      StateMachine service = stateMachines().get();
+      StateMachine service = machine.factory().get();
       replica = QuorateNode.start(effective, service);
       started.set(replica);
     } catch (StartException e) {
@@ -231,10 +217,6 @@ public final class ServeCommand extends Subcommand {
     }
     hook.join();
     return 0;
-  }
-
-  private Supplier<StateMachine> stateMachines() {
-    return machine == null ? KvStateMachine::new : StateMachineLoader.factory(machine, jars);
   }
 
   /** Loads the configuration of an existing member, and suggests --join if the node is unknown. */

@@ -10,7 +10,6 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DurationRange;
-import io.quorate.node.config.Require;
 import io.quorate.node.plugin.BackendPlugin;
 import java.time.Duration;
 
@@ -21,9 +20,11 @@ public final class FakeBackendPlugin implements BackendPlugin {
   public record Settings(DurationRange electionTimeout, Duration heartbeat, boolean preVote) {
     /** Validates the settings against each other, as a real backend does. */
     public Settings {
-      Require.that(
-          heartbeat.multipliedBy(2).compareTo(electionTimeout.min()) <= 0,
-          "quorate.raft.heartbeat-interval must be at most half of quorate.raft.election-timeout");
+      if (!(heartbeat.multipliedBy(2).compareTo(electionTimeout.min()) <= 0)) {
+        throw new IllegalArgumentException(
+            "quorate.raft.heartbeat-interval must be at most half of"
+                + " quorate.raft.election-timeout");
+      }
     }
   }
 

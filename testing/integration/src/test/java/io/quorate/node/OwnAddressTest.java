@@ -23,6 +23,6 @@ final class OwnAddressTest {
         """
             .formatted(setting);
 
-    assertThat(QuorateConfig.parse(file, NodeId.of("n1")).listsOwnAddress()).isEqualTo(current);
+    assertThat(QuorateConfig.parse(file, NodeId.of("n1")).replica().listsOwnAddress()).isEqualTo(current);
   }
 }

@@ -33,9 +33,9 @@ class ShippedSettingsTest {
         Backends.simulated(backend).ordinarily().create().apply(new SimRandom(1)).needs();
 
     assertThat(NodeEnvironment.limits(config, needs)).isEqualTo(ShippedSettings.limits(needs));
-    assertThat(config.stateMachine())
+    assertThat(config.replica().stateMachine())
         .isEqualTo(ApplyOptions.DEFAULT.withEvents(EventRetentionConfig.DEFAULT));
     assertThat(config.snapshotIntervalFactorMax()).isEqualTo(SnapshotInterval.DEFAULT_FACTOR_MAX);
-    assertThat(config.rocksDigest()).isEqualTo(RocksDigest.AUTO);
+    assertThat(config.replica().rocksDigest()).isEqualTo(RocksDigest.AUTO);
   }
 }

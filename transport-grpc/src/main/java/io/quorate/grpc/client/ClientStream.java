@@ -26,12 +26,15 @@ import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.RecordBatch.RecordType;
 import io.quorate.grpc.codec.RecordSender;
+import io.quorate.grpc.codec.RecordSender.OfferResult;
 import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.mux.SharedConnector;
@@ -112,7 +115,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     closedRefusal =
         Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
     ClientConfig.Limits limits = config.limits();
-    sender = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax());
+    sender = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax(), _ -> {});
     table = new PendingCallTable(limits.callsMax());
   }
 
@@ -231,86 +234,61 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                   + ")"));
       return;
     }
-    RecordSender.OfferResult offer;
+    OfferResult offer;
     synchronized (sendLock) {
-      offer = sendExpectedHistory();
-      if (offer == RecordSender.OfferResult.ACCEPTED) {
-        offer = sendGroupId(openedIn);
-      }
-      if (offer == RecordSender.OfferResult.ACCEPTED && openedIn != null) {
-        offer = sendNonce(first, nonce);
-      }
-      if (offer == RecordSender.OfferResult.ACCEPTED) {
+      offer = sendContext(openedIn, first, nonce);
+      if (offer == OfferResult.ACCEPTED) {
         offer =
             sender.offer(type, detail, number, first, second, third, payload, offset, payloadBytes);
       }
     }
-    if (offer != RecordSender.OfferResult.ACCEPTED && table.remove(number)) {
+    if (offer != OfferResult.ACCEPTED && table.remove(number)) {
       reject(
           sink,
           tag,
-          offer == RecordSender.OfferResult.FULL
+          offer == OfferResult.FULL
               ? Refusal.of(RefusalCode.OVERLOADED, "the send queue is full for " + endpoint)
               : closedRefusal);
     }
   }
 
-  /** Sends the ID of the expected history and the index seen in it, if the history has changed. */
-  private RecordSender.OfferResult sendExpectedHistory() {
+  /** Sends what the replica must know before a call, unless this stream has already carried it. */
+  private OfferResult sendContext(
+      @Nullable GroupIdentity openedIn, long session, @Nullable Nonce nonce) {
     // The handshake covers the calls that are queued before the client is ready.
-    if (expected == null || !expected.ready().isDone()) {
-      return RecordSender.OfferResult.ACCEPTED;
+    if (expected != null && expected.ready().isDone()) {
+      GroupHistory history = expected.current();
+      if (!history.equals(lastSentHistory)) {
+        OfferResult offer =
+            send(RecordType.EXPECTED_GROUP, 0, history.id().value(), expected.seenIndex(), 0);
+        if (offer != OfferResult.ACCEPTED) {
+          return offer;
+        }
+        lastSentHistory = history;
+      }
     }
-    GroupHistory history = expected.current();
-    if (history.equals(lastSentHistory)) {
-      return RecordSender.OfferResult.ACCEPTED;
-    }
-    RecordSender.OfferResult offer =
-        sender.offer(
-            RecordBatch.RecordType.EXPECTED_GROUP,
-            0,
-            NO_CALL,
-            history.id().value(),
-            expected.seenIndex(),
-            0,
-            new byte[0],
-            0,
-            0);
-    if (offer == RecordSender.OfferResult.ACCEPTED) {
-      lastSentHistory = history;
-    }
-    return offer;
-  }
-
-  /** Sends the group ID for the session commands that follow, unless it equals the last ID sent. */
-  private RecordSender.OfferResult sendGroupId(@Nullable GroupIdentity openedIn) {
-    if (openedIn == null || openedIn.value() == lastSentGroupId) {
-      return RecordSender.OfferResult.ACCEPTED;
-    }
-    RecordSender.OfferResult offer =
-        sender.offer(
-            RecordBatch.RecordType.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
-    if (offer == RecordSender.OfferResult.ACCEPTED) {
+    if (openedIn != null && openedIn.value() != lastSentGroupId) {
+      OfferResult offer = send(RecordType.GROUP, 0, openedIn.value(), 0, 0);
+      if (offer != OfferResult.ACCEPTED) {
+        return offer;
+      }
       lastSentGroupId = openedIn.value();
     }
-    return offer;
-  }
-
-  /** Sends the nonce for the session's commands, unless the replica already has it. */
-  private RecordSender.OfferResult sendNonce(long session, @Nullable Nonce nonce) {
-    if (Objects.equals(nonce, sentNonces.get(session))) {
-      return RecordSender.OfferResult.ACCEPTED;
-    }
-    int type = RecordBatch.RecordType.NONCE;
-    byte[] empty = {};
-    RecordSender.OfferResult offer =
-        nonce == null
-            ? sender.offer(type, 0, NO_CALL, session, 0, 0, empty, 0, 0)
-            : sender.offer(type, 1, NO_CALL, session, nonce.high(), nonce.low(), empty, 0, 0);
-    if (offer == RecordSender.OfferResult.ACCEPTED) {
+    if (openedIn != null && !Objects.equals(nonce, sentNonces.get(session))) {
+      OfferResult offer =
+          nonce == null
+              ? send(RecordType.NONCE, 0, session, 0, 0)
+              : send(RecordType.NONCE, 1, session, nonce.high(), nonce.low());
+      if (offer != OfferResult.ACCEPTED) {
+        return offer;
+      }
       sentNonces.set(session, nonce);
     }
-    return offer;
+    return OfferResult.ACCEPTED;
+  }
+
+  private OfferResult send(int type, int detail, long first, long second, long third) {
+    return sender.offer(type, detail, NO_CALL, first, second, third, new byte[0], 0, 0);
   }
 
   /**
@@ -519,7 +497,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /** Wraps the gRPC call, which exists only after the host is resolved. */
-  private static final class ClientCallAdapter implements RecordSender.FrameSink {
+  private static final class ClientCallAdapter implements MessageStream<CallFrame> {
     private volatile SharedConnector.@Nullable Lease lease;
     private volatile @Nullable ClientCall<CallFrame, CallFrame> call;
     private @Nullable Status cancelled;
@@ -545,7 +523,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       return call != null;
     }
 
-    void request() {
+    @Override
+    public void request() {
       ClientCall<CallFrame, CallFrame> present = call;
       if (present != null) {
         present.request(1);

@@ -5,6 +5,7 @@ package io.quorate.grpc.codec;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.SerializingStreamWriter;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -28,25 +29,6 @@ public final class RecordSender {
   private static final int SPARE_FRAMES_MAX = 2;
   private static final int INITIAL_FRAME_BYTES = 256;
 
-  /** The stream operations that the sender needs. Called by one thread at a time. */
-  public interface FrameSink {
-    /** Returns true if the stream can accept a frame without excessive buffering. */
-    boolean isReady();
-
-    /** Sends a frame. The frame may be reused after this method returns. */
-    void write(CallFrame frame);
-
-    /** Closes the stream. Called at most once. */
-    void close(Status status, Metadata trailers);
-
-    /**
-     * Reports a change in the memory of the frames that wait in the queue or in the stream. Unlike
-     * the other methods, any thread may call it. An increase is reported with the sender's lock
-     * held.
-     */
-    default void onBuffered(long bytes) {}
-  }
-
   /** The result of offering a record. */
   public enum OfferResult {
     /** The record was queued or sent. */
@@ -60,7 +42,8 @@ public final class RecordSender {
   /** The status and trailers with which to close the stream. */
   private record CloseStatus(Status status, Metadata trailers) {}
 
-  private final FrameSink wire;
+  private final MessageStream<CallFrame> wire;
+  private final LongConsumer onBuffered;
   private final int frameBytes;
   private final long bytesMax;
   private final SerializingStreamWriter writer =
@@ -90,8 +73,12 @@ public final class RecordSender {
    *
    * @param frameBytes the size at which a frame is sent without a flush
    * @param bytesMax the queue limit; a larger record is accepted if the queue is empty
+   * @param onBuffered receives each change in the memory of the frames that wait in the queue or in
+   *     the stream, on any thread. An increase is reported with the sender's lock held
    */
-  public RecordSender(FrameSink wire, int frameBytes, long bytesMax) {
+  public RecordSender(
+      MessageStream<CallFrame> wire, int frameBytes, long bytesMax, LongConsumer onBuffered) {
+    this.onBuffered = onBuffered;
     this.wire = wire;
     this.frameBytes = frameBytes;
     this.bytesMax = bytesMax;
@@ -191,7 +178,7 @@ public final class RecordSender {
     }
     fullFrames.add(frame);
     currentFrame = null;
-    wire.onBuffered(frame.capacity());
+    onBuffered.accept(frame.capacity());
     return true;
   }
 
@@ -283,7 +270,7 @@ public final class RecordSender {
     }
     while (loop != null && !ended && (all || wire.isReady())) {
       if (writtenBytes > 0 && !all) {
-        wire.onBuffered(-writtenBytes);
+        onBuffered.accept(-writtenBytes);
         writtenBytes = 0;
       }
       RecordBatch records = next(all);

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.ProcessFailureDetector;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.FrameStream;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,25 +44,16 @@ final class SharedStream<T> {
   private static final Metadata.Key<String> MESSAGE_BYTES_MAX =
       Metadata.Key.of("quorate-message-bytes-max", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** The operations that differ between the dialing and the accepting side. */
-  interface Side<T> {
-    boolean isReady();
-
-    void write(InputStream frame);
-
-    /** Closes the gRPC call. Called once, after the last write. */
-    void close(Status status);
-
-    /** Starts or ends a virtual stream that the other side has opened. */
-    void accept(VirtualStream<T> stream, String group);
-  }
-
   final MethodDescriptor<T, T> method;
   final Attributes attributes;
   final Executor loop;
   final PacketWriter writer;
   final int remoteMessageBytesMax;
-  private final Side<T> side;
+  private final MessageStream<InputStream> call;
+
+  /** Starts or ends a virtual stream that the other side has opened to a group. */
+  private final BiConsumer<VirtualStream<T>, String> acceptor;
+
   private final Map<Long, VirtualStream<T>> streams = new ConcurrentHashMap<>();
   private final NavigableSet<VirtualStream<T>> waiting = // guarded by this
       new TreeSet<>(
@@ -73,12 +66,14 @@ final class SharedStream<T> {
 
   SharedStream(
       MethodDescriptor<T, T> method,
-      Side<T> side,
+      MessageStream<InputStream> call,
+      BiConsumer<VirtualStream<T>, String> acceptor,
       Attributes attributes,
       Metadata remoteHeaders,
       Executor loop) {
     this.method = method;
-    this.side = side;
+    this.call = call;
+    this.acceptor = acceptor;
     this.attributes = attributes;
     this.loop = loop;
     String limit = remoteHeaders.get(MESSAGE_BYTES_MAX);
@@ -111,7 +106,7 @@ final class SharedStream<T> {
     EventLoops.get().scheduleHere(this::heartbeat, ProcessFailureDetector.INTERVAL_NANOS);
     long nowNanos = System.nanoTime();
     CongestionDetector congestion = EventLoops.get().congestion();
-    if (responsive || side.isReady()) {
+    if (responsive || call.isReady()) {
       writer.write(
           PacketCodec.HEARTBEAT, 0, PacketCodec.encodeLong(congestion.ownDelayNanos(nowNanos)));
     }
@@ -142,7 +137,7 @@ final class SharedStream<T> {
   private void write(FrameStream frame) {
     try {
       sentBytes.addAndGet(frame.available());
-      side.write(frame);
+      call.write(frame);
     } catch (RuntimeException | OutOfMemoryError e) {
       // The frame may have held packets of any group, so no virtual stream can continue.
       writer.close();
@@ -168,7 +163,7 @@ final class SharedStream<T> {
    * Returns true if gRPC can take a frame. Otherwise the stream is notified when it has its turn.
    */
   synchronized boolean isReadyFor(VirtualStream<T> stream) {
-    if (side.isReady()) {
+    if (call.isReady()) {
       return true;
     }
     if (!waiting.contains(stream)) {
@@ -188,7 +183,7 @@ final class SharedStream<T> {
   }
 
   private synchronized @Nullable VirtualStream<T> nextWaiting() {
-    return waiting.isEmpty() || !side.isReady() ? null : waiting.pollFirst();
+    return waiting.isEmpty() || !call.isReady() ? null : waiting.pollFirst();
   }
 
   void onFrame(List<Packet<T>> packets) {
@@ -225,7 +220,7 @@ final class SharedStream<T> {
     }
     VirtualStream<T> stream = new VirtualStream<>(this, open.stream());
     add(stream);
-    stream.runIsolated(() -> side.accept(stream, open.group()));
+    stream.runIsolated(() -> acceptor.accept(stream, open.group()));
   }
 
   private void fail(String received) {
@@ -245,7 +240,7 @@ final class SharedStream<T> {
     responsive = false;
     writer.close();
     try {
-      side.close(status);
+      call.close(status, new Metadata());
     } finally {
       EventLoops.get()
           .forEachInBatches(

@@ -10,6 +10,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import java.io.InputStream;
@@ -65,8 +66,7 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
     open.forEach(stream -> stream.loop.execute(() -> stream.close(status)));
   }
 
-  private final class InboundCall<T> extends ServerCall.Listener<List<Packet<T>>>
-      implements SharedStream.Side<T> {
+  private final class InboundCall<T> extends ServerCall.Listener<List<Packet<T>>> {
     private final ServerCall<List<Packet<T>>, InputStream> call;
     private final Metadata headers;
     private final SharedStream<T> shared;
@@ -79,7 +79,12 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
       this.headers = headers;
       shared =
           new SharedStream<>(
-              method, this, call.getAttributes(), headers, EventLoops.get().serial());
+              method,
+              new MessageStream.Accepted<>(call),
+              this::accept,
+              call.getAttributes(),
+              headers,
+              EventLoops.get().serial());
     }
 
     InboundCall<T> start() {
@@ -91,8 +96,7 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
       return this;
     }
 
-    @Override
-    public void accept(VirtualStream<T> stream, String group) {
+    private void accept(VirtualStream<T> stream, String group) {
       @SuppressWarnings("unchecked") // Methods with the same name have the same types.
       var target =
           (ServerMethodDefinition<T, T>) groups.lookupMethod(shared.method.getFullMethodName());
@@ -104,22 +108,6 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
         new VirtualServerCall<>(stream)
             .start(target.getServerCallHandler(), GroupHeader.with(headers, group));
       }
-    }
-
-    @Override
-    public boolean isReady() {
-      return call.isReady();
-    }
-
-    @Override
-    public void write(InputStream frame) {
-      call.sendMessage(frame);
-    }
-
-    @Override
-    public void close(Status status) {
-      open.remove(shared);
-      call.close(status, new Metadata());
     }
 
     @Override
@@ -140,11 +128,13 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
 
     @Override
     public void onCancel() {
+      open.remove(shared);
       shared.close(Status.CANCELLED);
     }
 
     @Override
     public void onComplete() {
+      open.remove(shared);
       shared.close(Status.OK);
     }
   }

@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
@@ -17,8 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a shared stream, and creates virtual calls on it once the server has accepted it. */
-final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>>
-    implements SharedStream.Side<T> {
+final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>> {
   private final MethodDescriptor<T, T> method;
   private final ClientCall<InputStream, List<Packet<T>>> call;
   private final Runnable onAccepted;
@@ -72,7 +72,13 @@ final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>>
   @Override
   public void onHeaders(Metadata headers) {
     SharedStream<T> stream =
-        new SharedStream<>(method, this, call.getAttributes(), headers, EventLoops.get().serial());
+        new SharedStream<>(
+            method,
+            new MessageStream.Dialed<>(call),
+            (opened, _) -> refuse(opened),
+            call.getAttributes(),
+            headers,
+            EventLoops.get().serial());
     shared = stream;
     stream.start();
     onAccepted.run();
@@ -97,23 +103,7 @@ final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>>
     onEnded.accept(status);
   }
 
-  @Override
-  public boolean isReady() {
-    return call.isReady();
-  }
-
-  @Override
-  public void write(InputStream frame) {
-    call.sendMessage(frame);
-  }
-
-  @Override
-  public void close(Status status) {
-    call.cancel(String.valueOf(status.getDescription()), null);
-  }
-
-  @Override
-  public void accept(VirtualStream<T> stream, String group) {
+  private void refuse(VirtualStream<T> stream) {
     stream.end(
         Status.UNIMPLEMENTED.withDescription("only the dialer may open streams"), new Metadata());
   }

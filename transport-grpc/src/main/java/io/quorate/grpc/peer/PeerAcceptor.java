@@ -15,6 +15,7 @@ import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.proto.PeerHello;
 import java.net.SocketAddress;
@@ -100,7 +101,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     private boolean ended;
 
     InboundStream(ServerCall<PeerFrame, PeerFrame> call) {
-      stream = new PeerStream(new ServerCallAdapter(call), config.limits(), stats);
+      stream = new PeerStream(new MessageStream.Accepted<>(call), config.limits(), stats);
       address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       attributes = call.getAttributes();
     }
@@ -331,30 +332,6 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         inbox.onDisconnect(known.peer());
         peers.onConnectionLost(known.peer());
       }
-    }
-  }
-
-  /** The accepting side of a stream. */
-  record ServerCallAdapter(ServerCall<PeerFrame, PeerFrame> call)
-      implements PeerStream.StreamAdapter {
-    @Override
-    public boolean isReady() {
-      return call.isReady();
-    }
-
-    @Override
-    public void write(PeerFrame frame) {
-      call.sendMessage(frame);
-    }
-
-    @Override
-    public void request() {
-      call.request(1);
-    }
-
-    @Override
-    public void close(Status status) {
-      call.close(status, new Metadata());
     }
   }
 }

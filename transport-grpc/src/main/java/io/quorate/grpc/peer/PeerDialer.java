@@ -13,6 +13,7 @@ import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
@@ -255,7 +256,7 @@ final class PeerDialer {
               .newCall(
                   GrpcMethodDescriptors.EXCHANGE,
                   CallOptions.DEFAULT.withOnReadyThreshold(PeerStream.READY_BELOW_BYTES));
-      stream = new PeerStream(new ClientCallAdapter(call), config.limits(), stats);
+      stream = new PeerStream(new MessageStream.Dialed<>(call), config.limits(), stats);
     }
 
     void start() {
@@ -427,30 +428,6 @@ final class PeerDialer {
         pending.cancel(false);
         timeout = null;
       }
-    }
-  }
-
-  /** The dialing side of a stream. */
-  record ClientCallAdapter(ClientCall<PeerFrame, PeerFrame> call)
-      implements PeerStream.StreamAdapter {
-    @Override
-    public boolean isReady() {
-      return call.isReady();
-    }
-
-    @Override
-    public void write(PeerFrame frame) {
-      call.sendMessage(frame);
-    }
-
-    @Override
-    public void request() {
-      call.request(1);
-    }
-
-    @Override
-    public void close(Status status) {
-      call.cancel(status.getDescription(), null);
     }
   }
 }

@@ -2,8 +2,10 @@
 
 package io.quorate.grpc.peer;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.SerializingStreamWriter;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.mux.ProcessMonitor;
@@ -40,27 +42,14 @@ final class PeerStream {
   /** The queue limit for priority messages, which are small and quickly become stale. */
   private static final long PRIORITY_BYTES_MAX = 4L << 20;
 
-  /** The operations common to client and server calls. Called by one thread at a time. */
-  interface StreamAdapter {
-    boolean isReady();
-
-    void write(PeerFrame frame);
-
-    /** Requests the next inbound frame. */
-    void request();
-
-    /** Closes the call. Called at most once. */
-    void close(Status status);
-  }
-
-  private final StreamAdapter wire;
+  private final MessageStream<PeerFrame> wire;
   private final PeerConfig.Limits limits;
   private final TransportStats stats;
   private final Queue<WireMessage> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Queue<WireMessage> priorityQueue = new ConcurrentLinkedQueue<>();
   private final AtomicLong priorityBytes = new AtomicLong();
-  private volatile @Nullable StreamAdapter priorityStream;
+  private volatile @Nullable MessageStream<PeerFrame> priorityStream;
   private final SerializingStreamWriter writer =
       new SerializingStreamWriter(this::writePending, this::abort);
   private volatile @Nullable ProcessMonitor monitor;
@@ -70,7 +59,7 @@ final class PeerStream {
   private volatile boolean ended;
   private boolean closed;
 
-  PeerStream(StreamAdapter wire, PeerConfig.Limits limits, TransportStats stats) {
+  PeerStream(MessageStream<PeerFrame> wire, PeerConfig.Limits limits, TransportStats stats) {
     this.wire = wire;
     this.limits = limits;
     this.stats = stats;
@@ -103,7 +92,7 @@ final class PeerStream {
   }
 
   /** Sets the stream for priority messages, or clears it if {@code stream} is null. */
-  void setPriorityStream(@Nullable StreamAdapter stream) {
+  void setPriorityStream(@Nullable MessageStream<PeerFrame> stream) {
     priorityStream = stream;
     drain();
   }
@@ -165,7 +154,7 @@ final class PeerStream {
   private void abort(Status status) {
     if (!closed) {
       closed = true;
-      wire.close(status);
+      wire.close(status, new Metadata());
     }
   }
 
@@ -193,11 +182,11 @@ final class PeerStream {
     Status status = closeStatus;
     if (status != null) {
       closed = true;
-      wire.close(status);
+      wire.close(status, new Metadata());
       drop();
       return;
     }
-    StreamAdapter stream = priorityStream;
+    MessageStream<PeerFrame> stream = priorityStream;
     while (stream != null
         && !priorityQueue.isEmpty()
         && (!wire.isReady() || queuedBytes.get() > CONGESTION_BYTES)

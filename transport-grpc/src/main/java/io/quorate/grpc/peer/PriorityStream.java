@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
@@ -37,7 +38,7 @@ final class PriorityStream {
         new ClientCall.Listener<>() {
           @Override
           public void onHeaders(Metadata headers) { // The peer accepted the stream.
-            stream.setPriorityStream(new PeerDialer.ClientCallAdapter(call));
+            stream.setPriorityStream(new MessageStream.Dialed<>(call));
           }
 
           @Override
@@ -98,7 +99,7 @@ final class PriorityStream {
       PeerStream stream = mainStream.stream();
       call.sendHeaders(new Metadata());
       call.request(1);
-      stream.setPriorityStream(new PeerAcceptor.ServerCallAdapter(call));
+      stream.setPriorityStream(new MessageStream.Accepted<>(call));
       monitor(call, stream, inbox.observerOf(peer));
       return new ServerCall.Listener<>() {
         @Override

@@ -26,6 +26,7 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionOwner;
 import io.quorate.core.session.SessionSlots;
 import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
@@ -39,7 +40,9 @@ import io.quorate.grpc.proto.ServerHello;
 import io.quorate.node.config.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,6 +84,14 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
 
   private static final Refusal TAG_TOO_LARGE =
       Refusal.of(RefusalCode.UNSUPPORTED, "the tag of a call must be a signed 32-bit integer");
+
+  private static final Set<Gateway.Subject> OPERATOR_SUBJECTS =
+      EnumSet.of(
+          Gateway.Subject.SNAPSHOTS,
+          Gateway.Subject.UPGRADE,
+          Gateway.Subject.ACCEPT,
+          Gateway.Subject.DESTROY,
+          Gateway.Subject.SWITCH);
 
   private final ServerConfig config;
   private final SortedMap<NodeId, Endpoint> members;
@@ -127,7 +138,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     this.onEnd = onEnd;
     ServerConfig.Limits limits = config.limits();
     memory = new ConnectionMemory(groupMemory, limits.repliesBytesMax());
-    sender = new RecordSender(new ServerCallAdapter(), limits.frameBytes(), Long.MAX_VALUE);
+    sender =
+        new RecordSender(
+            new MessageStream.Accepted<>(call),
+            limits.frameBytes(),
+            Long.MAX_VALUE,
+            this::onBuffered);
   }
 
   void start() {
@@ -354,11 +370,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
           record.detail() == CommandKind.EFFECT.number() ? AccessLevel.OPERATE : AccessLevel.WRITE;
       case RecordBatch.RecordType.ADMIN -> AccessLevel.OPERATE;
       case RecordBatch.RecordType.ASK ->
-          record.detail() == Gateway.Subject.SNAPSHOTS.number()
-                  || record.detail() == Gateway.Subject.UPGRADE.number()
-                  || record.detail() == Gateway.Subject.ACCEPT.number()
-                  || record.detail() == Gateway.Subject.DESTROY.number()
-                  || record.detail() == Gateway.Subject.SWITCH.number()
+          OPERATOR_SUBJECTS.contains(Gateway.Subject.ofNumber(record.detail()))
               ? AccessLevel.OPERATE
               : AccessLevel.READ;
       default -> AccessLevel.READ;
@@ -555,28 +567,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     }
   }
 
-  private final class ServerCallAdapter implements RecordSender.FrameSink {
-    @Override
-    public void onBuffered(long bytes) {
-      memory.onResponsesBuffered(bytes);
-      if (bytes < 0) {
-        resumeReading();
-      }
-    }
-
-    @Override
-    public boolean isReady() {
-      return call.isReady();
-    }
-
-    @Override
-    public void write(CallFrame frame) {
-      call.sendMessage(frame);
-    }
-
-    @Override
-    public void close(Status status, Metadata trailers) {
-      call.close(status, trailers);
+  private void onBuffered(long bytes) {
+    memory.onResponsesBuffered(bytes);
+    if (bytes < 0) {
+      resumeReading();
     }
   }
 }

@@ -4,9 +4,9 @@ package io.quorate.grpc.guice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.network.GrpcSettings;
 import io.quorate.node.config.ConfigDocument;
-import io.quorate.node.config.Endpoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ final class ListenConfigTest {
   void portIsOptional(String text, String host, int port) {
     ConfigDocument document = ConfigDocument.parse("quorate.listen = \"" + text + "\"");
 
-    assertThat(read(document).listen().address()).isEqualTo(new Endpoint(host, port));
+    assertThat(read(document).listen().address()).isEqualTo(new ListenAddress(host, port));
     assertThat(document.problems()).isEmpty();
   }
 

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
@@ -39,11 +40,12 @@ final class SharedStreamTest {
   private final End client = new End();
   private final End server = new End();
 
-  private final class End implements SharedStream.Side<CallFrame> {
+  private final class End implements MessageStream<InputStream> {
     final SharedStream<CallFrame> shared =
         new SharedStream<>(
             GrpcMethodDescriptors.CALLS,
             this,
+            this::accept,
             Attributes.EMPTY,
             SharedStream.headers(MESSAGE_BYTES_MAX),
             tasks::add);
@@ -68,10 +70,12 @@ final class SharedStreamTest {
     }
 
     @Override
-    public void close(Status status) {}
+    public void request() {}
 
     @Override
-    public void accept(VirtualStream<CallFrame> stream, String name) {
+    public void close(Status status, Metadata trailers) {}
+
+    private void accept(VirtualStream<CallFrame> stream, String name) {
       Group group = new Group(name, stream);
       accepted.put(name, group);
       stream.listen(group);

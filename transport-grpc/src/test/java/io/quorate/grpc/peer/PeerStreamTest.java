@@ -4,7 +4,9 @@ package io.quorate.grpc.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.proto.PeerHello;
 import java.util.ArrayList;
@@ -33,7 +35,7 @@ final class PeerStreamTest {
     assertThat(failures).containsExactly(Status.Code.INTERNAL);
   }
 
-  private final class CancelledCall implements PeerStream.StreamAdapter {
+  private final class CancelledCall implements MessageStream<PeerFrame> {
     @Override
     public boolean isReady() {
       return true;
@@ -49,7 +51,7 @@ final class PeerStreamTest {
     public void request() {}
 
     @Override
-    public void close(Status status) {
+    public void close(Status status, Metadata trailers) {
       failures.add(status.getCode());
     }
   }

@@ -6,8 +6,10 @@ import static io.quorate.grpc.peer.TransportTestCluster.A;
 import static io.quorate.grpc.peer.TransportTestCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
+import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
@@ -125,7 +127,7 @@ final class PriorityMessageTest {
   }
 
   /** A fake stream that accepts a set number of frames and records their message names. */
-  private static final class RecordingStream implements PeerStream.StreamAdapter {
+  private static final class RecordingStream implements MessageStream<PeerFrame> {
     final List<String> frames = new ArrayList<>();
     int ready = Integer.MAX_VALUE;
 
@@ -148,6 +150,6 @@ final class PriorityMessageTest {
     public void request() {}
 
     @Override
-    public void close(Status status) {}
+    public void close(Status status, Metadata trailers) {}
   }
 }

@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.support.CommandException;
+import io.quorate.samples.kv.KvStateMachine;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** Options that select the state machine of a command. */
+public final class MachineOptions {
+  private static final String BUILT_IN = KvStateMachine.class.getName();
+
+  @Option(
+      names = "--machine",
+      paramLabel = "<class>",
+      description =
+          "The state machine class to run instead of the key-value store, or 'coordination' for"
+              + " locks, elections, counters and maps.")
+  private String machine = BUILT_IN;
+
+  @Option(
+      names = "--jars",
+      paramLabel = "<path>",
+      description = "Class path of the state machine: jars, or directories that contain jars.")
+  private String jars = "";
+
+  String machine() {
+    return machine;
+  }
+
+  String jars() {
+    return jars;
+  }
+
+  boolean isBuiltIn() {
+    return machine.equals(BUILT_IN);
+  }
+
+  /** Returns a factory whose instances share one class loader. */
+  public Supplier<StateMachine> factory() {
+    if (isBuiltIn() && !jars.isEmpty()) {
+      throw CommandException.usageError(
+          "--jars requires --machine with your state machine's class");
+    }
+    return StateMachineLoader.factory(machine, jars);
+  }
+}
