@@ -7,16 +7,17 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The on-disk state of one replica: its locked data directory, log and snapshots. */
-public final class DiskStorage implements AutoCloseable {
+public final class DiskStorage implements StorageEngine.Opened {
   private final DataDirectory directory;
   private final LogOptions options;
   private final LogDeleter discarder;
@@ -79,14 +80,6 @@ public final class DiskStorage implements AutoCloseable {
   }
 
   /**
-   * Returns the names of the replica files in {@code path}, or an empty list if a replica can be
-   * created there.
-   */
-  public static List<String> listReplicaFiles(Path path) {
-    return DataDirectory.listReplicaFiles(path);
-  }
-
-  /**
    * Creates the files of a replica that has lost its disk. This method blocks.
    *
    * @param initializer writes the state that the replica needs on its first start
@@ -111,22 +104,22 @@ public final class DiskStorage implements AutoCloseable {
         .close();
   }
 
-  /** Returns the data directory, which stays locked until {@link #close}. */
-  public DataDirectory directory() {
-    return directory;
+  @Override
+  public long freeBytes() {
+    return new DiskSpace(directory.path()).freeBytes();
   }
 
-  /** Returns the file that stores the hashes of the latest command results. */
+  @Override
   public SmallFile results() {
     return results;
   }
 
-  /** Returns the file that records the name of the state machine. */
+  @Override
   public SmallFile stateMachineName() {
     return stateMachineName;
   }
 
-  /** Durably deletes the file returned by {@link #results}, if it exists. */
+  @Override
   public void deleteResults() {
     try {
       Files.deleteIfExists(directory.results());
@@ -136,48 +129,23 @@ public final class DiskStorage implements AutoCloseable {
     }
   }
 
-  /** Returns the file in which the replica stores the group's membership. */
+  @Override
   public SmallFile members() {
     return members;
   }
 
-  /** Returns the store for the log and the hard state. */
+  @Override
   public DurableLog log() {
     return log;
   }
 
-  /**
-   * Returns the backend that owns a directory, or null if it is unknown. This method does not lock
-   * the directory.
-   */
-  public static @Nullable String storedBackend(Path path) {
-    return DataDirectory.storedBackend(path);
-  }
-
-  /**
-   * Returns the content of {@link #backendFile}, or null if there is none. This method does not
-   * lock the directory.
-   */
-  public static byte @Nullable [] readBackendFile(Path path) {
-    return new AtomicFile(DataDirectory.backendFile(path), /* sync= */ true).read();
-  }
-
-  /** Like {@link #readBackendFile}, but for the members file. */
-  public static byte @Nullable [] readMembersFile(Path path) {
-    return new AtomicFile(DataDirectory.members(path), /* sync= */ true).read();
-  }
-
-  /** Returns the file that records the last backend switch. */
+  @Override
   public SmallFile backendFile() {
     return backendFile;
   }
 
-  /**
-   * Replaces the log with a new one in the same format. The caller must first record the switch in
-   * {@link #backendFile}, and must repeat this call after a crash.
-   *
-   * @param initializer recovers the empty log and writes its initial state
-   */
+  /** The new log has the same format. The caller must first record the switch. */
+  @Override
   public synchronized void replaceLog(String backend, Consumer<LogStore> initializer) {
     if (closed) {
       throw new StorageFault("cannot replace the log because " + directory.path() + " is closed");
@@ -195,6 +163,7 @@ public final class DiskStorage implements AutoCloseable {
     discarder.deleteInBackground();
   }
 
+  @Override
   public DiskSnapshotStore snapshots() {
     return snapshots;
   }

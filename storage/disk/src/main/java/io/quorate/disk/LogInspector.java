@@ -26,13 +26,13 @@ public final class LogInspector {
    */
   public interface Visitor {
     /** Called with the identity of the replica that owns the directory. */
-    void onIdentity(DirectoryIdentity identity);
+    default void onIdentity(DirectoryIdentity identity) {}
 
     /** Called with the protocol's hard state, or with null if none is stored. */
-    void onHardState(byte @Nullable [] hardState);
+    default void onHardState(byte @Nullable [] hardState) {}
 
     /** Called with the log's base, which is the position just before the first entry. */
-    void onBase(LogBase base);
+    default void onBase(LogBase base) {}
 
     /**
      * Called for each entry. {@code damage} describes any corruption, and is null if the entry is
@@ -41,23 +41,23 @@ public final class LogInspector {
     void onEntry(Entry entry, @Nullable String damage);
 
     /** Called for each range of slots whose entries cannot be read. */
-    void onUnreadable(long firstSlot, long lastSlot, String damage);
+    default void onUnreadable(long firstSlot, long lastSlot, String damage) {}
 
     /**
      * Called with the number of the last synced write group according to the sync marker, and the
      * number of the last write group in the log. The marker's values are -1 if the marker is
      * missing or unreadable.
      */
-    void onMarker(long markerGroup, long markerSlot, long logGroup);
+    default void onMarker(long markerGroup, long markerSlot, long logGroup) {}
 
     /**
      * Called for each complete snapshot. {@code damage} describes any corruption, and is null if
      * the snapshot is valid.
      */
-    void onSnapshot(SnapshotRef snapshot, @Nullable String damage);
+    default void onSnapshot(SnapshotRef snapshot, @Nullable String damage) {}
 
     /** Called for each snapshot file whose manifest is invalid. */
-    void onUnreadableSnapshot(Path file, String damage);
+    default void onUnreadableSnapshot(Path file, String damage) {}
   }
 
   /**

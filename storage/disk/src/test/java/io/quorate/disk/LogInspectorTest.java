@@ -113,7 +113,7 @@ class LogInspectorTest {
   @Test
   void rejectsDirectoryInUse() {
     try (DiskStorage storage = DiskFixtures.open(path, kind())) {
-      assertThat(storage.directory().path()).isEqualTo(path);
+      assertThat(storage.freeBytes()).isPositive();
       assertThatThrownBy(this::inspect)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("in use");

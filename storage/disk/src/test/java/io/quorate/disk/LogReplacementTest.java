@@ -39,8 +39,9 @@ class LogReplacementTest extends LogRecoveryTestBase {
       assertThat(state.tail()).isEmpty();
       assertThat(state.headCertain()).isTrue();
       assertThat(state.hardState()).isEqualTo(hardState(77));
-      assertThat(DiskStorage.storedBackend(directory)).isEqualTo("vsr");
-      assertThat(DiskStorage.readBackendFile(directory)).isEqualTo(RECORD);
+      assertThat(DataDirectory.storedBackend(directory)).isEqualTo("vsr");
+      assertThat(new DiskStorageEngine(DiskFixtures.SMALL).readBackendFile(directory))
+          .isEqualTo(RECORD);
     }
     assertThat(directory.resolve("log")).isDirectoryNotContaining(Files::isDirectory);
   }
@@ -71,7 +72,8 @@ class LogReplacementTest extends LogRecoveryTestBase {
         }
       }
 
-      assertThat(OfflineLogReader.read(copy, entry -> {}).text()).contains("was interrupted");
+      assertThat(LogInspector.inspectLogOnly(copy, (_, _) -> {}).text())
+          .contains("was interrupted");
       replaceLog(copy);
       DurableFiles.delete(copy);
     }

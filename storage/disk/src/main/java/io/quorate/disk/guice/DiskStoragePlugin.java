@@ -3,9 +3,9 @@
 package io.quorate.disk.guice;
 
 import com.google.inject.Module;
+import io.quorate.disk.DiskStorageEngine;
 import io.quorate.disk.LogOptions;
 import io.quorate.disk.LogStorageType;
-import io.quorate.disk.engine.DiskStorageEngine;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.plugin.StorageEngine;
