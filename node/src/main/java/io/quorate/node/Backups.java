@@ -11,11 +11,8 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.ReplicaLogger;
-import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.snapshot.SnapshotSection;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
@@ -26,8 +23,8 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.BackupPlugin;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.recovery.BackupStoreResolver;
+import io.quorate.node.recovery.BackupStoreResolver.BackupAddress;
 import io.quorate.node.settings.ConfigSource;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -57,7 +54,6 @@ import java.util.UUID;
  * All methods block, and throw {@link InterruptedIOException} if the thread is interrupted.
  */
 public final class Backups {
-  private static final int COPY_BYTES = 1 << 16;
 
   private final ConfigDocument settings;
 
@@ -90,13 +86,13 @@ public final class Backups {
 
   /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(to);
-    try (BackupStore store = resolveLocation(parsed).open()) {
-      requireAbsent(store, parsed.name());
+    Location location = locate(to);
+    try (BackupStore store = location.place().open()) {
+      requireAbsent(store, location.name());
       ReplicaReport from = BackupSnapshotRequester.of(client).candidates().getFirst();
       SnapshotRef newest = from.snapshot();
       return new Intent(
-          from, store.describe(parsed.name()), newest == null ? 0 : newest.sizeBytes());
+          from, store.describe(location.name()), newest == null ? 0 : newest.sizeBytes());
     }
   }
 
@@ -115,9 +111,9 @@ public final class Backups {
    */
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(to);
-    try (BackupStore store = resolveLocation(parsed).open()) {
-      return take(client, GroupIdentity.UNKNOWN, store, parsed.name(), progress);
+    Location location = locate(to);
+    try (BackupStore store = location.place().open()) {
+      return take(client, GroupIdentity.UNKNOWN, store, location.name(), progress);
     }
   }
 
@@ -257,18 +253,7 @@ public final class Backups {
 
   /** Returns the manifest of a backup without reading its content. */
   public BackupManifest describe(String from) throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
-    try (BackupStore store = resolveLocation(parsed).open()) {
-      return manifest(store, parsed.name());
-    }
-  }
-
-  static BackupManifest manifest(BackupStore store, String name) throws IOException {
-    byte[] found = store.manifest(name);
-    if (found == null) {
-      throw new IOException("backup not found: " + store.describe(name));
-    }
-    return BackupManifest.decode(store.describe(name), found);
+    return find(from).manifest();
   }
 
   /**
@@ -277,42 +262,7 @@ public final class Backups {
    * @throws DamagedBackup if the backup is corrupt
    */
   public BackupManifest verify(String from, BackupProgress progress) throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
-    try (BackupStore store = resolveLocation(parsed).open()) {
-      BackupManifest manifest = manifest(store, parsed.name());
-      String place = store.describe(parsed.name());
-      try (InputStream in = store.content(parsed.name())) {
-        CheckedContent content =
-            new CheckedContent(place, in, manifest.sizeBytes(), manifest.sha256(), progress);
-        try {
-          read(manifest, content);
-        } catch (SnapshotMismatchException e) {
-          // The backup is either corrupt or from a later release. Verify the checksum to find out
-          // which.
-          content.prove();
-          throw e;
-        }
-        return manifest;
-      } catch (UncheckedIOException e) {
-        throw e.getCause();
-      } catch (CorruptSnapshot e) {
-        throw new DamagedBackup(place, String.valueOf(e.getMessage()));
-      }
-    }
-  }
-
-  private static void read(BackupManifest manifest, CheckedContent content) throws IOException {
-    SnapshotInput snapshot = new SnapshotInput(new BufferedInputStream(content, COPY_BYTES));
-    SnapshotHeader header = snapshot.header();
-    if (!header.group().equals(manifest.group())
-        || header.slot() != manifest.slot()
-        || header.lastIndex() != manifest.index()) {
-      throw new CorruptSnapshot("the snapshot header does not match the manifest: " + header);
-    }
-    for (SnapshotSection section : snapshot.sections()) {
-      snapshot.openSection(section).close(); // Closing the section reads and verifies all of it.
-    }
-    snapshot.finish();
+    return find(from).verify(progress);
   }
 
   /**
@@ -332,57 +282,27 @@ public final class Backups {
       Optional<NodeId> node,
       OptionalLong restore)
       throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
-    BackupPlugin.Place place = resolveLocation(parsed);
-    try (BackupStore store = place.open()) {
-      return RestorePlan.of(
-          place,
-          parsed.name(),
-          store.describe(parsed.name()),
-          manifest(store, parsed.name()),
-          ConfigSource.read(config, overrides),
-          node,
-          restore);
-    }
+    return RestorePlan.of(find(from), ConfigSource.read(config, overrides), node, restore);
   }
 
-  /** Opens the content of a backup, which the caller must have verified. */
-  InputStream open(String from) throws IOException {
-    BackupStoreResolver.BackupAddress parsed = parseAddress(from);
-    BackupStore store = resolveLocation(parsed).open();
-    try {
-      return new BufferedInputStream(store.content(parsed.name()), COPY_BYTES) {
-        @Override
-        public void close() throws IOException {
-          try (store) {
-            super.close();
-          }
-        }
-      };
-    } catch (IOException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
+  StoredBackup find(String address) throws IOException {
+    Location location = locate(address);
+    return StoredBackup.find(location.place(), location.name());
   }
 
-  private static BackupStoreResolver.BackupAddress parseAddress(String address) {
+  private record Location(BackupPlugin.Place place, String name) {}
+
+  private Location locate(String address) {
     try {
-      return BackupStoreResolver.BackupAddress.of(address);
+      BackupAddress parsed = BackupAddress.of(address);
+      BackupPlugin.Place place =
+          BackupStoreResolver.configure(parsed.location(), settings.section(ConfigSource.ROOT));
+      if (!settings.problems().isEmpty()) {
+        throw new ConfigurationException(settings.problems());
+      }
+      return new Location(place, parsed.name());
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
-  }
-
-  private BackupPlugin.Place resolveLocation(BackupStoreResolver.BackupAddress parsed) {
-    BackupPlugin.Place place;
-    try {
-      place = BackupStoreResolver.configure(parsed.location(), settings.section(ConfigSource.ROOT));
-    } catch (IllegalArgumentException e) {
-      throw new ConfigurationException(String.valueOf(e.getMessage()));
-    }
-    if (!settings.problems().isEmpty()) {
-      throw new ConfigurationException(settings.problems());
-    }
-    return place;
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.plugin.BackendPlugin;
+import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
 import io.quorate.node.plugin.TransportPlugin;
 import io.quorate.node.recovery.BackupStoreResolver;
@@ -106,6 +107,10 @@ final class ConfigReader {
     return readWithoutAddress(null);
   }
 
+  static QuorateConfig readAnyNode(Path file, Map<String, String> overrides) {
+    return new ConfigReader(ConfigSource.read(file, overrides)).readAnyNode();
+  }
+
   /** Reads the configuration for a tool, which needs no members if the backend can find them. */
   QuorateConfig readWithoutAddress(@Nullable NodeId node) {
     return read(node, false, null, false);
@@ -152,12 +157,12 @@ final class ConfigReader {
     return connections;
   }
 
-  /** Returns the module of the storage engine on the class path, with default settings. */
-  static Module defaultStorage() {
+  /** Returns the storage engine on the class path, with default settings. */
+  static StorageEngine defaultStorage() {
     ConfigReader reader = new ConfigReader(ConfigFactory.empty());
     Module storage = reader.readStorage();
     reader.throwIfInvalid();
-    return storage;
+    return ReplicaPlugins.instance(StorageEngine.class, storage);
   }
 
   private void throwIfInvalid() {
@@ -444,8 +449,7 @@ final class ConfigReader {
       var _ = section.newFolder("to", to);
     }
     try {
-      return new BackupSchedule(
-          new BackupSettings(to, every, keep), BackupStoreResolver.configure(to, root));
+      return new BackupSchedule(to, every, keep, BackupStoreResolver.configure(to, root));
     } catch (IllegalArgumentException e) {
       section.problem("to", "is not a valid backup location: " + e.getMessage());
       return null;

@@ -35,7 +35,6 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.recovery.RecoveryTimestampGenerator;
 import io.quorate.node.replica.StateMachineNameFile;
-import io.quorate.node.settings.ConfigSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +75,7 @@ public final class LogRebuilder implements AutoCloseable {
   /** Opens the damaged log that the configuration describes. */
   public LogRebuilder(Path file, Map<String, String> overrides, String newPrefix)
       throws IOException {
-    config = new ConfigReader(ConfigSource.read(file, overrides)).readAnyNode();
+    config = ConfigReader.readAnyNode(file, overrides);
     backups = Backups.configured(file, overrides);
     SharedLog damaged = QuorateStorage.sharedLog(config).orElse(null);
     if (!(damaged instanceof LogRemains.Provider provider)) {
@@ -89,9 +88,7 @@ public final class LogRebuilder implements AutoCloseable {
     Map<String, String> moved = new LinkedHashMap<>(overrides);
     moved.remove("quorate.s3.prefix");
     moved.put("s3.prefix", newPrefix);
-    destination =
-        QuorateStorage.requireSharedLog(
-            new ConfigReader(ConfigSource.read(file, moved)).readAnyNode());
+    destination = QuorateStorage.requireSharedLog(ConfigReader.readAnyNode(file, moved));
     if (damaged
         .remoteLog(config.group())
         .orElseThrow()
@@ -120,18 +117,19 @@ public final class LogRebuilder implements AutoCloseable {
     for (Path directory : copies) {
       addDirectory(storage, directory);
     }
-    for (String backup : backupNames) {
-      GroupId owner = backups.verify(backup, BackupProgress.NONE).group();
+    for (String name : backupNames) {
+      StoredBackup backup = backups.find(name);
+      GroupId owner = backup.verify(BackupProgress.NONE).group();
       if (!owner.equals(config.group())) {
         throw new ConfigurationException(
-            backup
+            name
                 + " belongs to group "
                 + owner
                 + ", not to "
                 + config.group()
                 + ". Use another backup");
       }
-      remains.addSnapshot("backup " + backup, () -> backups.open(backup));
+      remains.addSnapshot("backup " + name, backup::open);
     }
     log.scan(remains);
     try {

@@ -8,7 +8,6 @@ import io.quorate.core.log.Slab;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
-import io.quorate.node.settings.ConfigSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +54,7 @@ public final class OfflineCommandReader {
    */
   public static Summary inDirectory(
       Path directory, long from, long to, Consumer<LoggedCommand> commands) {
-    StorageEngine storage =
-        ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
+    StorageEngine storage = ConfigReader.defaultStorage();
     OfflineCommandReader reader = new OfflineCommandReader(from, to, commands);
     return reader.summary(storage.readLog(directory, reader::accept));
   }
@@ -70,7 +68,7 @@ public final class OfflineCommandReader {
    */
   public static Summary inBucket(
       Path config, long from, long to, Consumer<LoggedCommand> commands) {
-    QuorateConfig group = load(config);
+    QuorateConfig group = ConfigReader.readAnyNode(config, Map.of());
     OfflineCommandReader reader = new OfflineCommandReader(from, to, commands);
     return reader.summary(
         QuorateStorage.requireSharedLog(group).read(group.group(), reader::accept));
@@ -84,7 +82,7 @@ public final class OfflineCommandReader {
    * @return the command at this index from each log that contains it
    */
   public static List<LoggedCommand> find(Path config, long index, Consumer<String> problems) {
-    QuorateConfig group = load(config);
+    QuorateConfig group = ConfigReader.readAnyNode(config, Map.of());
     List<LoggedCommand> found = new ArrayList<>();
     List<Runnable> reads = new ArrayList<>();
     boolean shared = QuorateStorage.hasSharedLog(group);
@@ -122,10 +120,6 @@ public final class OfflineCommandReader {
       problems.accept("cannot list " + parent + ": " + e);
       return List.of();
     }
-  }
-
-  private static QuorateConfig load(Path config) {
-    return new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
   }
 
   private void accept(Entry entry) {

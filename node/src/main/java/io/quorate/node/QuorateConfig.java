@@ -187,11 +187,6 @@ public final class QuorateConfig {
     return replica.limits();
   }
 
-  /** Returns the settings for scheduled backups, or empty if they are disabled. */
-  public Optional<BackupSettings> backup() {
-    return replica.backup().map(BackupSchedule::settings);
-  }
-
   /** Returns the settings used only by {@code quorate serve}. */
   public ServeSettings serve() {
     return replica.serve();

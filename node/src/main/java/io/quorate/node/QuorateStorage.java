@@ -24,7 +24,6 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
-import io.quorate.node.settings.ConfigSource;
 import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +70,7 @@ public final class QuorateStorage {
    * @throws ConfigurationException if the backend keeps its log in the replicas' data directories
    */
   public static void initializeLog(Path config, Map<String, String> overrides) {
-    QuorateConfig read = new ConfigReader(ConfigSource.read(config, overrides)).readAnyNode();
+    QuorateConfig read = ConfigReader.readAnyNode(config, overrides);
     if (sharedLog(read).isEmpty()) {
       throw new ConfigurationException(
           "the "
@@ -90,8 +89,7 @@ public final class QuorateStorage {
    * @throws StartException if the directory does not exist or contains no replica
    */
   public static boolean inspect(Path directory, PrintWriter out) {
-    return ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage())
-        .inspect(directory, out);
+    return ConfigReader.defaultStorage().inspect(directory, out);
   }
 
   /**
@@ -104,7 +102,7 @@ public final class QuorateStorage {
    * @throws StartException if the log is unreachable
    */
   public static SharedLog.Inspection inspectLog(Path config) {
-    QuorateConfig read = new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
+    QuorateConfig read = ConfigReader.readAnyNode(config, Map.of());
     return requireSharedLog(read).inspect(read.group(), new SystemClock().now().wallNanos());
   }
 

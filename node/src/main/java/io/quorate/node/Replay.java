@@ -12,7 +12,6 @@ import io.quorate.core.identity.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.plugin.SharedLog;
@@ -21,10 +20,8 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoredState;
 import io.quorate.node.replay.LogReplayer;
 import io.quorate.node.replay.ReplayDifference;
-import io.quorate.node.settings.ConfigSource;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -147,12 +144,10 @@ public final class Replay {
   }
 
   private Report replayDirectory(Path directory, StateMachine machine) throws IOException {
-    StorageEngine storage =
-        ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
+    StorageEngine storage = ConfigReader.defaultStorage();
     StoredState stored = storage.readState(directory);
     BackendMetadata lastSwitch = DataDirectoryBackendInfo.readRecord(storage, directory);
-    QuorateConfig group =
-        config == null ? null : new ConfigReader(ConfigSource.read(config, Map.of())).readAnyNode();
+    QuorateConfig group = config == null ? null : ConfigReader.readAnyNode(config, Map.of());
     Optional<SharedLog> bucket =
         Optional.ofNullable(group)
             .map(it ->
@@ -185,14 +180,11 @@ public final class Replay {
     Backups backups =
         config == null ? Backups.unconfigured() : Backups.configured(config, Map.of());
     // Verify the backup first, so that damage is not blamed on the code.
-    GroupId group = backups.verify(source, BackupProgress.NONE).group();
-
-    SnapshotRef snapshot;
-    try (InputStream in = backups.open(source)) {
-      snapshot = new SnapshotInput(in).header().draft("backup");
-    }
+    StoredBackup backup = backups.find(source);
+    GroupId group = backup.verify(BackupProgress.NONE).group();
+    SnapshotRef snapshot = backup.header().draft("backup");
     return replay(
-        new StoredState(group, List.of(snapshot), _ -> backups.open(source), null, null),
+        new StoredState(group, List.of(snapshot), _ -> backup.open(), null, null),
         machine,
         LogSeal.generationOf(LogSeal.of(snapshot)),
         null,

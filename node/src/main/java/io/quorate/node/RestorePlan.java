@@ -12,18 +12,11 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.recovery.RestoredGroupState;
-import io.quorate.core.snapshot.CorruptSnapshot;
-import io.quorate.core.snapshot.SnapshotHeader;
-import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
-import io.quorate.node.backup.CheckedContent;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
-import io.quorate.node.plugin.BackupPlugin;
-import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
@@ -54,10 +47,7 @@ import org.jspecify.annotations.Nullable;
  * or of an earlier recovery.
  */
 public final class RestorePlan {
-  private final BackupPlugin.Place location;
-  private final String name;
-  private final String from;
-  private final BackupManifest manifest;
+  private final StoredBackup backup;
   private final RestoredGroupState start;
   private final SortedMap<NodeId, QuorateConfig> localMembers;
   private final List<NodeId> remoteMembers;
@@ -67,18 +57,13 @@ public final class RestorePlan {
   private final @Nullable SharedLog log;
 
   private RestorePlan(
-      BackupPlugin.Place location,
-      String name,
-      String from,
-      BackupManifest manifest,
+      StoredBackup backup,
       long restore,
       SortedMap<NodeId, QuorateConfig> localMembers,
       List<NodeId> remoteMembers,
       QuorateConfig group) {
-    this.location = location;
-    this.name = name;
-    this.from = from;
-    this.manifest = manifest;
+    this.backup = backup;
+    BackupManifest manifest = backup.manifest();
     long floor =
         RecoveryStartPosition.floor(
             restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
@@ -93,13 +78,7 @@ public final class RestorePlan {
   }
 
   static RestorePlan of(
-      BackupPlugin.Place location,
-      String name,
-      String from,
-      BackupManifest manifest,
-      Config config,
-      Optional<NodeId> node,
-      OptionalLong restore)
+      StoredBackup backup, Config config, Optional<NodeId> node, OptionalLong restore)
       throws IOException {
     long given = restore.orElse(0);
     if (given < 0 || given > RecoveryStartPosition.SECOND_MAX) {
@@ -125,10 +104,7 @@ public final class RestorePlan {
         });
     RestorePlan plan =
         new RestorePlan(
-            location,
-            name,
-            from,
-            manifest,
+            backup,
             restore.orElseGet(RecoveryTimestampGenerator::nextSecond),
             localMembers,
             remoteMembers,
@@ -221,16 +197,12 @@ public final class RestorePlan {
   }
 
   private SnapshotRef readDraft() throws IOException {
-    try (BackupStore store = location.open()) {
-      return start.draft(readHeader(store));
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    return start.draft(backup.header());
   }
 
   /** Returns the manifest of the backup. */
   public BackupManifest manifest() {
-    return manifest;
+    return backup.manifest();
   }
 
   /** Returns the id of the new group. */
@@ -284,10 +256,8 @@ public final class RestorePlan {
    * @throws StartException if the destination is occupied or cannot be used
    */
   public void carryOut(BackupProgress progress) throws IOException {
-    try (BackupStore store = location.open()) {
-      SnapshotHeader header = readHeader(store);
-      GroupSeed seed =
-          new GroupSeed(start.draft(header), epoch(), out -> copy(store, out, progress));
+    try {
+      GroupSeed seed = new GroupSeed(readDraft(), epoch(), out -> copy(out, progress));
       RecoveryTimestampGenerator.await(start.restore());
       SharedLog shared = log;
       if (shared != null) {
@@ -297,7 +267,7 @@ public final class RestorePlan {
         List<Path> replaced = checkDestination();
         if (!replaced.isEmpty()) {
           // Verify the backup before discarding what may be its only intact copy.
-          copy(store, OutputStream.nullOutputStream(), BackupProgress.NONE);
+          copy(OutputStream.nullOutputStream(), BackupProgress.NONE);
           replaced.forEach(storage::discard);
         }
         stage(new TreeMap<>(), staged -> write(staged, seed, hardState));
@@ -309,38 +279,14 @@ public final class RestorePlan {
     }
   }
 
-  private SnapshotHeader readHeader(BackupStore store) throws IOException {
-    try (InputStream in = store.content(name)) {
-      CheckedContent content =
-          new CheckedContent(
-              from, in, manifest.sizeBytes(), manifest.sha256(), BackupProgress.NONE);
-      try {
-        return new SnapshotInput(content).header();
-      } catch (SnapshotMismatchException e) {
-        // The backup is either corrupt or from a later release. Verify the checksum to find out
-        // which.
-        content.prove();
-        throw e;
-      }
-    } catch (CorruptSnapshot e) {
-      throw new DamagedBackup(from, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private void copy(BackupStore store, OutputStream out, BackupProgress progress)
-      throws IOException {
-    try (InputStream in = store.content(name)) {
-      CheckedContent content =
-          new CheckedContent(from, in, manifest.sizeBytes(), manifest.sha256(), progress);
-      try {
-        start.copy(content, out);
-      } catch (CorruptSnapshot e) {
-        content.prove(); // Report a checksum mismatch first, because it is the clearer error.
-        throw e;
-      }
-    } catch (CorruptSnapshot e) {
-      throw new UncheckedIOException(new DamagedBackup(from, String.valueOf(e.getMessage())));
-    }
+  private void copy(OutputStream out, BackupProgress progress) throws IOException {
+    var _ =
+        backup.read(
+            progress,
+            content -> {
+              start.copy(content, out);
+              return true;
+            });
   }
 
   /**
@@ -374,7 +320,7 @@ public final class RestorePlan {
       RestoredGroupState.writeLog(files.log(), saved, hardState);
       SmallFile record = files.members();
       if (record != null) {
-        start.writeMembers(record, List.copyOf(group.members().keySet()), manifest.sha256());
+        start.writeMembers(record, List.copyOf(group.members().keySet()), manifest().sha256());
       }
       // Copy the local snapshot instead of downloading the backup again.
       state =

@@ -70,7 +70,7 @@ final class ScheduledBackupTask implements Lead.Duty {
 
   @Override
   public void begin(Lead lead) throws InterruptedIOException {
-    BackupSettings settings = schedule.settings();
+
     try {
       while (!lead.isOver()) {
         Duration pause;
@@ -79,10 +79,10 @@ final class ScheduledBackupTask implements Lead.Duty {
         } catch (InterruptedIOException e) {
           throw e;
         } catch (IOException | RuntimeException e) {
-          LOG.warn("backup to {} failed: {}", settings.to(), e.getMessage());
+          LOG.warn("backup to {} failed: {}", schedule.to(), e.getMessage());
           LOG.debug("stack trace of the failed backup", e);
           health.failed(String.valueOf(e.getMessage()));
-          pause = settings.every().dividedBy(10);
+          pause = schedule.every().dividedBy(10);
           pause = pause.compareTo(RETRY_MAX) > 0 ? RETRY_MAX : pause;
           pause = pause.compareTo(RETRY_MIN) < 0 ? RETRY_MIN : pause;
         }
@@ -104,7 +104,7 @@ final class ScheduledBackupTask implements Lead.Duty {
       NavigableMap<Instant, String> complete = listComplete(store, now);
       Instant newest = complete.isEmpty() ? Instant.EPOCH : complete.lastKey();
       health.newest(newest.toEpochMilli());
-      Duration left = Duration.between(now, newest.plus(schedule.settings().every()));
+      Duration left = Duration.between(now, newest.plus(schedule.every()));
       if (left.isPositive()) {
         return left;
       }
@@ -122,10 +122,10 @@ final class ScheduledBackupTask implements Lead.Duty {
         throw new IOException(store.describe(name) + " was written, but cannot be read back");
       }
       health.newest(complete.lastKey().toEpochMilli());
-      while (complete.size() > schedule.settings().keep()) {
+      while (complete.size() > schedule.keep()) {
         store.delete(complete.pollFirstEntry().getValue());
       }
-      return Duration.between(Instant.now(), complete.lastKey().plus(schedule.settings().every()));
+      return Duration.between(Instant.now(), complete.lastKey().plus(schedule.every()));
     }
   }
 
@@ -151,7 +151,7 @@ final class ScheduledBackupTask implements Lead.Duty {
           "{} contains {} backup(s) named after group {} whose group id is not {}. They belong to"
               + " another group, or to the other side of a restore or forced recovery. Delete them"
               + " yourself when they are no longer needed",
-          schedule.settings().to(),
+          schedule.to(),
           others,
           group.group(),
           groupId.get());

@@ -30,16 +30,20 @@ class BackupSettingsTest {
 
   @Test
   void backupsAreDisabledByDefault() {
-    assertThat(parse("").backup()).isEmpty();
+    assertThat(parse("").replica().backup()).isEmpty();
     assertThat(parse("").effective()).doesNotContain("backup");
   }
 
   @Test
   void appliesDefaults() {
-    assertThat(parse("backup.to = /backups").backup())
-        .contains(new BackupSettings("/backups", Duration.ofHours(24), 7));
-    assertThat(parse("backup { to = /backups, every = 6 h, keep = 14 }").backup())
-        .contains(new BackupSettings("/backups", Duration.ofHours(6), 14));
+    assertThat(parse("backup.to = /backups").replica().backup())
+        .get()
+        .extracting("to", "every", "keep")
+        .containsExactly("/backups", Duration.ofHours(24), 7);
+    assertThat(parse("backup { to = /backups, every = 6 h, keep = 14 }").replica().backup())
+        .get()
+        .extracting("to", "every", "keep")
+        .containsExactly("/backups", Duration.ofHours(6), 14);
   }
 
   @ParameterizedTest

@@ -6,16 +6,17 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams the latest snapshot of a replica, prefetching several chunks. Failed requests are retried
@@ -23,7 +24,7 @@ import java.util.concurrent.ExecutionException;
  *
  * @hidden
  */
-public final class LentSnapshot extends InputStream {
+public final class LentSnapshot extends BlockInputStream {
   private static final int PREFETCH_CHUNKS = 4;
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -53,9 +54,9 @@ public final class LentSnapshot extends InputStream {
   private final SnapshotDownloadInfo info;
   private final ArrayDeque<ChunkRequest> prefetched = new ArrayDeque<>();
   private long requestedOffset;
-  private long next;
-  private byte[] chunk = {};
-  private int position;
+
+  /** The first chunk, from {@link #header} until it is read. */
+  private byte @Nullable [] peeked;
 
   private LentSnapshot(String replica, Gateway gateway, long clientId, SnapshotDownloadInfo info) {
     this.replica = replica;
@@ -74,12 +75,8 @@ public final class LentSnapshot extends InputStream {
    */
   public static LentSnapshot newest(String replica, Gateway gateway, long clientId)
       throws IOException {
-    byte[] response =
-        await(
-            replica,
-            gateway,
-            new SnapshotDownloadInfo.Query(clientId, "", 0, 0),
-            send(gateway, new SnapshotDownloadInfo.Query(clientId, "", 0, 0)));
+    var query = new SnapshotDownloadInfo.Query(clientId, "", 0, 0);
+    byte[] response = await(replica, gateway, query, send(gateway, query));
     try {
       return new LentSnapshot(replica, gateway, clientId, SnapshotDownloadInfo.decode(response));
     } catch (IllegalArgumentException e) {
@@ -99,53 +96,37 @@ public final class LentSnapshot extends InputStream {
 
   /** Returns the snapshot header. Must be called before reading from the stream. */
   public SnapshotHeader header() throws IOException {
-    if (!fill()) {
+    byte[] chunk = nextBlock();
+    if (chunk == null) {
       throw new IOException("the snapshot of " + replica + " is empty");
     }
+    peeked = chunk;
     return new SnapshotInput(new ByteArrayInputStream(chunk)).header();
   }
 
   @Override
-  public int read() throws IOException {
-    return fill() ? chunk[position++] & 0xFF : -1;
+  protected byte @Nullable [] nextBlock() throws IOException {
+    byte[] chunk = peeked;
+    peeked = null;
+    return chunk != null ? chunk : download();
   }
 
-  @Override
-  public int read(byte[] bytes, int offset, int length) throws IOException {
-    if (length == 0) {
-      return 0;
-    }
-    if (!fill()) {
-      return -1;
-    }
-    int count = Math.min(length, chunk.length - position);
-    System.arraycopy(chunk, position, bytes, offset, count);
-    position += count;
-    return count;
-  }
-
-  /** Refills the buffer if it is empty. Returns false at end of stream. */
-  private boolean fill() throws IOException {
-    if (position < chunk.length) {
-      return true;
-    }
+  private byte @Nullable [] download() throws IOException {
     while (requestedOffset < info.sizeBytes() && prefetched.size() < PREFETCH_CHUNKS) {
       prefetched.add(new ChunkRequest(requestedOffset, send(gateway, query(requestedOffset))));
       requestedOffset += SnapshotDownloadInfo.CHUNK_BYTES_MAX;
     }
     ChunkRequest first = prefetched.poll();
     if (first == null) {
-      return false;
+      return null;
     }
-    chunk = await(replica, gateway, query(first.offset), first.response);
-    position = 0;
-    long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, info.sizeBytes() - next);
-    if (first.offset != next || chunk.length != expected) {
+    byte[] chunk = await(replica, gateway, query(first.offset), first.response);
+    long expected = Math.min(SnapshotDownloadInfo.CHUNK_BYTES_MAX, info.sizeBytes() - first.offset);
+    if (chunk.length != expected) {
       throw new IOException(
           replica + " sent " + chunk.length + " bytes of snapshot data, expected " + expected);
     }
-    next += chunk.length;
-    return true;
+    return chunk;
   }
 
   private SnapshotDownloadInfo.Query query(long offset) {

@@ -23,6 +23,7 @@ final class OwnAddressTest {
         """
             .formatted(setting);
 
-    assertThat(QuorateConfig.parse(file, NodeId.of("n1")).replica().listsOwnAddress()).isEqualTo(current);
+    assertThat(QuorateConfig.parse(file, NodeId.of("n1")).replica().listsOwnAddress())
+        .isEqualTo(current);
   }
 }
