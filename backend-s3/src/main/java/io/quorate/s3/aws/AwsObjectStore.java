@@ -21,13 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
-import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -83,35 +83,38 @@ public final class AwsObjectStore implements ObjectStore {
       return;
     }
     try {
-      CompletableFuture<ObjectResult> attempt = attempt(request, deadline);
+      Call<?> call = start(request, deadline);
       // Release the connection once the caller has stopped waiting.
-      var _ = response.thenRun(() -> attempt.cancel(true));
+      var _ = response.thenRun(() -> call.sent.cancel(true));
       var _ =
-          attempt.whenComplete((result, failure) ->
-              response.complete(failure == null ? result : errorMapper.map(request, failure)));
+          call.result()
+              .whenComplete((result, failure) ->
+                  response.complete(failure == null ? result : errorMapper.map(request, failure)));
     } catch (Throwable e) {
       // Catch everything, because an uncaught exception on this thread would go unnoticed.
       response.complete(errorMapper.map(request, e));
     }
   }
 
-  private CompletableFuture<ObjectResult> attempt(
-      ObjectRequest request, TransferDeadline deadline) {
+  /** A request in flight, and the translation of its response. */
+  private record Call<T>(CompletableFuture<T> sent, Function<T, ObjectResult> toResult) {
+    CompletableFuture<ObjectResult> result() {
+      return sent.thenApply(toResult);
+    }
+  }
+
+  private Call<?> start(ObjectRequest request, TransferDeadline deadline) {
     return switch (request) {
       case ObjectRequest.Get get -> get(get, deadline);
-      case ObjectRequest.Create create ->
-          put(put(create, deadline).ifNoneMatch("*").build(), create.bytes());
-      case ObjectRequest.Replace replace ->
-          put(
-              put(replace, deadline).ifMatch(formatIfMatch(replace.etag())).build(),
-              replace.bytes());
-      case ObjectRequest.Put put -> put(put(put, deadline).build(), put.bytes());
+      case ObjectRequest.Create create -> put(create, deadline);
+      case ObjectRequest.Replace replace -> put(replace, deadline);
+      case ObjectRequest.Put put -> put(put, deadline);
       case ObjectRequest.Delete delete -> delete(delete.key());
       case ObjectRequest.List list -> list(list.key(), list.continuation(), deadline);
     };
   }
 
-  private CompletableFuture<ObjectResult> get(ObjectRequest.Get get, TransferDeadline deadline) {
+  private Call<?> get(ObjectRequest.Get get, TransferDeadline deadline) {
     GetObjectRequest request =
         GetObjectRequest.builder()
             .bucket(bucketConfig.bucket())
@@ -119,19 +122,16 @@ public final class AwsObjectStore implements ObjectStore {
             .overrideConfiguration(reportingTo(deadline))
             .ifNoneMatch(get.unlessEtag())
             .build();
-    var sent = client.getObject(request, AsyncResponseTransformer.toBytes());
-    return withCancellation(
-        sent,
-        sent.thenApply(found -> {
-          String etag = found.response().eTag();
-          return etag == null
-              ? incompleteResponse(found.response(), "an ETag")
-              : rejectIfHtml(
-                  found.response(), new ObjectResult.Found(found.asByteArrayUnsafe(), etag));
-        }));
+    return new Call<>(
+        client.getObject(request, AsyncResponseTransformer.toBytes()),
+        found ->
+            requireEtag(
+                found.response(),
+                found.response().eTag(),
+                etag -> new ObjectResult.Found(found.asByteArrayUnsafe(), etag)));
   }
 
-  private PutObjectRequest.Builder put(ObjectRequest request, TransferDeadline deadline) {
+  private Call<?> put(ObjectRequest request, TransferDeadline deadline) {
     byte[] bytes = request.bytes();
     PutObjectRequest.Builder put =
         PutObjectRequest.builder()
@@ -139,30 +139,25 @@ public final class AwsObjectStore implements ObjectStore {
             .key(request.key())
             .overrideConfiguration(reportingTo(deadline))
             .contentType("application/octet-stream")
-            .contentLength((long) bytes.length);
-    return bucketConfig.checksums() ? put.checksumCRC32C(crc32c(bytes)) : put;
+            .contentLength((long) bytes.length)
+            .checksumCRC32C(bucketConfig.checksums() ? crc32c(bytes) : null);
+    if (request instanceof ObjectRequest.Create) {
+      put.ifNoneMatch("*");
+    } else if (request instanceof ObjectRequest.Replace replace) {
+      put.ifMatch(formatIfMatch(replace.etag()));
+    }
+    return new Call<>(
+        client.putObject(put.build(), AsyncRequestBody.fromBytesUnsafe(bytes)),
+        stored -> requireEtag(stored, stored.eTag(), ObjectResult.Stored::new));
   }
 
-  private CompletableFuture<ObjectResult> put(PutObjectRequest request, byte[] bytes) {
-    var sent = client.putObject(request, AsyncRequestBody.fromBytesUnsafe(bytes));
-    return withCancellation(
-        sent,
-        sent.thenApply(stored ->
-            stored.eTag() == null
-                ? incompleteResponse(stored, "an ETag")
-                : rejectIfHtml(stored, new ObjectResult.Stored(stored.eTag()))));
+  private Call<?> delete(String key) {
+    return new Call<>(
+        client.deleteObject(request -> request.bucket(bucketConfig.bucket()).key(key)),
+        deleted -> rejectIfHtml(deleted, new ObjectResult.Deleted()));
   }
 
-  private CompletableFuture<ObjectResult> delete(String key) {
-    var sent =
-        client.deleteObject(
-            DeleteObjectRequest.builder().bucket(bucketConfig.bucket()).key(key).build());
-    return withCancellation(
-        sent, sent.thenApply(deleted -> rejectIfHtml(deleted, new ObjectResult.Deleted())));
-  }
-
-  private CompletableFuture<ObjectResult> list(
-      String prefix, @Nullable String continuation, TransferDeadline deadline) {
+  private Call<?> list(String prefix, @Nullable String continuation, TransferDeadline deadline) {
     var sent =
         client.listObjectsV2(
             ListObjectsV2Request.builder()
@@ -171,7 +166,7 @@ public final class AwsObjectStore implements ObjectStore {
                 .overrideConfiguration(reportingTo(deadline))
                 .continuationToken(continuation)
                 .build());
-    return withCancellation(sent, sent.thenApply(this::toListResult));
+    return new Call<>(sent, this::toListResult);
   }
 
   private ObjectResult toListResult(ListObjectsV2Response page) {
@@ -188,27 +183,11 @@ public final class AwsObjectStore implements ObjectStore {
         page, new ObjectResult.Listed(items, more ? page.nextContinuationToken() : null));
   }
 
-  /**
-   * Returns a future that completes with {@code result}. Cancelling it also cancels {@code sent}.
-   */
-  private static CompletableFuture<ObjectResult> withCancellation(
-      CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
-    CompletableFuture<ObjectResult> linked = new CompletableFuture<>();
-    var _ =
-        result.whenComplete((value, failure) -> {
-          if (failure == null) {
-            linked.complete(value);
-          } else {
-            linked.completeExceptionally(failure);
-          }
-        });
-    var _ =
-        linked.whenComplete((value, failure) -> {
-          if (linked.isCancelled()) {
-            sent.cancel(true);
-          }
-        });
-    return linked;
+  private ObjectResult requireEtag(
+      SdkResponse response, @Nullable String etag, Function<String, ObjectResult> result) {
+    return etag == null
+        ? incompleteResponse(response, "an ETag")
+        : rejectIfHtml(response, result.apply(etag));
   }
 
   /** Returns {@code result}, or an unknown outcome if the response is an HTML page. */

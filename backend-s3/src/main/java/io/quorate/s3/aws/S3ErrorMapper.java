@@ -55,19 +55,25 @@ final class S3ErrorMapper {
       boolean conditional = request instanceof ObjectRequest.Get get && get.unlessEtag() != null;
       return conditional ? new ObjectResult.Unchanged() : unknownOutcome(error);
     }
-    if (code.isEmpty()) {
-      return mapGatewayResponse(error);
-    }
     ObjectResult byCode = mapErrorCode(request, code, error);
     if (byCode != null) {
       return byCode;
     }
     return switch (status) {
+      // The protocol always verifies a 412 by reading the object, so it does not matter whether the
+      // store or an intermediary sent it.
       case 412 -> new ObjectResult.PreconditionFailed();
       case 429, 503 -> new ObjectResult.Throttled();
-      case 401, 403 -> mapAccessDenied(request, error);
       case 507 -> outOfSpace(error);
-      case 301, 302, 307, 308 -> mapRedirect(error);
+      case 301, 308 -> mapRedirect(error);
+      default -> code.isEmpty() ? mapGatewayResponse(error) : mapStoreResponse(request, error);
+    };
+  }
+
+  private ObjectResult mapStoreResponse(ObjectRequest request, S3Exception error) {
+    return switch (error.statusCode()) {
+      case 401, 403 -> mapAccessDenied(request, error);
+      case 302, 307 -> mapRedirect(error);
       case 405, 501 ->
           refused(
               "unsupported request (%s); use a server that supports conditional writes"
@@ -88,19 +94,11 @@ final class S3ErrorMapper {
    * object exists.
    */
   private ObjectResult mapGatewayResponse(S3Exception error) {
-    return switch (error.statusCode()) {
-      // The protocol always verifies a 412 by reading the object, so it does not matter whether the
-      // store or an intermediary sent it.
-      case 412 -> new ObjectResult.PreconditionFailed();
-      case 429, 503 -> new ObjectResult.Throttled();
-      case 507 -> outOfSpace(error);
-      case 413 ->
-          refused(
-              "the request is too large for a proxy or gateway (%s); raise its size limit"
-                  .formatted(errorText(error)));
-      case 301, 308 -> mapRedirect(error);
-      default -> unknownOutcome(error);
-    };
+    return error.statusCode() == 413
+        ? refused(
+            "the request is too large for a proxy or gateway (%s); raise its size limit"
+                .formatted(errorText(error)))
+        : unknownOutcome(error);
   }
 
   /**
@@ -157,12 +155,10 @@ final class S3ErrorMapper {
 
   private ObjectResult mapNoSuchKey(ObjectRequest request, S3Exception error) {
     return switch (request) {
-      case ObjectRequest.Get get -> new ObjectResult.Absent();
-      case ObjectRequest.Replace replace -> new ObjectResult.Absent();
-      case ObjectRequest.Delete delete -> new ObjectResult.Deleted();
-      case ObjectRequest.Create create -> unknownOutcome(error);
-      case ObjectRequest.Put put -> unknownOutcome(error);
-      case ObjectRequest.List list -> unknownOutcome(error);
+      case ObjectRequest.Get _, ObjectRequest.Replace _ -> new ObjectResult.Absent();
+      case ObjectRequest.Delete _ -> new ObjectResult.Deleted();
+      case ObjectRequest.Create _, ObjectRequest.Put _, ObjectRequest.List _ ->
+          unknownOutcome(error);
     };
   }
 
