@@ -36,34 +36,14 @@ public record BucketConfig(
     }
   }
 
-  /** Returns the settings for an Amazon S3 bucket, using the SDK's defaults. */
-  public static BucketConfig forAmazonS3(String bucket, @Nullable String region) {
-    return new BucketConfig(bucket, region, null, false, null, true, false);
-  }
-
   /** Returns the settings for path-style access to a bucket at a custom endpoint. */
   public static BucketConfig forEndpoint(URI endpoint, String bucket) {
     return new BucketConfig(bucket, null, endpoint, true, null, true, false);
   }
 
-  /** Returns a copy with the given region. Null selects the region from the environment. */
-  public BucketConfig withRegion(@Nullable String other) {
-    return new BucketConfig(bucket, other, endpoint, pathStyle, keys, checksums, quotedEtags);
-  }
-
   /** Returns a copy with the given credentials. Null selects the SDK's default chain. */
   public BucketConfig withKeys(@Nullable AccessKeys other) {
     return new BucketConfig(bucket, region, endpoint, pathStyle, other, checksums, quotedEtags);
-  }
-
-  /** Returns a copy with checksums enabled or disabled. */
-  public BucketConfig withChecksums(boolean enabled) {
-    return new BucketConfig(bucket, region, endpoint, pathStyle, keys, enabled, quotedEtags);
-  }
-
-  /** Returns a copy that sends quoted or unquoted ETags. */
-  public BucketConfig withQuotedEtags(boolean enabled) {
-    return new BucketConfig(bucket, region, endpoint, pathStyle, keys, checksums, enabled);
   }
 
   /** Returns the bucket's name and location for use in messages. */

@@ -166,7 +166,7 @@ final class AwsObjectStoreTest {
   @Test
   void checksumsCanBeDisabled() throws IOException {
     try (ScriptedServer server = ScriptedServer.storing();
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig().withChecksums(false))) {
+        AwsObjectStore store = AwsObjectStore.open(config(server, false, false))) {
       ScriptedServer.call(store, CREATE);
       assertThat(server.requests().get(0).headers().keySet())
           .noneMatch(name -> name.toLowerCase(Locale.ROOT).contains("checksum"));
@@ -178,7 +178,7 @@ final class AwsObjectStoreTest {
     ObjectRequest replace = new ObjectRequest.Replace("root", new byte[1], "\"0a1b\"");
     try (ScriptedServer server = ScriptedServer.storing();
         AwsObjectStore bare = AwsObjectStore.open(server.bucketConfig());
-        AwsObjectStore quoted = AwsObjectStore.open(server.bucketConfig().withQuotedEtags(true))) {
+        AwsObjectStore quoted = AwsObjectStore.open(config(server, true, true))) {
       ScriptedServer.call(bare, replace);
       ScriptedServer.call(quoted, replace);
       assertThat(server.requests())
@@ -253,5 +253,11 @@ final class AwsObjectStoreTest {
         assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 2000 ms"));
       }
     }
+  }
+
+  private static BucketConfig config(
+      ScriptedServer server, boolean checksums, boolean quotedEtags) {
+    return new BucketConfig(
+        "orders", null, server.uri(), true, ScriptedServer.KEYS, checksums, quotedEtags);
   }
 }

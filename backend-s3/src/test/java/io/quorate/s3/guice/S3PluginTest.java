@@ -67,7 +67,9 @@ final class S3PluginTest {
     S3Plugin.Settings settings = read(document);
     assertThat(settings.config()).isEqualTo(S3Config.defaults());
     assertThat(settings.location())
-        .isEqualTo(new StoreLocation.Bucket(BucketConfig.forAmazonS3("orders", null), true));
+        .isEqualTo(
+            new StoreLocation.Bucket(
+                new BucketConfig("orders", null, null, false, null, true, false), true));
     assertThat(document.problems()).isEmpty();
   }
 

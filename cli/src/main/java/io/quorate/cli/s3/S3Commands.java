@@ -175,11 +175,16 @@ public final class S3Commands extends CommandGroup {
 
     @Override
     public Integer call() {
-      BucketConfig access =
-          bucketConfig()
-              .withRegion(region)
-              .withChecksums(!noChecksums)
-              .withQuotedEtags(quotedEtags);
+      URI uri = endpoint == null ? null : parseEndpoint(endpoint);
+      var access =
+          new BucketConfig(
+              bucket,
+              region,
+              uri,
+              /* pathStyle= */ uri != null,
+              /* keys= */ null,
+              !noChecksums,
+              quotedEtags);
       ProbeReport report;
       List<String> warnings;
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
@@ -219,15 +224,12 @@ public final class S3Commands extends CommandGroup {
               requirement.description());
     }
 
-    private BucketConfig bucketConfig() {
-      if (endpoint == null) {
-        return BucketConfig.forAmazonS3(bucket, region);
-      }
+    private static URI parseEndpoint(String endpoint) {
       try {
         URI uri = new URI(endpoint);
         if (uri.getHost() != null
             && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
-          return BucketConfig.forEndpoint(uri, bucket);
+          return uri;
         }
       } catch (URISyntaxException e) {
         // Fall through to the invalid endpoint error below.
