@@ -12,7 +12,6 @@ import io.quorate.s3.request.InFlightRequests;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryObjectStore implements ObjectStore {
   private static final int THREADS = 8;
   private static final int QUEUE_MAX = 4096;
-  private static final int PAGE_KEYS = 1000;
   private static final int CLOSE_SECONDS = 10;
 
   private final Path directory;
@@ -99,7 +97,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     }
     try {
       if (request instanceof ObjectRequest.List list) {
-        return list(list.key(), list.continuation());
+        return files.list(list.key(), list.continuation());
       }
       List<String> names = KeyPathMapper.toPathSegments(request.key());
       if (!KeyPathMapper.isWithinNameLimit(names)) {
@@ -136,7 +134,7 @@ public final class DirectoryObjectStore implements ObjectStore {
               ? new ObjectResult.PreconditionFailed()
               : write(names, create.bytes(), lock);
       case ObjectRequest.Replace replace -> {
-        ObjectFileStorage.ObjectContent existing = files.read(names);
+        ObjectResult.Found existing = files.read(names);
         if (existing == null) {
           yield new ObjectResult.Absent();
         }
@@ -156,40 +154,16 @@ public final class DirectoryObjectStore implements ObjectStore {
   }
 
   private ObjectResult read(List<String> names, @Nullable String ifNoneMatch) throws IOException {
-    ObjectFileStorage.ObjectContent existing = files.read(names);
+    ObjectResult.Found existing = files.read(names);
     if (existing == null) {
       return new ObjectResult.Absent();
     }
-    return existing.etag().equals(ifNoneMatch)
-        ? new ObjectResult.Unchanged()
-        : new ObjectResult.Found(existing.bytes(), existing.etag());
+    return existing.etag().equals(ifNoneMatch) ? new ObjectResult.Unchanged() : existing;
   }
 
   private ObjectResult write(List<String> names, byte[] bytes, int lock) throws IOException {
     files.write(names, bytes, lock);
     return new ObjectResult.Stored(Checksums.etag(bytes));
-  }
-
-  private ObjectResult list(String prefix, @Nullable String continuation) throws IOException {
-    List<String> after = continuation == null ? List.of() : List.of(continuation.split("/"));
-    List<ObjectResult.Item> items = new ArrayList<>();
-    while (true) {
-      List<ObjectFileStorage.ListedFile> locations =
-          files.walk(KeyPathMapper.toDirectorySegments(prefix), after, PAGE_KEYS);
-      for (ObjectFileStorage.ListedFile location : locations) {
-        if (items.size() == PAGE_KEYS) {
-          return new ObjectResult.Listed(items, String.join("/", after));
-        }
-        after = location.names();
-        String key = KeyPathMapper.toKey(after);
-        if (key.startsWith(prefix)) {
-          items.add(new ObjectResult.Item(key, location.sizeBytes()));
-        }
-      }
-      if (locations.size() <= PAGE_KEYS) {
-        return new ObjectResult.Listed(items, null);
-      }
-    }
   }
 
   @Override

@@ -2,9 +2,13 @@
 
 package io.quorate.s3.folder;
 
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Maps object keys to file names. Each slash-separated segment becomes one name. Lowercase letters,
@@ -17,26 +21,16 @@ public final class KeyPathMapper {
   public static final String SUFFIX = ".object";
 
   private static final int NAME_MAX = 255;
-  private static final String HEX = "0123456789abcdef";
 
   private KeyPathMapper() {}
 
   /** Returns the directory names and the file name for a key. */
   public static List<String> toPathSegments(String key) {
-    List<String> names = toDirectorySegments(key);
-    String last = key.substring(key.lastIndexOf('/') + 1);
-    names.add(encode(last) + SUFFIX);
-    return names;
-  }
-
-  /** Returns the directory names for a key or key prefix. */
-  static List<String> toDirectorySegments(String key) {
     List<String> names = new ArrayList<>();
-    int start = 0;
-    for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', start)) {
-      names.add(encode(key.substring(start, slash)));
-      start = slash + 1;
+    for (String segment : key.split("/", -1)) {
+      names.add(encode(segment));
     }
+    names.add(names.removeLast() + SUFFIX);
     return names;
   }
 
@@ -47,30 +41,14 @@ public final class KeyPathMapper {
 
   /** Returns the key that maps to the given names. */
   public static String toKey(List<String> names) {
-    StringBuilder key = new StringBuilder();
-    for (String name : names.subList(0, names.size() - 1)) {
-      key.append(decode(name)).append('/');
-    }
-    String last = names.get(names.size() - 1);
-    return key.append(decode(last.substring(0, last.length() - SUFFIX.length()))).toString();
+    String path = String.join("/", names);
+    return Stream.of(path.substring(0, path.length() - SUFFIX.length()).split("/", -1))
+        .map(KeyPathMapper::decode)
+        .collect(Collectors.joining("/"));
   }
 
   static String decode(String name) {
-    if (name.equals("%")) {
-      return "";
-    }
-    byte[] bytes = new byte[name.length()];
-    int length = 0;
-    for (int i = 0; i < name.length(); i++) {
-      char c = name.charAt(i);
-      if (c == '%') {
-        bytes[length++] = (byte) Integer.parseInt(name, i + 1, i + 3, 16);
-        i += 2;
-      } else {
-        bytes[length++] = (byte) c;
-      }
-    }
-    return new String(bytes, 0, length, StandardCharsets.UTF_8);
+    return name.equals("%") ? "" : URLDecoder.decode(name, StandardCharsets.UTF_8);
   }
 
   private static String encode(String part) {
@@ -82,7 +60,7 @@ public final class KeyPathMapper {
       if (b >= 'a' && b <= 'z' || b >= '0' && b <= '9' || b == '-' || b == '_') {
         name.append((char) b);
       } else {
-        name.append('%').append(HEX.charAt(b >> 4 & 15)).append(HEX.charAt(b & 15));
+        name.append('%').append(HexFormat.of().toHexDigits(b));
       }
     }
     return name.toString();

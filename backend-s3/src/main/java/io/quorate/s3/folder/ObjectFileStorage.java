@@ -3,6 +3,7 @@
 package io.quorate.s3.folder;
 
 import io.quorate.core.log.Checksums;
+import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import io.quorate.node.files.OwnerOnly;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectFileStorage {
   private static final int ATTEMPTS_MAX = 1000;
+  private static final int PAGE_KEYS = 1000;
 
   private final Path objects;
   private final Path tmp;
@@ -62,11 +65,8 @@ public final class ObjectFileStorage {
     }
   }
 
-  /** The content and ETag of an object. */
-  record ObjectContent(byte[] bytes, String etag) {}
-
   /** A file found while listing a directory tree. */
-  record ListedFile(List<String> names, long sizeBytes) {}
+  private record ListedFile(List<String> names, ObjectResult.Item item) {}
 
   /** Thrown when a sync fails, which leaves the state on disk unknown. */
   public static final class SyncFailedException extends IOException {
@@ -80,10 +80,10 @@ public final class ObjectFileStorage {
   }
 
   /** Returns the object, or null if it does not exist. */
-  @Nullable ObjectContent read(List<String> names) throws IOException {
+  ObjectResult.@Nullable Found read(List<String> names) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(path(names));
-      return new ObjectContent(bytes, Checksums.etag(bytes));
+      return new ObjectResult.Found(bytes, Checksums.etag(bytes));
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -163,43 +163,47 @@ public final class ObjectFileStorage {
   }
 
   /**
-   * Lists the objects under a directory in name order.
+   * Lists one page of the objects whose keys start with a prefix, in the order of their file names.
    *
-   * @param after the names of the last object of the previous page, or empty for the first page
-   * @param countMax the page size; one extra object is returned if there are more
+   * @param continuation the path of the last file of the previous page, or null for the first page
    */
-  List<ListedFile> walk(List<String> directories, List<String> after, int countMax)
-      throws IOException {
+  ObjectResult.Listed list(String prefix, @Nullable String continuation) throws IOException {
+    List<String> directories = KeyPathMapper.toPathSegments(prefix);
+    directories.removeLast();
+    List<String> after =
+        continuation == null
+            ? List.of()
+            : Stream.of(continuation.split("/")).skip(directories.size()).toList();
     List<ListedFile> found = new ArrayList<>();
-    List<String> inside = after.isEmpty() ? after : after.subList(directories.size(), after.size());
-    walk(path(directories), new ArrayList<>(directories), inside, countMax + 1, found);
-    return found;
+    walk(directories, after, prefix, found);
+    return new ObjectResult.Listed(
+        found.stream().limit(PAGE_KEYS).map(ListedFile::item).toList(),
+        found.size() > PAGE_KEYS ? String.join("/", found.get(PAGE_KEYS - 1).names) : null);
   }
 
-  private static void walk(
-      Path directory, List<String> names, List<String> after, int countMax, List<ListedFile> found)
+  /** Finds one file more than fits on a page, which shows that there is another page. */
+  private void walk(List<String> names, List<String> after, String prefix, List<ListedFile> found)
       throws IOException {
-    List<String> children = listChildren(directory);
     String first = after.isEmpty() ? "" : after.get(0);
-    for (String child : children) {
+    for (String child : listChildren(path(names))) {
       int order = child.compareTo(first);
       if (order < 0) {
         continue;
       }
       names.add(child);
-      Path path = directory.resolve(child);
       if (!child.endsWith(KeyPathMapper.SUFFIX)) {
         List<String> deeper = order == 0 ? after.subList(1, after.size()) : List.of();
-        walk(path, names, deeper, countMax, found);
-      } else if (order > 0) {
+        walk(names, deeper, prefix, found);
+      } else if (order > 0 && KeyPathMapper.toKey(names).startsWith(prefix)) {
         try {
-          found.add(new ListedFile(List.copyOf(names), Files.size(path)));
+          var item = new ObjectResult.Item(KeyPathMapper.toKey(names), Files.size(path(names)));
+          found.add(new ListedFile(List.copyOf(names), item));
         } catch (NoSuchFileException e) {
           // Skip the file, which was deleted after its directory was listed.
         }
       }
-      names.remove(names.size() - 1);
-      if (found.size() >= countMax) {
+      names.removeLast();
+      if (found.size() > PAGE_KEYS) {
         return;
       }
     }
@@ -220,11 +224,7 @@ public final class ObjectFileStorage {
 
   /** Returns the path of an object, whether or not it exists. */
   public Path path(List<String> names) {
-    Path path = objects;
-    for (String name : names) {
-      path = path.resolve(name);
-    }
-    return path;
+    return objects.resolve(String.join("/", names));
   }
 
   private static Path parent(Path path) {
