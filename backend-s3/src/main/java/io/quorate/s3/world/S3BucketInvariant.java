@@ -207,22 +207,12 @@ public final class S3BucketInvariant implements BucketInvariant {
       }
       case ParsedKey.SnapshotKey snapshot ->
           require(
-              retired || !isReferenced(currentRoot, snapshot),
+              retired
+                  || !(snapshot.belongsTo(currentRoot.snapshot())
+                      || snapshot.belongsTo(currentRoot.previousSnapshot())),
               "a snapshot was deleted while the root manifest still referenced it:",
               sent);
     }
-  }
-
-  private static boolean isReferenced(RootManifest root, ParsedKey.SnapshotKey key) {
-    for (SnapshotLocation location : Arrays.asList(root.snapshot(), root.previousSnapshot())) {
-      if (location != null
-          && location.slot() == key.slot()
-          && location.epoch() == key.epoch()
-          && location.nonce() == key.nonce()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   // Checks of the requests that the bucket executes.
