@@ -7,7 +7,10 @@ import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Splits a stream into parts and uploads each as an object, several at a time. Not thread-safe. */
 final class PartsOutputStream extends OutputStream {
@@ -23,9 +26,9 @@ final class PartsOutputStream extends OutputStream {
   private final int partBytes;
   private final RequestFactory requestFactory;
   private final ArrayDeque<BlockingObjectStoreClient.PendingRequest> inFlight = new ArrayDeque<>();
+  private final List<String> keys = new ArrayList<>();
   private byte[] part = {};
   private int filled;
-  private int parts;
   private long sizeBytes;
 
   PartsOutputStream(
@@ -40,7 +43,7 @@ final class PartsOutputStream extends OutputStream {
    * total number of parts.
    */
   int parts() {
-    return parts;
+    return keys.size();
   }
 
   long sizeBytes() {
@@ -76,26 +79,28 @@ final class PartsOutputStream extends OutputStream {
     part = new byte[0];
     filled = 0;
     awaitInFlightAtMost(IN_FLIGHT_MAX - 1);
-    inFlight.add(blockingStore.submit(requestFactory.write(parts++, bytes)));
+    ObjectRequest request = requestFactory.write(keys.size(), bytes);
+    keys.add(request.key());
+    inFlight.add(blockingStore.submit(request));
   }
 
-  /** Waits until at most {@code left} uploads are in flight. */
+  /** Waits until at most {@code limit} uploads are in flight. */
   private void awaitInFlightAtMost(int limit) throws IOException {
     while (inFlight.size() > limit) {
       var _ = blockingStore.awaitResult(inFlight.element());
-      // Remove the upload from the queue only after it has finished, so that awaitUploads() still
+      // Remove the upload from the queue only after it has finished, so that discard() still
       // waits for it if this thread is interrupted.
       inFlight.remove();
     }
   }
 
-  /** Waits for all uploads to succeed or fail, so that the parts can then be deleted. */
-  void awaitUploads() {
-    for (BlockingObjectStoreClient.PendingRequest upload = inFlight.poll();
-        upload != null;
-        upload = inFlight.poll()) {
-      blockingStore.awaitAttempt(upload);
-    }
+  /**
+   * Deletes the given objects and all parts on a best-effort basis, once the uploads have ended.
+   */
+  void discard(String... otherKeys) {
+    inFlight.forEach(blockingStore::awaitAttempt);
+    List<String> written = Stream.concat(Stream.of(otherKeys), keys.stream()).toList();
+    BlockingObjectStoreClient.cleanUp(() -> blockingStore.deleteAll(written));
   }
 
   /** Uploads the remaining bytes and waits until all parts are stored. */

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Rule: Keep the fence marker that ends an epoch. The tombstone alone would not fence the
  * leader, because the leader acknowledges writes without reading the root manifest.
  */
-final class RetiredLogCleaner {
+record RetiredLogCleaner(
+    BlockingObjectStoreClient blockingStore, ObjectKeys keys, RootManifest tombstone) {
   /**
    * An upper bound on the size of a fence marker. Any larger object in a listing of the log must be
    * an entry.
@@ -41,17 +42,6 @@ final class RetiredLogCleaner {
     THIS_LOG,
     OTHER,
     UNKNOWN
-  }
-
-  private final BlockingObjectStoreClient blockingStore;
-  private final ObjectKeys keys;
-  private final RootManifest tombstone;
-
-  RetiredLogCleaner(
-      BlockingObjectStoreClient blockingStore, ObjectKeys keys, RootManifest tombstone) {
-    this.blockingStore = blockingStore;
-    this.keys = keys;
-    this.tombstone = tombstone;
   }
 
   /** Returns the prefixes of the snapshots that were kept because their log is unknown. */

@@ -4,11 +4,11 @@ package io.quorate.s3.backup;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.BlockingObjectStoreClient.PendingRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +40,6 @@ public final class S3BackupStore implements BackupStore {
   private static final Pattern BACKUP_KEY_PATTERN =
       Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
 
-  private final ObjectStore store;
   private final BlockingObjectStoreClient blockingStore;
   private final String address;
   private final String base;
@@ -52,7 +51,6 @@ public final class S3BackupStore implements BackupStore {
    * @param prefix the prefix of all keys, without a trailing slash; may be empty
    */
   public S3BackupStore(ObjectStore store, String address, String prefix) {
-    this.store = store;
     this.blockingStore = BlockingObjectStoreClient.forBackups(store);
     this.address = address;
     this.base = prefix.isEmpty() ? "" : prefix + "/";
@@ -66,8 +64,7 @@ public final class S3BackupStore implements BackupStore {
   @Override
   public SortedMap<String, Boolean> list() throws IOException {
     SortedMap<String, Boolean> found = new TreeMap<>();
-    for (ObjectResult.Item item : blockingStore.list(base)) {
-      String key = item.key();
+    for (String key : blockingStore.listKeys(base)) {
       String[] names = key.substring(base.length()).split("/", -1);
       if (names.length == 2) {
         found.merge(names[0], MANIFEST.equals("/" + names[1]), Boolean::logicalOr);
@@ -78,14 +75,10 @@ public final class S3BackupStore implements BackupStore {
 
   @Override
   public Draft create(String name, byte[] manifest) throws IOException {
-    failIfExists(name);
-    return new BackupUpload(name, manifest);
-  }
-
-  private void failIfExists(String name) throws IOException {
     if (blockingStore.get(base + name + MANIFEST) != null) {
       throw new IOException(describe(name) + " already exists; choose another name");
     }
+    return new BackupUpload(name, manifest);
   }
 
   private static String partSuffix(String attempt, int number) {
@@ -134,9 +127,7 @@ public final class S3BackupStore implements BackupStore {
   public void delete(String name) throws IOException {
     // Delete the manifest first, so that a partially deleted backup never looks complete.
     blockingStore.delete(base + name + MANIFEST);
-    for (String key : listKeys(name)) {
-      blockingStore.delete(key);
-    }
+    blockingStore.deleteAll(listKeys(name));
   }
 
   /**
@@ -145,15 +136,14 @@ public final class S3BackupStore implements BackupStore {
    */
   private List<String> listKeys(String name) throws IOException {
     String prefix = base + name + "/";
-    return blockingStore.list(prefix).stream()
-        .map(ObjectResult.Item::key)
+    return blockingStore.listKeys(prefix).stream()
         .filter(key -> BACKUP_KEY_PATTERN.matcher(key.substring(prefix.length())).matches())
         .toList();
   }
 
   @Override
   public void close() {
-    store.close();
+    blockingStore.close();
   }
 
   /** A backup upload in progress. The backup becomes visible when its manifest is written. */
@@ -200,28 +190,19 @@ public final class S3BackupStore implements BackupStore {
         referenced = false;
         throw new IOException(describe(name) + " was created concurrently by another writer");
       }
-      // Delete parts left by other upload attempts. The backup is already complete, so a failure
-      // here is ignored.
-      BlockingObjectStoreClient.cleanUp(() -> {
-        for (String key : listKeys(name)) {
-          if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
-            // Delete this part, because it belongs to another upload attempt that can no longer
-            // complete.
-            blockingStore.delete(key);
-          }
-        }
-      });
+      // Delete parts left by other upload attempts, which can no longer complete. The backup is
+      // already complete, so a failure here is ignored.
+      BlockingObjectStoreClient.cleanUp(() ->
+          blockingStore.deleteAll(
+              listKeys(name).stream()
+                  .filter(key -> !key.contains(attempt) && !key.endsWith(MANIFEST))
+                  .toList()));
     }
 
     @Override
     public void close() {
       if (!referenced) {
-        BlockingObjectStoreClient.cleanUp(() -> {
-          out.awaitUploads();
-          for (int part = 0; part < out.parts(); part++) {
-            blockingStore.delete(base + name + partSuffix(attempt, part));
-          }
-        });
+        out.discard();
       }
     }
   }
@@ -231,7 +212,7 @@ public final class S3BackupStore implements BackupStore {
     private final String name;
     private final String attempt;
     private final int parts;
-    private BlockingObjectStoreClient.@Nullable PendingRequest prefetched;
+    private @Nullable PendingRequest prefetched;
     private int next;
 
     PartsInputStream(String name, String attempt, int parts) {
@@ -240,8 +221,8 @@ public final class S3BackupStore implements BackupStore {
       this.parts = parts;
     }
 
-    private ObjectRequest getPartRequest(int number) {
-      return new ObjectRequest.Get(base + name + partSuffix(attempt, number), null);
+    private PendingRequest fetch(int number) {
+      return blockingStore.submitGet(base + name + partSuffix(attempt, number));
     }
 
     @Override
@@ -249,16 +230,14 @@ public final class S3BackupStore implements BackupStore {
       if (next == parts) {
         return null;
       }
-      BlockingObjectStoreClient.PendingRequest pending =
-          prefetched == null ? blockingStore.submit(getPartRequest(next)) : prefetched;
-      ObjectResult result = blockingStore.awaitResult(pending);
-      prefetched = next + 1 < parts ? blockingStore.submit(getPartRequest(next + 1)) : null;
-      if (!(result instanceof ObjectResult.Found found)) {
+      byte[] part = blockingStore.awaitObject(prefetched == null ? fetch(next) : prefetched);
+      prefetched = next + 1 < parts ? fetch(next + 1) : null;
+      if (part == null) {
         throw new DamagedBackup(
             describe(name), "part " + (next + 1) + " of " + parts + " is missing");
       }
       next++;
-      return found.bytes();
+      return part;
     }
   }
 }

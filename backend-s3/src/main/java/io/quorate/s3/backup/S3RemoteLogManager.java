@@ -6,29 +6,32 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
-import io.quorate.s3.layout.MemberRegistration;
+import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.protocol.log.HardState;
 import io.quorate.s3.protocol.store.FatalErrorVerifier;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
+import io.quorate.s3.request.GroupObjects.StoredRoot;
 import io.quorate.s3.request.WaitStrategy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -70,8 +73,6 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       return null;
     }
   }
-
-  private record StoredRoot(RootManifest manifest, String etag) {}
 
   private final StoreProvider storeProvider;
   private final ObjectKeys keys;
@@ -119,10 +120,10 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       return root == null
           ? null
           : new LogState(
-              root.manifest.group(),
-              root.manifest.epoch(),
-              root.manifest.isRetired(),
-              root.manifest.retiredBy());
+              root.manifest().group(),
+              root.manifest().epoch(),
+              root.manifest().isRetired(),
+              root.manifest().retiredBy());
     }
   }
 
@@ -137,7 +138,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     try (ObjectStore store = storeProvider.open()) {
       BlockingObjectStoreClient blockingStore = forChecks(store);
       StoredRoot root = readRootOrFailQuickly(store);
-      if (root != null && !root.manifest.isRetired()) {
+      if (root != null && !root.manifest().isRetired()) {
         throw new IOException(
             "group "
                 + name
@@ -164,22 +165,22 @@ public final class S3RemoteLogManager implements RemoteLogManager {
 
   @Override
   public void writeMarker(UUID marker) throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      forChecks(store).put(keys.probes() + marker, new byte[1]);
+    try (var store = forChecks(storeProvider.open())) {
+      store.put(keys.probes() + marker, new byte[1]);
     }
   }
 
   @Override
   public boolean hasMarker(UUID marker) throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      return forChecks(store).get(keys.probes() + marker) != null;
+    try (var store = forChecks(storeProvider.open())) {
+      return store.get(keys.probes() + marker) != null;
     }
   }
 
   @Override
   public void deleteMarker(UUID marker) throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      forChecks(store).delete(keys.probes() + marker);
+    try (var store = forChecks(storeProvider.open())) {
+      store.delete(keys.probes() + marker);
     }
   }
 
@@ -191,51 +192,43 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       SnapshotRef snapshot,
       SnapshotStore.Content content)
       throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore = forSwitch(store);
-      StoredRoot previous = read(blockingStore, keys.root());
-      if (lastRootOf(id, previous, blockingStore) != null) {
+    try (GroupObjects objects = openForSwitch()) {
+      StoredRoot previous = read(objects, keys.root());
+      if (lastRootOf(id, previous, objects) != null) {
         return;
       }
-      long firstEpoch = epoch;
       if (previous != null) {
-        archive(previous.manifest, blockingStore);
-        // Start above the retired log's last epoch, so that the keys of the two logs cannot
-        // collide. That log may belong to an unrelated group with the same name and higher epochs.
-        firstEpoch = Math.max(epoch, previous.manifest.epoch() + 1);
+        archive(previous.manifest(), objects);
       }
       // Name the first member as the leader, so that it takes over without waiting for a timeout.
       LeaderId leader = new LeaderId(members.getFirst(), randomId());
-      var upload = new SnapshotUpload(blockingStore, keys, id, leader.runId(), snapshot, partBytes);
-      boolean referenced = false;
-      try {
-        content.writeTo(upload.content());
-        SnapshotLocation location = upload.complete(snapshot);
-        RootManifest root =
-            RootManifest.fromSnapshot(
-                name, id, randomId(), firstEpoch, leader, location, snapshot.timeFloorNanos());
-        referenced = true; // A write without a response may still be executed.
-        if (!compareAndSet(previous, root, blockingStore)) {
-          RootManifest winner = readWinner(id, blockingStore);
-          referenced =
-              !winner.isRetired()
-                  && (location.equals(winner.snapshot())
-                      || location.equals(winner.previousSnapshot()));
-        }
-      } finally {
-        if (!referenced) {
-          upload.discard();
-        }
-      }
+      var _ =
+          new NewLog(objects, previous, id, leader, this::randomId)
+              .create(
+                  epoch,
+                  snapshot,
+                  partBytes,
+                  parts -> {
+                    content.writeTo(parts);
+                    return snapshot;
+                  },
+                  root ->
+                      objects.compareAndSet(previous, root)
+                          || usesSnapshotOf(root, readWinner(id, objects)));
     }
+  }
+
+  private static boolean usesSnapshotOf(RootManifest root, RootManifest winner) {
+    return !winner.isRetired()
+        && (Objects.equals(root.snapshot(), winner.snapshot())
+            || Objects.equals(root.snapshot(), winner.previousSnapshot()));
   }
 
   /**
    * Copies a retired log's tombstone to a permanent key, so that a new log can overwrite the root
    * manifest.
    */
-  private void archive(RootManifest root, BlockingObjectStoreClient blockingStore)
-      throws IOException {
+  private void archive(RootManifest root, GroupObjects objects) throws IOException {
     if (!root.isRetired()) {
       throw new IOException(
           "another group named "
@@ -244,20 +237,19 @@ public final class S3RemoteLogManager implements RemoteLogManager {
               + " all objects under "
               + keys.prefix());
     }
-    blockingStore.put(keys.retired(root.group()), root.encode());
+    objects.store().put(keys.retired(root.group()), root.encode());
   }
 
   /**
    * Reads the log's root manifest after the conditional write to create it has failed. The manifest
    * was then written either by another replica or by an earlier attempt of the same request.
    */
-  private RootManifest readWinner(UUID id, BlockingObjectStoreClient blockingStore)
-      throws IOException {
-    StoredRoot winner = lastRootOf(id, read(blockingStore, keys.root()), blockingStore);
+  private RootManifest readWinner(UUID id, GroupObjects objects) throws IOException {
+    StoredRoot winner = lastRootOf(id, read(objects, keys.root()), objects);
     if (winner == null) {
       throw new IOException(keys.root() + " was modified while the new log was being created");
     }
-    return winner.manifest;
+    return winner.manifest();
   }
 
   @Override
@@ -327,34 +319,21 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   /** Returns the result of {@link RetiredLogCleaner#run}. */
   private List<String> retireAndClean(UUID id, String successor, GroupIdentity group)
       throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore = forSwitch(store);
-      RootManifest tombstone = writeTombstone(id, successor, group, blockingStore);
+    try (GroupObjects objects = openForSwitch()) {
+      RootManifest tombstone = writeTombstone(id, successor, group, objects);
       return tombstone == null
           ? List.of()
-          : new RetiredLogCleaner(blockingStore, keys, tombstone).run();
+          : new RetiredLogCleaner(objects.store(), keys, tombstone).run();
     }
   }
 
   @Override
   public SortedMap<NodeId, String> registeredAddresses(UUID id) throws IOException {
-    SortedMap<NodeId, String> addresses = new TreeMap<>();
-    try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore = forSwitch(store);
-      for (ObjectResult.Item item : blockingStore.list(keys.nodes())) {
-        NodeId node = keys.parseRegistrationKey(item.key());
-        byte[] object = node == null ? null : blockingStore.get(item.key());
-        try {
-          if (node != null && object != null) {
-            addresses.put(node, MemberRegistration.decode(item.key(), id, node, object).address());
-          }
-        } catch (CorruptObjectException ignored) {
-          // The registration is damaged, or belongs to another log.
-        }
-      }
+    try (GroupObjects objects = openForSwitch()) {
+      SortedMap<NodeId, String> addresses = objects.addresses(id::equals);
+      addresses.values().removeIf(String::isEmpty);
+      return addresses;
     }
-    addresses.values().removeIf(String::isEmpty);
-    return addresses;
   }
 
   @Override
@@ -362,36 +341,54 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     if (!id.equals(id())) {
       return List.of();
     }
-    try (ObjectStore store = storeProvider.open()) {
-      return new SealFinder(forSwitch(store), keys, id).find();
+    List<LogSeal> seals = new ArrayList<>();
+    try (GroupObjects objects = openForSwitch()) {
+      objects.visit(
+          objects.store().listKeys(keys.log()),
+          (key, logId, object) -> {
+            // An earlier log at this location may have left objects.
+            if (logId.equals(id)) {
+              addSeals(objects.decodeSlot(key, id, object), seals);
+            }
+          },
+          (key, problem) -> {});
+    }
+    return List.copyOf(seals);
+  }
+
+  private static void addSeals(LogObject object, List<LogSeal> seals) {
+    if (object instanceof LogObject.Data data && data.entry().kind() == EntryKind.COMMANDS) {
+      for (Slab.Cursor cursor = new Slab.Cursor().reset(data.entry()); cursor.advance(); ) {
+        if (cursor.kind() == CommandKind.SEAL) {
+          seals.add(LogSeal.decode(cursor.payload()));
+        }
+      }
     }
   }
 
   @Override
   public void preventCreation(UUID id, GroupIdentity group) throws IOException {
-    try (ObjectStore store = storeProvider.open()) {
-      BlockingObjectStoreClient blockingStore = forSwitch(store);
-      StoredRoot previous = readExpectedRoot(blockingStore);
+    try (GroupObjects objects = openForSwitch()) {
+      StoredRoot previous = readExpectedRoot(objects);
       boolean occupied =
           previous == null
-              ? !blockingStore.list(keys.log()).isEmpty()
-              : !previous.manifest.isRetired();
-      if (occupied || lastRootOf(id, previous, blockingStore) != null) {
+              ? !objects.store().list(keys.log()).isEmpty()
+              : !previous.manifest().isRetired();
+      if (occupied || lastRootOf(id, previous, objects) != null) {
         return;
       }
-      long epoch = 1;
       if (previous != null) {
-        archive(previous.manifest, blockingStore);
-        epoch = previous.manifest.epoch() + 1;
+        archive(previous.manifest(), objects);
       }
       // The tombstone must own its epoch before it is archived, or its cleanup could delete the
       // entries of a new group. It therefore does not free the location yet.
       var creator = new LeaderId(NodeId.of("none"), randomId());
       RootManifest tombstone =
-          RootManifest.initial(name, id, randomId(), epoch, creator, 0, 0)
+          new NewLog(objects, previous, id, creator, this::randomId)
+              .emptyRoot()
               .toTombstone(randomId(), "unknown", group);
-      if (!compareAndSet(previous, tombstone, blockingStore)) {
-        readWinner(id, blockingStore);
+      if (!objects.compareAndSet(previous, tombstone)) {
+        readWinner(id, objects);
       }
     }
   }
@@ -401,26 +398,25 @@ public final class S3RemoteLogManager implements RemoteLogManager {
    * does not exist.
    */
   private @Nullable RootManifest writeTombstone(
-      UUID id, String successor, GroupIdentity group, BlockingObjectStoreClient blockingStore)
-      throws IOException {
+      UUID id, String successor, GroupIdentity group, GroupObjects objects) throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
-      StoredRoot current = readExpectedRoot(blockingStore);
-      StoredRoot root = lastRootOf(id, current, blockingStore);
+      StoredRoot current = readExpectedRoot(objects);
+      StoredRoot root = lastRootOf(id, current, objects);
       if (root == null) {
         return null;
       }
       boolean freesLocation =
           successor.equals(RootManifest.DESTROYED)
               && root.equals(current)
-              && !root.manifest.isDestroyed();
-      if (root.manifest.isRetired() && !freesLocation) {
-        return root.manifest;
+              && !root.manifest().isDestroyed();
+      if (root.manifest().isRetired() && !freesLocation) {
+        return root.manifest();
       }
-      RootManifest tombstone = root.manifest.toTombstone(randomId(), successor, group);
+      RootManifest tombstone = root.manifest().toTombstone(randomId(), successor, group);
       if (freesLocation) {
-        archive(tombstone, blockingStore); // The next group replaces the root without doing so.
+        archive(tombstone, objects); // The next group replaces the root without doing so.
       }
-      if (compareAndSet(root, tombstone, blockingStore)) {
+      if (objects.compareAndSet(root, tombstone)) {
         return tombstone;
       }
     }
@@ -429,64 +425,44 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   }
 
   /** A store may briefly report the root as missing, and the log would then stay live forever. */
-  private @Nullable StoredRoot readExpectedRoot(BlockingObjectStoreClient blockingStore)
-      throws IOException {
-    StoredRoot root = read(blockingStore, keys.root());
+  private @Nullable StoredRoot readExpectedRoot(GroupObjects objects) throws IOException {
+    StoredRoot root = read(objects, keys.root());
     if (root != null) {
       return root;
     }
     storeProvider.waitStrategy().sleep(Duration.ofNanos(FatalErrorVerifier.CONFIRMATION_NANOS));
-    return read(blockingStore, keys.root());
+    return read(objects, keys.root());
   }
 
   /** Returns a log's current root or archived tombstone, or null if the log was never created. */
   private @Nullable StoredRoot lastRootOf(
-      UUID id, @Nullable StoredRoot current, BlockingObjectStoreClient blockingStore)
-      throws IOException {
-    return current == null || current.manifest.group().equals(id)
+      UUID id, @Nullable StoredRoot current, GroupObjects objects) throws IOException {
+    return current == null || current.manifest().group().equals(id)
         ? current
-        : read(blockingStore, keys.retired(id));
+        : read(objects, keys.retired(id));
   }
 
-  /**
-   * Writes the root manifest if the stored one still matches {@code expected}. The write may have
-   * taken effect even if this returns false, because a retry fails when an earlier attempt has
-   * succeeded.
-   */
-  private boolean compareAndSet(
-      @Nullable StoredRoot expected, RootManifest next, BlockingObjectStoreClient blockingStore)
-      throws IOException {
-    ObjectRequest write =
-        expected == null
-            ? new ObjectRequest.Create(keys.root(), next.encode())
-            : new ObjectRequest.Replace(keys.root(), next.encode(), expected.etag);
-    return blockingStore.execute(write) instanceof ObjectResult.Stored;
-  }
-
-  private BlockingObjectStoreClient forSwitch(ObjectStore store) {
-    return BlockingObjectStoreClient.forBackendSwitch(store, storeProvider.waitStrategy());
+  private GroupObjects openForSwitch() throws IOException {
+    var store = BlockingObjectStoreClient.forBackendSwitch(storeProvider.open());
+    return new GroupObjects(store.with(storeProvider.waitStrategy()), keys, name);
   }
 
   /** Checks must fail quickly, because other switch requests to the replica wait behind them. */
   private BlockingObjectStoreClient forChecks(ObjectStore store) {
-    return BlockingObjectStoreClient.forConnectivityCheck(store, storeProvider.waitStrategy());
+    return BlockingObjectStoreClient.forConnectivityCheck(store).with(storeProvider.waitStrategy());
   }
 
   private @Nullable StoredRoot readRootOrFailQuickly(ObjectStore store) throws IOException {
     try {
-      return read(forChecks(store), keys.root());
+      return read(new GroupObjects(forChecks(store), keys, name), keys.root());
     } catch (IOException e) {
       throw new IOException("cannot read from " + storeProvider.name() + ": " + e.getMessage(), e);
     }
   }
 
-  private @Nullable StoredRoot read(BlockingObjectStoreClient blockingStore, String key)
-      throws IOException {
-    ObjectResult result = blockingStore.execute(new ObjectRequest.Get(key, null));
+  private static @Nullable StoredRoot read(GroupObjects objects, String key) throws IOException {
     try {
-      return result instanceof ObjectResult.Found found
-          ? new StoredRoot(RootManifest.decode(key, name, found.bytes()), found.etag())
-          : null;
+      return objects.readRoot(key);
     } catch (CorruptObjectException e) {
       throw new IOException(e.getMessage(), e);
     }

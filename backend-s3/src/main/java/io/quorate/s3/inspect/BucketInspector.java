@@ -5,14 +5,21 @@ package io.quorate.s3.inspect;
 import io.quorate.api.GroupId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
+import io.quorate.core.snapshot.CorruptSnapshot;
+import io.quorate.node.plugin.SharedLog.Inspection;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
+import io.quorate.s3.request.GroupObjects.StoredRoot;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +34,13 @@ import org.jspecify.annotations.Nullable;
 public final class BucketInspector {
   private static final int ATTEMPTS_MAX = 3;
 
-  private final BlockingObjectStoreClient reader;
+  private final GroupObjects group;
   private final ObjectKeys keys;
-  private final GroupId group;
+  private final Findings findings = new Findings();
 
-  private BucketInspector(BlockingObjectStoreClient reader, ObjectKeys keys, GroupId group) {
-    this.reader = reader;
-    this.keys = keys;
-    this.group = group;
+  private BucketInspector(ObjectStore store, String prefix, GroupId name) {
+    this.group = new GroupObjects(BlockingObjectStoreClient.forInspection(store), prefix, name);
+    this.keys = group.keys();
   }
 
   /**
@@ -44,16 +50,23 @@ public final class BucketInspector {
    * @param nowNanos the current Unix time, used to count the objects written in the last hour
    * @throws IOException if the store does not respond, in which case nothing is verified
    */
-  public static InspectionReport inspect(
-      ObjectStore store, String prefix, GroupId group, long nowNanos) throws IOException {
-    ObjectKeys keys = new ObjectKeys(prefix, group);
-    BucketInspector inspector =
-        new BucketInspector(BlockingObjectStoreClient.forInspection(store), keys, group);
-    InspectionReport report = inspector.inspectOnce(nowNanos);
-    for (int round = 1; round < ATTEMPTS_MAX && inspector.isOutdated(report); round++) {
-      report = inspector.inspectOnce(nowNanos);
+  public static Inspection inspect(ObjectStore store, String prefix, GroupId group, long nowNanos)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      var inspector = new BucketInspector(store, prefix, group);
+      RootManifest root = inspector.readRoot();
+      if (root != null) {
+        inspector.inspect(root, nowNanos);
+      }
+      Inspection result = inspector.findings.toInspection();
+      // Damage may be a false positive that is caused by a concurrent log truncation.
+      if (root == null
+          || result.damage().isEmpty()
+          || attempt == ATTEMPTS_MAX
+          || !inspector.hasChanged(root)) {
+        return result;
+      }
     }
-    return report;
   }
 
   /**
@@ -65,73 +78,44 @@ public final class BucketInspector {
    */
   public static List<String> readLog(
       ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries) throws IOException {
-    ObjectKeys keys = new ObjectKeys(prefix, group);
-    BucketInspector inspector =
-        new BucketInspector(BlockingObjectStoreClient.forInspection(store), keys, group);
-    ReportBuilder findings = new ReportBuilder();
-    try {
-      RootManifest root = inspector.readRoot();
-      if (root == null) {
-        inspector.reportMissingRoot(findings);
-      } else if (root.isRetired()) {
-        throw new IOException(root.describeRetirement(keys));
-      } else {
-        new BucketLogVerifier(root, keys, inspector.reader, findings, 0, entries).verify();
+    var inspector = new BucketInspector(store, prefix, group);
+    RootManifest root = inspector.readRoot();
+    if (root != null) {
+      if (root.isRetired()) {
+        throw new IOException(root.describeRetirement(inspector.keys));
       }
-    } catch (CorruptObjectException e) {
-      findings.damage(String.valueOf(e.getMessage()));
+      new BucketLogVerifier(inspector.group, root, inspector.findings, 0, entries).verify();
     }
-    return findings.build(0).damage();
+    return inspector.findings.toInspection().damage();
   }
 
-  /**
-   * Returns true if the report lists corruption and the root manifest has changed since the
-   * inspection began. The findings may then be false positives caused by a concurrent log
-   * truncation.
-   */
-  private boolean isOutdated(InspectionReport report) throws IOException {
-    if (report.damage().isEmpty() || report.rootVersion() == 0) {
-      return false;
-    }
+  private boolean hasChanged(RootManifest root) throws IOException {
     try {
-      RootManifest current = readRoot();
-      return current == null || current.version() != report.rootVersion();
+      StoredRoot current = group.readRoot(keys.root());
+      return current == null || current.manifest().version() != root.version();
     } catch (CorruptObjectException e) {
       return true;
     }
   }
 
-  private @Nullable RootManifest readRoot() throws IOException, CorruptObjectException {
-    byte[] object = reader.get(keys.root());
-    return object == null ? null : RootManifest.decode(keys.root(), group, object);
-  }
-
-  private InspectionReport inspectOnce(long nowNanos) throws IOException {
-    ReportBuilder findings = new ReportBuilder();
-    RootManifest root;
+  /** Returns the root manifest, or records why there is no valid one and returns null. */
+  private @Nullable RootManifest readRoot() throws IOException {
     try {
-      root = readRoot();
+      StoredRoot root = group.readRoot(keys.root());
+      if (root != null) {
+        return root.manifest();
+      }
+      reportMissingRoot();
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
-      return findings.build(0);
     }
-    if (root == null) {
-      reportMissingRoot(findings);
-      return findings.build(0);
-    }
-    if (root.isRetired()) {
-      describeTombstone(root, findings);
-      return findings.build(root.version());
-    }
-    describe(root, findings);
-    new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).verify();
-    new SnapshotVerifier(root, keys, reader, findings).check();
-    return findings.build(root.version());
+    return null;
   }
 
-  private void reportMissingRoot(ReportBuilder findings) throws IOException {
+  private void reportMissingRoot() throws IOException {
     findings.fact("root", "none");
-    int others = reader.list(keys.log()).size() + reader.list(keys.snapshots()).size();
+    int others =
+        group.store().list(keys.log()).size() + group.store().list(keys.snapshots()).size();
     if (others > 0) {
       findings.damage(
           "object %s is missing, but the group has %s other objects"
@@ -141,9 +125,55 @@ public final class BucketInspector {
     }
   }
 
-  private void describe(RootManifest root, ReportBuilder findings) {
+  private void inspect(RootManifest root, long nowNanos) throws IOException {
     findings.fact("root", keys.root());
     findings.fact("group", root.name() + " " + root.group());
+    if (root.isRetired()) {
+      describeTombstone(root);
+      return;
+    }
+    describe(root);
+    new BucketLogVerifier(group, root, findings, nowNanos, entry -> {}).verify();
+    verifySnapshot("snapshot", root.group(), root.snapshot());
+    verifySnapshot("snapshot before", root.group(), root.previousSnapshot());
+    findings.note(
+        group.store().listKeys(keys.snapshots()).stream()
+            .filter(key -> !isReferenced(key, root))
+            .count(),
+        "unreferenced snapshot objects (uploads in progress or abandoned)");
+  }
+
+  private boolean isReferenced(String key, RootManifest root) {
+    return keys.parse(key) instanceof ObjectKeys.ParsedKey.SnapshotKey snapshot
+        && (snapshot.belongsTo(root.snapshot()) || snapshot.belongsTo(root.previousSnapshot()));
+  }
+
+  /** Verifies the full content of a snapshot. */
+  private void verifySnapshot(String name, UUID logId, @Nullable SnapshotLocation location)
+      throws IOException {
+    if (location == null) {
+      findings.fact(name, "none");
+      return;
+    }
+    String verdict = "complete";
+    try {
+      String key = keys.manifest(location);
+      byte[] object = SnapshotPartsInputStream.readRequired(group.store(), key);
+      var manifest = SnapshotManifest.decode(key, logId, location, object);
+      try (var parts = new SnapshotPartsInputStream(group, logId, manifest, location.nonce())) {
+        var _ = parts.transferTo(OutputStream.nullOutputStream());
+      }
+    } catch (CorruptObjectException | CorruptSnapshot e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      verdict = "damaged";
+    }
+    findings.fact(
+        name,
+        "to slot %s, epoch %s, %s bytes, %s"
+            .formatted(location.slot(), location.epoch(), location.sizeBytes(), verdict));
+  }
+
+  private void describe(RootManifest root) {
     findings.fact("version", root.version());
     findings.fact("epoch", root.epoch());
     findings.fact("leader", root.leader().node() + " " + root.leader().runId());
@@ -155,9 +185,7 @@ public final class BucketInspector {
     findings.fact("watermark", "slot " + root.truncateSlot());
   }
 
-  private void describeTombstone(RootManifest root, ReportBuilder findings) {
-    findings.fact("root", keys.root());
-    findings.fact("group", root.name() + " " + root.group());
+  private void describeTombstone(RootManifest root) {
     if (root.isDestroyed()) {
       findings.fact("state", "destroyed");
       findings.note("the remaining objects contain no data. They keep stale replicas from writing");

@@ -5,7 +5,6 @@ package io.quorate.s3.inspect;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.EpochSlotRange;
 import io.quorate.s3.layout.FencedEpoch;
@@ -13,13 +12,15 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
-import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketLogVerifier {
 
-  private static final int READ_BATCH_SIZE = 16;
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
   private final RootManifest root;
   private final ObjectKeys keys;
-  private final BlockingObjectStoreClient reader;
-  private final ReportBuilder findings;
+  private final GroupObjects group;
+  private final Findings findings;
   private final long hourAgoNanos;
   private final Consumer<Entry> visitor;
   private @Nullable ChainHash lastHash;
@@ -44,22 +44,22 @@ final class BucketLogVerifier {
   private long end;
 
   BucketLogVerifier(
+      GroupObjects group,
       RootManifest root,
-      ObjectKeys keys,
-      BlockingObjectStoreClient reader,
-      ReportBuilder findings,
+      Findings findings,
       long nowNanos,
       Consumer<Entry> visitor) {
     this.visitor = visitor;
     this.root = root;
-    this.keys = keys;
-    this.reader = reader;
+    this.keys = group.keys();
+    this.group = group;
     this.findings = findings;
     this.hourAgoNanos = nowNanos - HOUR_NANOS;
   }
 
   void verify() throws IOException {
-    lastHash = snapshotHashBefore(root.truncateSlot());
+    SnapshotLocation base = snapshotAt(root.truncateSlot() - 1);
+    lastHash = base == null ? null : base.hash();
     for (EpochSlotRange segment : root.segments()) {
       verify(segment);
     }
@@ -71,105 +71,73 @@ final class BucketLogVerifier {
     classifyOtherObjects();
   }
 
-  /**
-   * Returns the chain hash of the snapshot that ends at {@code slot - 1}, or null if there is no
-   * such snapshot.
-   */
-  private @Nullable ChainHash snapshotHashBefore(long slot) {
-    for (SnapshotLocation location : snapshots()) {
-      if (location.slot() == slot - 1) {
-        return location.hash();
+  /** Returns the retained snapshot that ends at a slot, or null if there is none. */
+  private @Nullable SnapshotLocation snapshotAt(long slot) {
+    for (SnapshotLocation location : Arrays.asList(root.snapshot(), root.previousSnapshot())) {
+      if (location != null && location.slot() == slot) {
+        return location;
       }
     }
     return null;
   }
 
-  private List<SnapshotLocation> snapshots() {
-    List<SnapshotLocation> locations = new ArrayList<>();
-    if (root.snapshot() != null) {
-      locations.add(root.snapshot());
-    }
-    if (root.previousSnapshot() != null) {
-      locations.add(root.previousSnapshot());
-    }
-    return locations;
-  }
-
   private void verify(EpochSlotRange segment) throws IOException {
-    long slot = Math.max(segment.start(), root.truncateSlot());
-    if (slot == segment.start()) {
+    end = Math.max(segment.start(), root.truncateSlot());
+    if (end == segment.start()) {
       ChainHash reached = lastHash;
       if (reached != null && !reached.equals(segment.parent())) {
         findings.damage(
             "%s: the parent hash of %s does not match the preceding slot %s (expected %s)"
-                .formatted(keys.root(), segment, slot - 1, reached));
+                .formatted(keys.root(), segment, end - 1, reached));
       }
       lastHash = segment.parent();
     }
-    boolean more = true;
-    while (more && (segment.isOpen() || slot < segment.end())) {
-      long to = slot + READ_BATCH_SIZE;
-      if (!segment.isOpen()) {
-        to = Math.min(to, segment.end());
-      }
-      List<String> names = new ArrayList<>();
-      for (long each = slot; each < to; each++) {
-        names.add(keys.slot(segment.epoch(), each));
-      }
-      List<byte @Nullable []> objects = reader.getAll(names);
-      for (int i = 0; i < objects.size() && more; i++) {
-        more = checkSlot(segment, slot, names.get(i), objects.get(i));
-        slot += more ? 1 : 0;
-      }
-    }
-    end = slot;
+    group
+        .store()
+        .getInOrder(
+            LongStream.range(end, segment.isOpen() ? Long.MAX_VALUE : segment.end())
+                .mapToObj(slot -> keys.slot(segment.epoch(), slot)),
+            (key, object) -> verifyNextSlot(segment, key, object));
   }
 
-  /**
-   * Verifies the object stored in the given slot. Returns true if verification should continue with
-   * the next slot of the segment.
-   */
-  private boolean checkSlot(
-      EpochSlotRange segment, long slot, String key, byte @Nullable [] object) {
+  /** Verifies the object in slot {@link #end}. Returns false if the log ends before that slot. */
+  private boolean verifyNextSlot(EpochSlotRange segment, String key, byte @Nullable [] object) {
+    bytes += object == null ? 0 : object.length;
+    LogObject stored = decode(key, object);
     if (object == null) {
       if (segment.isOpen()) {
         return false;
       }
-      findings.damage("object " + key + " is missing, but slot " + slot + " is part of the log");
-      lastHash = null;
-      return true;
+      findings.damage("object " + key + " is missing, but slot " + end + " is part of the log");
+    } else if (stored instanceof LogObject.FenceMarker marker) {
+      if (segment.isOpen()) {
+        findings.note(
+            "epoch %s is fenced at slot %s, and no replica has taken over yet"
+                .formatted(segment.epoch(), marker.slot()));
+        countIfRecent(marker.timeNanos());
+        return false;
+      }
+      findings.damage(
+          "object %s is a fence marker, but the root expects log entries up to slot %s of epoch %s"
+              .formatted(key, segment.end() - 1, segment.epoch()));
     }
-    bytes += object.length;
-    try {
-      LogObject stored = LogObject.decode(key, root.group(), segment.epoch(), slot, object);
-      return switch (stored) {
-        case LogObject.Data data -> {
-          verifyEntry(key, data.entry());
-          yield true;
-        }
-        case LogObject.FenceMarker marker -> handleFenceMarker(segment, key, marker);
-      };
-    } catch (CorruptObjectException e) {
-      findings.damage(String.valueOf(e.getMessage()));
+    if (stored instanceof LogObject.Data data) {
+      verifyEntry(key, data.entry());
+    } else {
       lastHash = null;
-      return true;
     }
+    end++;
+    return true;
   }
 
-  private boolean handleFenceMarker(
-      EpochSlotRange segment, String key, LogObject.FenceMarker marker) {
-    if (segment.isOpen()) {
-      findings.note(
-          "epoch %s is fenced at slot %s, and no replica has taken over yet"
-              .formatted(segment.epoch(), marker.slot()));
-      countIfRecent(marker.timeNanos());
-      return false;
+  /** Returns null if the object is missing or damaged, and reports the latter. */
+  private @Nullable LogObject decode(String key, byte @Nullable [] object) {
+    try {
+      return object == null ? null : group.decodeSlot(key, root.group(), object);
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      return null;
     }
-    findings.damage(
-        "object %s is a fence marker, but the root expects log entries up to slot %s of epoch %s"
-            .formatted(key, segment.end() - 1, segment.epoch()));
-    lastHash = null;
-    return true;
   }
 
   private void verifyEntry(String key, Entry entry) {
@@ -183,12 +151,11 @@ final class BucketLogVerifier {
               .formatted(key, entry.parentHash(), before));
     }
     lastHash = entry.hash();
-    for (SnapshotLocation location : snapshots()) {
-      if (location.slot() == entry.slot() && !location.hash().equals(entry.hash())) {
-        findings.damage(
-            "snapshot %s ends with hash %s, but object %s has hash %s"
-                .formatted(location.directoryName(), location.hash(), key, entry.hash()));
-      }
+    SnapshotLocation location = snapshotAt(entry.slot());
+    if (location != null && !location.hash().equals(entry.hash())) {
+      findings.damage(
+          "snapshot %s ends with hash %s, but object %s has hash %s"
+              .formatted(location.directoryName(), location.hash(), key, entry.hash()));
     }
   }
 
@@ -200,26 +167,20 @@ final class BucketLogVerifier {
 
   private void verifyFenceMarker(FencedEpoch fenced) throws IOException {
     String key = keys.slot(fenced.epoch(), fenced.end());
-    byte[] object = reader.get(key);
+    byte[] object = group.store().get(key);
+    LogObject stored = decode(key, object);
     if (object == null) {
       findings.damage(
           "object %s is missing: expected the fence marker at the end of epoch %s"
               .formatted(key, fenced.epoch()));
-      return;
-    }
-    try {
-      if (LogObject.decode(key, root.group(), fenced.epoch(), fenced.end(), object)
-          instanceof LogObject.FenceMarker marker) {
-        countIfRecent(marker.timeNanos());
-      } else {
-        findings.damage(
-            "object "
-                + key
-                + " is a log entry, but the root manifest expects the fence marker that ends its"
-                + " epoch");
-      }
-    } catch (CorruptObjectException e) {
-      findings.damage(String.valueOf(e.getMessage()));
+    } else if (stored instanceof LogObject.FenceMarker marker) {
+      countIfRecent(marker.timeNanos());
+    } else if (stored != null) {
+      findings.damage(
+          "object "
+              + key
+              + " is a log entry, but the root manifest expects the fence marker that ends its"
+              + " epoch");
     }
   }
 
@@ -234,7 +195,7 @@ final class BucketLogVerifier {
     long fromUnlistedEpochs = 0;
     long unrecognized = 0;
     List<Long> afterEnd = new ArrayList<>();
-    for (ObjectResult.Item item : reader.list(keys.log())) {
+    for (ObjectResult.Item item : group.store().list(keys.log())) {
       if (!(keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey slotKey)) {
         unrecognized++;
         continue;
@@ -314,16 +275,8 @@ final class BucketLogVerifier {
   /** Returns the slot that an entry proves to be committed, or -1 if there is no such entry. */
   private long committedBefore(long epoch, long slot) throws IOException {
     String key = keys.slot(epoch, slot);
-    byte[] object = reader.get(key);
-    try {
-      return object != null
-              && LogObject.decode(key, root.group(), epoch, slot, object)
-                  instanceof LogObject.Data data
-          ? data.committedSlot()
-          : -1;
-    } catch (CorruptObjectException e) {
-      findings.damage(String.valueOf(e.getMessage()));
-      return -1;
-    }
+    return decode(key, group.store().get(key)) instanceof LogObject.Data data
+        ? data.committedSlot()
+        : -1;
   }
 }

@@ -6,13 +6,9 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.recovery.LogRemains;
-import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
-import io.quorate.s3.layout.MemberRegistration;
-import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
@@ -20,6 +16,7 @@ import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.protocol.log.HardState;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -28,56 +25,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the remains of a damaged log by listing its objects, because the root manifest may be
  * missing or outdated. An object counts as damaged only after a second read.
  */
 public final class BucketScanner implements LogRemains.Reader {
-  private static final int READ_BATCH_SIZE = 16;
-
-  private final ObjectStore store;
-  private final BlockingObjectStoreClient reader;
+  private final GroupObjects group;
   private final ObjectKeys keys;
-  private final GroupId group;
-
-  private interface Visitor {
-    void visit(String key, UUID logId, byte[] object) throws IOException, CorruptObjectException;
-  }
 
   /** Creates a scanner that takes ownership of the store. */
-  public BucketScanner(ObjectStore store, String prefix, GroupId group) {
-    this.store = store;
-    this.reader = BlockingObjectStoreClient.forInspection(store);
-    this.keys = new ObjectKeys(prefix, group);
-    this.group = group;
+  public BucketScanner(ObjectStore store, String prefix, GroupId name) {
+    this.group = new GroupObjects(BlockingObjectStoreClient.forInspection(store), prefix, name);
+    this.keys = group.keys();
   }
 
   @Override
   public Map<NodeId, String> members() throws IOException {
-    Map<NodeId, String> members = new TreeMap<>();
-    visit(
-        list(keys.nodes()),
-        (key, logId, object) -> {
-          NodeId node = keys.parseRegistrationKey(key);
-          if (node != null) {
-            members.put(node, MemberRegistration.decode(key, logId, node, object).address());
-          }
-        },
-        (key, problem) -> {});
-    return members;
+    return group.addresses(logId -> true);
   }
 
   @Override
   public void scan(LogRemains remains) throws IOException {
     List<String> names = new ArrayList<>(List.of(keys.root()));
-    list(keys.log()).stream().filter(key -> keys.parse(key) != null).forEach(names::add);
-    for (String key : list(keys.snapshots())) {
+    group.store().listKeys(keys.log()).stream()
+        .filter(key -> keys.parse(key) != null)
+        .forEach(names::add);
+    for (String key : group.store().listKeys(keys.snapshots())) {
       if (keys.parse(key) instanceof ParsedKey.SnapshotKey snapshot) {
         remains.addWitness(key, snapshot.epoch(), snapshot.slot());
         if (key.endsWith("/manifest")) {
@@ -86,22 +61,21 @@ public final class BucketScanner implements LogRemains.Reader {
       }
     }
     Set<Long> fencedEpochs = new HashSet<>();
-    visit(
+    group.visit(
         names,
         (key, logId, object) -> {
           remains.addLogId(logId);
           switch (Objects.requireNonNull(keys.parse(key))) {
             case ParsedKey.RootKey root ->
-                addRoot(RootManifest.decode(key, group, object), remains);
+                addRoot(RootManifest.decode(key, group.name(), object), remains);
             case ParsedKey.SnapshotKey at -> {
               var manifest = SnapshotManifest.decode(key, logId, at.epoch(), at.slot(), object);
               remains.addSnapshot(
                   "snapshot " + keys.snapshots() + manifest.location(at.nonce()).directoryName(),
-                  () -> new SnapshotPartsInputStream(reader, keys, logId, manifest, at.nonce()));
+                  () -> new SnapshotPartsInputStream(group, logId, manifest, at.nonce()));
             }
             case ParsedKey.SlotKey at -> {
-              if (LogObject.decode(key, logId, at.epoch(), at.slot(), object)
-                  instanceof LogObject.Data data) {
+              if (group.decodeSlot(key, logId, object) instanceof LogObject.Data data) {
                 remains.addEntry(data.entry(), data.committedSlot());
               } else if (fencedEpochs.add(at.epoch())) {
                 // A takeover writes several fence markers, and the first one ends the epoch.
@@ -140,12 +114,10 @@ public final class BucketScanner implements LogRemains.Reader {
 
   @Override
   public void read(List<LogRemains.Link> links, Consumer<Entry> entries) throws IOException {
-    visit(
+    group.visit(
         links.stream().map(link -> keys.slot(link.end().epoch(), link.end().slot())).toList(),
         (key, logId, object) -> {
-          if (!(keys.parse(key) instanceof ParsedKey.SlotKey at
-              && LogObject.decode(key, logId, at.epoch(), at.slot(), object)
-                  instanceof LogObject.Data data)) {
+          if (!(group.decodeSlot(key, logId, object) instanceof LogObject.Data data)) {
             throw new CorruptObjectException(key, "it is no longer an entry");
           }
           entries.accept(data.entry());
@@ -159,43 +131,8 @@ public final class BucketScanner implements LogRemains.Reader {
         });
   }
 
-  private List<String> list(String prefix) throws IOException {
-    return reader.list(prefix).stream().map(ObjectResult.Item::key).sorted().toList();
-  }
-
-  private void visit(List<String> names, Visitor visitor, BiConsumer<String, String> onDamage)
-      throws IOException {
-    for (int from = 0; from < names.size(); from += READ_BATCH_SIZE) {
-      List<String> batch = names.subList(from, Math.min(names.size(), from + READ_BATCH_SIZE));
-      List<byte @Nullable []> objects = reader.getAll(batch);
-      for (int i = 0; i < batch.size(); i++) {
-        String key = batch.get(i);
-        if (tryVisit(key, objects.get(i), visitor) != null) {
-          String problem = tryVisit(key, reader.get(key), visitor);
-          if (problem != null) {
-            onDamage.accept(key, problem);
-          }
-        }
-      }
-    }
-  }
-
-  /** Returns why the object cannot be used, or null if it was visited. */
-  private static @Nullable String tryVisit(String key, byte @Nullable [] object, Visitor visitor)
-      throws IOException {
-    if (object == null) {
-      return "object " + key + " is missing";
-    }
-    try {
-      visitor.visit(key, ObjectHeader.decode(key, object).group(), object);
-      return null;
-    } catch (CorruptObjectException | CorruptSnapshot e) {
-      return String.valueOf(e.getMessage());
-    }
-  }
-
   @Override
   public void close() {
-    store.close();
+    group.close();
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.UUID;
@@ -22,23 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotPartsInputStream extends BlockInputStream {
   private final BlockingObjectStoreClient reader;
   private final ObjectKeys keys;
-  private final UUID group;
+  private final UUID logId;
   private final SnapshotManifest manifest;
   private final SnapshotLocation location;
   private final char zeroDigit;
   private final MessageDigest digest = Checksums.sha256();
   private int part;
 
-  SnapshotPartsInputStream(
-      BlockingObjectStoreClient reader,
-      ObjectKeys keys,
-      UUID group,
-      SnapshotManifest manifest,
-      long nonce)
+  SnapshotPartsInputStream(GroupObjects group, UUID logId, SnapshotManifest manifest, long nonce)
       throws IOException {
-    this.reader = reader;
-    this.keys = keys;
-    this.group = group;
+    this.reader = group.store();
+    this.keys = group.keys();
+    this.logId = logId;
     this.manifest = manifest;
     this.location = manifest.location(nonce);
     this.zeroDigit = keys.zeroDigitOf(location, reader.list(keys.snapshot(location)));
@@ -52,7 +48,7 @@ final class SnapshotPartsInputStream extends BlockInputStream {
     String key = keys.part(location, part, zeroDigit);
     try {
       byte[] bytes =
-          SnapshotPartCodec.decode(key, group, location, part, readRequired(reader, key));
+          SnapshotPartCodec.decode(key, logId, location, part, readRequired(reader, key));
       digest.update(bytes);
       part++;
       if (part == manifest.partCount()

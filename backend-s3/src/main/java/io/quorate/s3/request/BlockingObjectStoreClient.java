@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Blocking access to an object store, which retries requests after transient failures. */
-public final class BlockingObjectStoreClient {
+public final class BlockingObjectStoreClient implements AutoCloseable {
   private static final int IN_FLIGHT_MAX = 16;
 
   /**
@@ -49,6 +51,12 @@ public final class BlockingObjectStoreClient {
   /** A request whose first attempt is in flight. */
   public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
 
+  /** Receives the objects of {@link #getInOrder}. */
+  public interface Visitor {
+    /** Visits an object, which is null if it does not exist. Returns false to stop reading. */
+    boolean visit(String key, byte @Nullable [] object) throws IOException;
+  }
+
   private final ObjectStore store;
   private final WaitStrategy waitStrategy;
   private final RetryPolicy policy;
@@ -64,13 +72,10 @@ public final class BlockingObjectStoreClient {
    * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
    */
   public static BlockingObjectStoreClient forBackups(ObjectStore store) {
-    return forBackups(store, WaitStrategy.SYSTEM);
-  }
-
-  /** Like {@link #forBackups(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
-  public static BlockingObjectStoreClient forBackups(ObjectStore store, WaitStrategy waitStrategy) {
     return new BlockingObjectStoreClient(
-        store, waitStrategy, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+        store,
+        WaitStrategy.SYSTEM,
+        new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
   }
 
   /**
@@ -78,10 +83,11 @@ public final class BlockingObjectStoreClient {
    * request that is lost at the end of an outage keeps the group waiting for that long. The store
    * has passed a check with a shorter timeout, and allows more time for a large transfer.
    */
-  public static BlockingObjectStoreClient forBackendSwitch(
-      ObjectStore store, WaitStrategy waitStrategy) {
+  public static BlockingObjectStoreClient forBackendSwitch(ObjectStore store) {
     return new BlockingObjectStoreClient(
-        store, waitStrategy, new RetryPolicy(10, ofSeconds(15), 0, ofMillis(100), ofHours(1)));
+        store,
+        WaitStrategy.SYSTEM,
+        new RetryPolicy(10, ofSeconds(15), 0, ofMillis(100), ofHours(1)));
   }
 
   /**
@@ -89,36 +95,58 @@ public final class BlockingObjectStoreClient {
    * about a minute.
    */
   public static BlockingObjectStoreClient forInspection(ObjectStore store) {
-    return forInspection(store, WaitStrategy.SYSTEM);
-  }
-
-  /** Like {@link #forInspection(ObjectStore)}, but uses the given {@link WaitStrategy} to block. */
-  public static BlockingObjectStoreClient forInspection(
-      ObjectStore store, WaitStrategy waitStrategy) {
     return new BlockingObjectStoreClient(
-        store, waitStrategy, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+        store,
+        WaitStrategy.SYSTEM,
+        new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
   }
 
   /** Returns a wrapper for connectivity checks, which gives up after about ten seconds at most. */
-  public static BlockingObjectStoreClient forConnectivityCheck(
-      ObjectStore store, WaitStrategy waitStrategy) {
+  public static BlockingObjectStoreClient forConnectivityCheck(ObjectStore store) {
     return new BlockingObjectStoreClient(
-        store, waitStrategy, new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2)));
+        store,
+        WaitStrategy.SYSTEM,
+        new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2)));
+  }
+
+  /** Returns a copy that uses the given strategy to block. */
+  public BlockingObjectStoreClient with(WaitStrategy other) {
+    return new BlockingObjectStoreClient(store, other, policy);
+  }
+
+  /** Makes one attempt at a request, for callers that have their own rules for retries. */
+  public static CompletableFuture<ObjectResult> sendOnce(
+      ObjectStore store, ObjectRequest request, long timeoutNanos) {
+    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+    store.submit(request, timeoutNanos, response::complete);
+    return response;
   }
 
   /** Returns the object, or null if there is none. */
   public byte @Nullable [] get(String key) throws IOException {
-    return getAll(List.of(key)).get(0);
+    return awaitObject(submitGet(key));
   }
 
-  /** Reads objects concurrently; an element is null if its object does not exist. */
-  public List<byte @Nullable []> getAll(List<String> keys) throws IOException {
-    List<byte @Nullable []> objects = new ArrayList<>();
-    for (PendingRequest read :
-        keys.stream().map(key -> submit(new ObjectRequest.Get(key, null))).toList()) {
-      objects.add(awaitResult(read) instanceof ObjectResult.Found found ? found.bytes() : null);
+  /** Starts to read an object. */
+  public PendingRequest submitGet(String key) {
+    return submit(new ObjectRequest.Get(key, null));
+  }
+
+  /** Waits for a read. Returns the object, or null if there is none. */
+  public byte @Nullable [] awaitObject(PendingRequest read) throws IOException {
+    return awaitResult(read) instanceof ObjectResult.Found found ? found.bytes() : null;
+  }
+
+  /** Reads objects in concurrent batches, and visits them in the order of their keys. */
+  public void getInOrder(Stream<String> keys, Visitor visitor) throws IOException {
+    var batches = keys.gather(Gatherers.windowFixed(IN_FLIGHT_MAX)).iterator();
+    while (batches.hasNext()) {
+      for (PendingRequest read : batches.next().stream().map(this::submitGet).toList()) {
+        if (!visitor.visit(read.request.key(), awaitObject(read))) {
+          return;
+        }
+      }
     }
-    return objects;
   }
 
   /** Writes an object unconditionally. No other writer may use the same key. */
@@ -201,6 +229,11 @@ public final class BlockingObjectStoreClient {
     return items;
   }
 
+  /** Returns the keys that start with a prefix, in ascending order. */
+  public List<String> listKeys(String prefix) throws IOException {
+    return list(prefix).stream().map(ObjectResult.Item::key).sorted().toList();
+  }
+
   /** Sends a request and waits for its result, like {@link #awaitResult}. */
   public ObjectResult execute(ObjectRequest request) throws IOException {
     return awaitResult(submit(request));
@@ -254,9 +287,7 @@ public final class BlockingObjectStoreClient {
   }
 
   private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int timeouts) {
-    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-    store.submit(request, policy.timeoutAfter(timeouts).toNanos(), response::complete);
-    return response;
+    return sendOnce(store, request, policy.timeoutAfter(timeouts).toNanos());
   }
 
   private <T> T await(CompletableFuture<T> response) throws IOException {
@@ -270,6 +301,12 @@ public final class BlockingObjectStoreClient {
       case ObjectResult.Throttled throttled -> "requests are being throttled";
       default -> "conflict with a concurrent write";
     };
+  }
+
+  /** Closes the underlying store. */
+  @Override
+  public void close() {
+    store.close();
   }
 
   /** Runs the deletions on a best-effort basis, even if this thread was interrupted. */

@@ -19,7 +19,6 @@ import io.quorate.s3.backup.S3RemoteLogManager;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
 import io.quorate.s3.inspect.BucketScanner;
-import io.quorate.s3.inspect.InspectionReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -69,8 +68,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
 
   @Override
   public boolean isUnusedRestore(GroupId group, SnapshotRef snapshot) {
-    return withStore(
-        store -> new GroupRestorer(store, prefix, group).findUnusedRestore(snapshot) != null);
+    return withStore(store -> new GroupRestorer(store, prefix, group).isUnusedRestore(snapshot));
   }
 
   @Override
@@ -126,10 +124,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
 
   @Override
   public Inspection inspect(GroupId group, long nowNanos) {
-    InspectionReport report =
-        withStore(store -> BucketInspector.inspect(store, prefix, group, nowNanos));
-    return new Inspection(
-        report.facts(), report.notes(), report.damage(), report.createdLastHour());
+    return withStore(store -> BucketInspector.inspect(store, prefix, group, nowNanos));
   }
 
   @Override

@@ -18,9 +18,9 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.node.plugin.SharedLog.Inspection;
 import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
-import io.quorate.s3.inspect.InspectionReport;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.MemberRegistration;
@@ -403,7 +403,7 @@ public final class S3RemoteLogManagerTest {
     assertThat(objects.list(KEYS.snapshots())).hasSize(SNAPSHOT_OBJECTS);
   }
 
-  private InspectionReport inspect() throws IOException {
+  private Inspection inspect() throws IOException {
     return BucketInspector.inspect(bucket.open(), "p", GROUP, 0);
   }
 

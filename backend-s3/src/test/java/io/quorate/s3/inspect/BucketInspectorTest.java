@@ -12,6 +12,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.plugin.SharedLog.Inspection;
 import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.layout.CorruptObjectException;
@@ -133,13 +134,13 @@ class BucketInspectorTest {
     return location;
   }
 
-  private InspectionReport inspect() throws IOException {
+  private Inspection inspect() throws IOException {
     return BucketInspector.inspect(store, "base", NAME, NOW);
   }
 
   @Test
   void describesIntactGroup() throws IOException {
-    InspectionReport report = inspect();
+    Inspection report = inspect();
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes()).isEmpty();
     assertThat(report.facts())
@@ -192,7 +193,7 @@ class BucketInspectorTest {
   @Test
   void toleratesOrphan() throws IOException {
     writeEntry(1, 7, NOW - 2 * HOUR_NANOS);
-    InspectionReport report = inspect();
+    Inspection report = inspect();
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes()).singleElement().asString().startsWith("1 orphans: ");
   }
@@ -200,7 +201,7 @@ class BucketInspectorTest {
   @Test
   void toleratesGapOnlyWithinInFlightWindow() throws IOException {
     writeEntry(2, 10, NOW);
-    InspectionReport inFlight = inspect();
+    Inspection inFlight = inspect();
     assertThat(inFlight.damage()).isEmpty();
     assertThat(inFlight.notes()).singleElement().asString().startsWith("1 objects after slot 9");
     writeEntry(2, 25, NOW);
@@ -221,7 +222,7 @@ class BucketInspectorTest {
           }
           store.submit(request, timeoutNanos, listener);
         };
-    InspectionReport report = BucketInspector.inspect(growing, "base", NAME, NOW);
+    Inspection report = BucketInspector.inspect(growing, "base", NAME, NOW);
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes()).singleElement().asString().contains("after slot 8", "not verified");
   }
@@ -258,7 +259,7 @@ class BucketInspectorTest {
     put(
         KEYS.snapshots() + new SnapshotLocation(2, 1, 5, last, 0, 1).directoryName() + "/manifest",
         STATE);
-    InspectionReport report = inspect();
+    Inspection report = inspect();
     assertThat(report.damage()).isEmpty();
     assertThat(report.notes())
         .singleElement()
@@ -279,7 +280,7 @@ class BucketInspectorTest {
   void detectsMissingRootUnlessPrefixIsEmpty() throws IOException {
     delete(KEYS.root());
     assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
-    InspectionReport nothing = BucketInspector.inspect(store, "elsewhere", NAME, NOW);
+    Inspection nothing = BucketInspector.inspect(store, "elsewhere", NAME, NOW);
     assertThat(nothing.damage()).isEmpty();
     assertThat(nothing.notes()).singleElement().asString().startsWith("no objects under");
   }

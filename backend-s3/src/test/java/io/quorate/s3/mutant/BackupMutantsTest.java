@@ -3,7 +3,6 @@
 package io.quorate.s3.mutant;
 
 import io.quorate.s3.backup.BackupCleanupTest;
-import io.quorate.s3.backup.GroupRestorer;
 import io.quorate.s3.backup.S3BackupStore;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.BlockingObjectStoreClientTest;
@@ -39,7 +38,7 @@ final class BackupMutantsTest implements MutantSuite {
             "manifest and part"),
         MutantCase.story(
             SourceMutant.named("delete the snapshot after the root was sent")
-                .replace(GroupRestorer.class, SENT, ""),
+                .replace("io.quorate.s3.backup.NewLog", SENT, ""),
             BackupCleanupTest.class,
             "restoreInterruptedDuringRootWriteKeepsItsSnapshot",
             "root, manifest and part"));

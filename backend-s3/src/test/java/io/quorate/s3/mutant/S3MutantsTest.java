@@ -137,8 +137,8 @@ final class S3MutantsTest implements MutantSuite {
             SourceMutant.named("do not retire a log whose root is briefly missing")
                 .replace(
                     "io.quorate.s3.backup.S3RemoteLogManager",
-                    "current = readExpectedRoot(blockingStore)",
-                    "current = read(blockingStore, keys.root())"),
+                    "current = readExpectedRoot(objects)",
+                    "current = read(objects, keys.root())"),
             S3RemoteLogManagerTest.class,
             "retiresALogWhoseRootIsBrieflyMissing",
             "the old snapshots"),

@@ -23,7 +23,7 @@ public class BlockingObjectStoreClientTest {
   void doublesTheTimeoutOnlyAfterATimeout() throws IOException {
     var store = new FailingStore(List.of(0, 0, 15, 0));
 
-    assertThat(BlockingObjectStoreClient.forBackups(store, store).get("key")).isNull();
+    assertThat(BlockingObjectStoreClient.forBackups(store).with(store).get("key")).isNull();
 
     assertThat(store.timeoutSeconds).containsExactly(15L, 15L, 15L, 30L, 30L);
   }
@@ -33,7 +33,7 @@ public class BlockingObjectStoreClientTest {
     var store = new FailingStore(Collections.nCopies(8, 3));
 
     assertThatThrownBy(
-            () -> BlockingObjectStoreClient.forConnectivityCheck(store, store).get("key"))
+            () -> BlockingObjectStoreClient.forConnectivityCheck(store).with(store).get("key"))
         .hasMessageContaining("no response");
     assertThat(Duration.ofNanos(store.nanoTime())).hasSeconds(6);
   }
@@ -44,7 +44,8 @@ public class BlockingObjectStoreClientTest {
     var store = new SlowFirstResponse();
     List<String> read = new ArrayList<>();
 
-    BlockingObjectStoreClient.forBackendSwitch(store, store)
+    BlockingObjectStoreClient.forBackendSwitch(store)
+        .with(store)
         .getEach(keys, (key, bytes) -> read.add(key));
 
     assertThat(read)
