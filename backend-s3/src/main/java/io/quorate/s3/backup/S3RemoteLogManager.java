@@ -66,7 +66,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
     }
 
     /** Verifies that the store is safe for a group. The default implementation does nothing. */
-    default void probe(ObjectStore store, ObjectKeys keys) throws IOException {}
+    default void verify(ObjectStore store, ObjectKeys keys) throws IOException {}
 
     /** Opens the backups under a prefix, or returns null if no command could restore them. */
     default @Nullable BackupStore openBackups(String prefix) throws IOException {
@@ -159,7 +159,7 @@ public final class S3RemoteLogManager implements RemoteLogManager {
       String scratch = keys.probes() + randomId();
       blockingStore.put(scratch, new byte[1]);
       blockingStore.delete(scratch);
-      storeProvider.probe(store, keys);
+      storeProvider.verify(store, keys);
     }
   }
 

@@ -10,7 +10,6 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ValidatingObjectStore;
@@ -19,41 +18,25 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /** Opens the configured directory or bucket, and probes the bucket unless that is disabled. */
-public final class S3ObjectStoreFactory implements ObjectStorage {
-
-  private final StoreLocation location;
-  private final String prefix;
-
-  public S3ObjectStoreFactory(StoreLocation location, String prefix) {
-    this.location = location;
-    this.prefix = prefix;
-  }
-
+public record S3ObjectStoreFactory(StoreLocation location, String prefix) implements ObjectStorage {
   @Override
   public ObjectStore open(GroupId group, NodeId node) {
-    return switch (location) {
-      case StoreLocation.Directory directory -> open(directory);
-      case StoreLocation.Bucket bucket -> open(bucket, group);
-    };
-  }
-
-  private static ObjectStore open(StoreLocation.Directory directory) {
     try {
-      return DirectoryObjectStore.open(directory.path());
+      return location instanceof StoreLocation.Bucket bucket
+          ? open(bucket, group)
+          : location.open();
     } catch (IOException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
+      String message = String.valueOf(e.getMessage());
+      // A bucket's region may come from instance metadata that is not available yet.
+      throw location instanceof StoreLocation.Bucket
+          ? StartException.retryable(message, e)
+          : new StartException(message, e);
     }
   }
 
-  private ObjectStore open(StoreLocation.Bucket bucket, GroupId group) {
-    AwsObjectStore store;
-    try {
-      store = AwsObjectStore.open(bucket.access());
-    } catch (IllegalArgumentException e) {
-      // The region may come from instance metadata that is not available yet.
-      throw StartException.retryable(String.valueOf(e.getMessage()), e);
-    }
-    String description = "the bucket " + bucket.access().location();
+  private ObjectStore open(StoreLocation.Bucket bucket, GroupId group) throws IOException {
+    AwsObjectStore store = bucket.open();
+    String description = "the bucket " + bucket.name();
     ObjectKeys keys = new ObjectKeys(prefix, group);
     Logger log = ReplicaLogger.of(S3ObjectStoreFactory.class, ReplicaContext.current());
     store.checkLifecycleRules(keys.prefix(), warning -> log.warn("{}: {}", description, warning));

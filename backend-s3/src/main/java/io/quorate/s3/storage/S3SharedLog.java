@@ -12,11 +12,11 @@ import io.quorate.core.recovery.LogRemains;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
+import io.quorate.node.plugin.SharedLog.Inspection;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.backup.GroupRestorer;
 import io.quorate.s3.backup.S3RemoteLogManager;
-import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
 import io.quorate.s3.inspect.BucketScanner;
 import java.io.IOException;
@@ -91,9 +91,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
 
   @Override
   public Optional<RemoteLogManager> remoteLog(GroupId group) {
-    return Optional.of(
-        new S3RemoteLogManager(
-            new ConfiguredStoreProvider(location), prefix, group, partBytes, random));
+    return Optional.of(new S3RemoteLogManager(location, prefix, group, partBytes, random));
   }
 
   @Override
@@ -119,7 +117,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
 
   @Override
   public String storeName() {
-    return new ConfiguredStoreProvider(location).name();
+    return location.name();
   }
 
   @Override
@@ -160,7 +158,7 @@ public final class S3SharedLog implements SharedLog, LogRemains.Provider {
           // Check for the directory explicitly, because opening the store would create it.
           throw new IOException("directory " + directory.path() + " does not exist");
         }
-        yield DirectoryObjectStore.open(directory.path());
+        yield directory.open();
       }
       case StoreLocation.Bucket bucket -> AwsObjectStore.open(bucket.access());
     };

@@ -2,19 +2,47 @@
 
 package io.quorate.s3.storage;
 
+import io.quorate.core.port.ObjectStore;
+import io.quorate.node.backup.FileBackups;
 import io.quorate.node.config.ConfigSection;
+import io.quorate.node.plugin.BackupStore;
+import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.backup.S3BackupStore;
+import io.quorate.s3.backup.S3RemoteLogManager;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.probe.ProbeOptions;
+import io.quorate.s3.probe.StoreProbe;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The location of a group's objects. */
-public sealed interface StoreLocation {
-
+/**
+ * The location of a group's objects. Opening it does not probe the store's guarantees, because that
+ * would delay the clients that are waiting for a backend switch.
+ */
+public sealed interface StoreLocation extends S3RemoteLogManager.StoreProvider {
   /** A local directory. */
-  record Directory(Path path) implements StoreLocation {}
+  record Directory(Path path) implements StoreLocation {
+    @Override
+    public ObjectStore open() throws IOException {
+      return DirectoryObjectStore.open(path);
+    }
+
+    @Override
+    public String name() {
+      return path.toString();
+    }
+
+    @Override
+    public BackupStore openBackups(String prefix) {
+      return new FileBackups(path.resolve(prefix));
+    }
+  }
 
   /**
    * A bucket.
@@ -27,6 +55,41 @@ public sealed interface StoreLocation {
     /** Placeholder credentials for servers that do not verify signatures. */
     private static final BucketConfig.AccessKeys PLACEHOLDER_KEYS =
         new BucketConfig.AccessKeys("quorate", "quorate");
+
+    @Override
+    public AwsObjectStore open() throws IOException {
+      try {
+        return AwsObjectStore.open(access);
+      } catch (IllegalArgumentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public String name() {
+      return access.location();
+    }
+
+    @Override
+    public BackupStore openBackups(String prefix) throws IOException {
+      return new S3BackupStore(open(), "s3://" + access.bucket() + "/" + prefix, prefix);
+    }
+
+    @Override
+    public void verify(ObjectStore store, ObjectKeys keys) throws IOException {
+      if (!probe) {
+        return;
+      }
+      Optional<String> harmfulRule =
+          store instanceof AwsObjectStore aws ? aws.lifecycleRefusal(keys) : Optional.empty();
+      Optional<String> refusal =
+          harmfulRule.or(() ->
+              StoreProbe.run(store, keys.probes(), ProbeOptions.QUICK)
+                  .rejectionReason("the bucket " + name()));
+      if (refusal.isPresent()) {
+        throw new IOException(refusal.get());
+      }
+    }
   }
 
   /** The type of store that holds the objects. */
