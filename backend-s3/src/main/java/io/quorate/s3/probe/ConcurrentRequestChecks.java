@@ -2,6 +2,8 @@
 
 package io.quorate.s3.probe;
 
+import static io.quorate.s3.probe.ProbeClient.require;
+
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectRequest.Create;
 import io.quorate.core.protocol.ObjectRequest.Get;
@@ -75,21 +77,17 @@ final class ConcurrentRequestChecks {
      * Records the outcome of one round of concurrent writes. At most one write may succeed, and the
      * object must then contain that writer's data.
      */
-    void recordRound(List<byte[]> bodies, List<ObjectResult> results, byte[] existing) {
-      rounds++;
-      int winner = -1;
-      int winners = 0;
-      for (int i = 0; i < results.size(); i++) {
-        if (results.get(i) instanceof Stored) {
-          winner = i;
-          winners++;
-        }
-      }
-      if (winners > 1) {
+    void recordRound(List<ObjectResult> results, byte[] existing) {
+      int round = rounds++;
+      int[] winners =
+          IntStream.range(0, results.size())
+              .filter(i -> results.get(i) instanceof Stored)
+              .toArray();
+      if (winners.length > 1) {
         multiWinnerRounds++;
-      } else if (winners == 0) {
+      } else if (winners.length == 0) {
         noWinnerRounds++;
-      } else if (!Arrays.equals(bodies.get(winner), existing)) {
+      } else if (!Arrays.equals(body(round, winners[0]), existing)) {
         lostWriteRounds++;
       }
     }
@@ -130,7 +128,7 @@ final class ConcurrentRequestChecks {
         } else {
           content = ProbeClient.requireFound(after.get(i)).bytes();
         }
-        tally.recordRound(bodies(tally.rounds), results.get(i), content);
+        tally.recordRound(results.get(i), content);
       }
     }
     return tally.verifyAndSummarize("create the same key");
@@ -150,7 +148,7 @@ final class ConcurrentRequestChecks {
       }
       List<Found> after = client.readAll(keys);
       for (int i = 0; i < results.size(); i++) {
-        tally.recordRound(bodies(tally.rounds), results.get(i), after.get(i).bytes());
+        tally.recordRound(results.get(i), after.get(i).bytes());
       }
     }
     return tally.verifyAndSummarize("replace the same object");
@@ -158,7 +156,10 @@ final class ConcurrentRequestChecks {
 
   private List<ObjectResult> race(int round, Function<byte[], ObjectRequest> write)
       throws InconclusiveException {
-    return client.attemptAll(bodies(round).stream().map(write).toList());
+    return client.attemptAll(
+        IntStream.range(0, options.writers())
+            .mapToObj(writer -> write.apply(body(round, writer)))
+            .toList());
   }
 
   /** Checks that a read during a write returns the complete old or new content and its ETag. */
@@ -213,20 +214,16 @@ final class ConcurrentRequestChecks {
 
   private static void requireAtomicRead(ObjectResult result, Found before, Found after)
       throws CheckFailedException {
-    if (result instanceof ObjectResult.Absent) {
-      throw new CheckFailedException("an object was missing while it was being overwritten");
-    }
-    if (!(result instanceof Found found)) {
-      return;
-    }
-    boolean old = Arrays.equals(found.bytes(), before.bytes());
-    boolean fresh = Arrays.equals(found.bytes(), after.bytes());
-    if (!old && !fresh) {
-      throw new CheckFailedException(
+    require(
+        !(result instanceof ObjectResult.Absent),
+        "an object was missing while it was being overwritten");
+    if (result instanceof Found found) {
+      Found version = Arrays.equals(found.bytes(), before.bytes()) ? before : after;
+      require(
+          Arrays.equals(found.bytes(), version.bytes()),
           "a read during a write returned neither the old nor the new object");
-    }
-    if (!found.etag().equals((old ? before : after).etag())) {
-      throw new CheckFailedException(
+      require(
+          found.etag().equals(version.etag()),
           "a read during a write returned the content of one version and the ETag of another");
     }
   }
@@ -237,14 +234,6 @@ final class ConcurrentRequestChecks {
         throw new InconclusiveException(refused);
       }
     }
-  }
-
-  private List<byte[]> bodies(int round) {
-    List<byte[]> bodies = new ArrayList<>();
-    for (int writer = 0; writer < options.writers(); writer++) {
-      bodies.add(body(round, writer));
-    }
-    return bodies;
   }
 
   private static byte[] body(int round, int writer) {

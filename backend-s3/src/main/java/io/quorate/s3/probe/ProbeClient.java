@@ -5,11 +5,13 @@ package io.quorate.s3.probe;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -20,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,11 +154,6 @@ final class ProbeClient {
     return prefix + round + "/" + name;
   }
 
-  /** Sends the request once, without retrying. */
-  ObjectResult attempt(ObjectRequest request) throws InconclusiveException {
-    return attemptAll(List.of(request)).get(0);
-  }
-
   /**
    * Sends all requests concurrently without retrying. Throws if {@link ProbeOptions#timeMax} has
    * been exceeded. The first call ignores the limit, so that the report always includes at least
@@ -185,10 +183,8 @@ final class ProbeClient {
     boolean unclear = results.stream().allMatch(ObjectResult.Unclear.class::isInstance);
     if (!unclear) {
       lastError = null;
-    } else if (lastError == null) {
-      lastError = describe(results.get(0));
-    }
-    if (unclear) {
+    } else {
+      lastError = Objects.requireNonNullElse(lastError, describe(results.get(0)));
       // Double the timeout, up to a limit, in case the store is merely slow.
       timeoutNanos = Math.min(2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4));
     }
@@ -210,9 +206,7 @@ final class ProbeClient {
         if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
           written.add(request.key());
         }
-        CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-        responses.add(response);
-        store.submit(request, timeoutNanos(request), response::complete);
+        responses.add(BlockingObjectStoreClient.sendOnce(store, request, timeoutNanos(request)));
       }
       CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
           .get(TURN_MILLIS, TimeUnit.MILLISECONDS);
@@ -290,17 +284,19 @@ final class ProbeClient {
 
   /** Retries an idempotent request, a limited number of times, until it has a definite result. */
   ObjectResult sendWithRetries(ObjectRequest request) throws InconclusiveException {
-    return retry(request, attempt(request));
+    return sendWithRetries(List.of(request)).getFirst();
   }
 
-  private ObjectResult retry(ObjectRequest request, ObjectResult firstResult)
+  private List<ObjectResult> sendWithRetries(List<ObjectRequest> requests)
       throws InconclusiveException {
-    ObjectResult result = firstResult;
-    for (int attempt = 1; attempt < ATTEMPTS_MAX && result.isTransient(); attempt++) {
-      result = attempt(request);
+    List<ObjectResult> results = new ArrayList<>(attemptAll(requests));
+    for (int i = 0; i < requests.size(); i++) {
+      for (int attempt = 1; attempt < ATTEMPTS_MAX && results.get(i).isTransient(); attempt++) {
+        results.set(i, attemptAll(List.of(requests.get(i))).getFirst());
+      }
+      requireDefinite(results.get(i));
     }
-    requireDefinite(result);
-    return result;
+    return results;
   }
 
   /**
@@ -364,13 +360,8 @@ final class ProbeClient {
    * exist.
    */
   List<ObjectResult> getAll(List<String> keys) throws InconclusiveException {
-    List<ObjectRequest> reads =
-        keys.stream().<ObjectRequest>map(key -> new ObjectRequest.Get(key, null)).toList();
-    List<ObjectResult> results = new ArrayList<>(attemptAll(reads));
-    for (int i = 0; i < reads.size(); i++) {
-      results.set(i, retry(reads.get(i), results.get(i)));
-    }
-    return results;
+    return sendWithRetries(
+        keys.stream().<ObjectRequest>map(key -> new ObjectRequest.Get(key, null)).toList());
   }
 
   static ObjectResult.Found requireFound(ObjectResult result) throws CheckFailedException {
@@ -379,6 +370,13 @@ final class ProbeClient {
     }
     throw new CheckFailedException(
         "failed to read an object after writing it: " + describe(result));
+  }
+
+  /** Fails the check unless the condition holds. */
+  static void require(boolean condition, String message) throws CheckFailedException {
+    if (!condition) {
+      throw new CheckFailedException(message);
+    }
   }
 
   /** Thrown when the store violates a requirement. */
@@ -423,11 +421,10 @@ final class ProbeClient {
 
   private List<String> delete(List<String> keys) {
     List<String> remaining = new ArrayList<>();
-    for (int from = 0; from < keys.size(); from += DELETE_BATCH_SIZE) {
-      List<String> batch = keys.subList(from, Math.min(keys.size(), from + DELETE_BATCH_SIZE));
-      List<ObjectRequest> deletes = new ArrayList<>();
-      batch.forEach(key -> deletes.add(new ObjectRequest.Delete(key)));
-      List<ObjectResult> results = submitAndWait(deletes);
+    for (List<String> batch :
+        keys.stream().gather(Gatherers.windowFixed(DELETE_BATCH_SIZE)).toList()) {
+      List<ObjectResult> results =
+          submitAndWait(batch.stream().<ObjectRequest>map(ObjectRequest.Delete::new).toList());
       for (int i = 0; i < batch.size(); i++) {
         if (!(results.get(i) instanceof ObjectResult.Deleted)) {
           remaining.add(batch.get(i));

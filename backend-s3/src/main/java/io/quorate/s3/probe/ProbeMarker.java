@@ -5,8 +5,8 @@ package io.quorate.s3.probe;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -65,8 +65,6 @@ final class ProbeMarker {
   }
 
   private ObjectResult send(ObjectRequest request) {
-    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, response::complete);
-    return response.join();
+    return BlockingObjectStoreClient.sendOnce(store, request, TIMEOUT_NANOS).join();
   }
 }

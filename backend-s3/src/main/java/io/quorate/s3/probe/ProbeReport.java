@@ -39,16 +39,12 @@ public record ProbeReport(List<CheckResult> results, List<String> undeletedKeys)
 
   /** Returns true if all mandatory requirements passed. */
   public boolean passed() {
-    return results.stream()
-        .noneMatch(
-            result -> result.requirement().mandatory() && result.verdict() != CheckStatus.KEPT);
+    return !failed() && mandatoryResultsWith(CheckStatus.UNKNOWN).findAny().isEmpty();
   }
 
   /** Returns true if a mandatory requirement was violated, so retrying cannot help. */
   public boolean failed() {
-    return results.stream()
-        .anyMatch(
-            result -> result.requirement().mandatory() && result.verdict() == CheckStatus.BROKEN);
+    return mandatoryResultsWith(CheckStatus.BROKEN).findAny().isPresent();
   }
 
   /** Returns true if the store refused a request needed to check a mandatory requirement. */

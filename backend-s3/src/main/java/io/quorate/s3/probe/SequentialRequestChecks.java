@@ -2,6 +2,8 @@
 
 package io.quorate.s3.probe;
 
+import static io.quorate.s3.probe.ProbeClient.require;
+
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectRequest.Create;
 import io.quorate.core.protocol.ObjectRequest.Delete;
@@ -22,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -56,9 +57,7 @@ final class SequentialRequestChecks {
     keys = writeAndRead(keys, "second, which is longer", "after it was overwritten");
     keys = client.writeMost(keys, Delete::new);
     for (ObjectResult result : client.getAll(keys)) {
-      require(
-          result instanceof Absent,
-          "expected 404 when reading a deleted object, but got: " + ProbeClient.describe(result));
+      expect(result, Absent.class, "404 when reading a deleted object");
     }
     return "%s keys written, overwritten and deleted".formatted(keys.size());
   }
@@ -75,10 +74,6 @@ final class SequentialRequestChecks {
     return written;
   }
 
-  private static List<ObjectRequest> requestPerKey(IntFunction<ObjectRequest> request) {
-    return IntStream.range(0, KEY_COUNT).mapToObj(request).toList();
-  }
-
   /**
    * Checks that a large object can be written and read back, because gateways may impose their own
    * size limits and timeouts.
@@ -88,13 +83,11 @@ final class SequentialRequestChecks {
     new Random(1).nextBytes(bytes);
     String key = client.key("large");
     client.sendOnce(new Put(key, bytes));
-    requireBytes(key, bytes, "after a write of %s MiB".formatted(ProbeClient.LARGE_BYTES >> 20));
+    requireBytes(
+        client.read(key),
+        bytes,
+        "after a write of %s MiB".formatted(ProbeClient.LARGE_BYTES >> 20));
     return "%s MiB written and read".formatted(ProbeClient.LARGE_BYTES >> 20);
-  }
-
-  private void requireBytes(String key, byte[] bytes, String when)
-      throws CheckFailedException, InconclusiveException {
-    requireBytes(client.read(key), bytes, when);
   }
 
   private static void requireBytes(Found found, byte[] bytes, String when)
@@ -112,11 +105,11 @@ final class SequentialRequestChecks {
                 new Create(keys.get(0), ProbeClient.bytes("second")),
                 new Create(keys.get(1), first)));
     for (int i = 0; i < keys.size(); i++) {
-      require(
-          secondResults.get(i) instanceof PreconditionFailed,
-          "expected 412 when creating an object that already exists, but got: "
-              + ProbeClient.describe(secondResults.get(i)));
-      requireBytes(keys.get(i), first, "after a second create");
+      expect(
+          secondResults.get(i),
+          PreconditionFailed.class,
+          "412 when creating an object that already exists");
+      requireBytes(client.read(keys.get(i)), first, "after a second create");
     }
     return "creating an existing object returns 412";
   }
@@ -142,12 +135,10 @@ final class SequentialRequestChecks {
         ("a conditional write with the current ETag failed: %s; try changing the"
                 + " 'quoted-etags' setting, because servers differ in whether ETags must be quoted")
             .formatted(ProbeClient.describe(results.get(0))));
-    requireBytes(currentEtagKey, two, "after it was replaced");
-    require(
-        results.get(1) instanceof PreconditionFailed,
-        "expected 412 for a conditional write with a wrong ETag, but got: "
-            + ProbeClient.describe(results.get(1)));
-    requireBytes(wrongEtagKey, one, "after a conditional write with a wrong ETag");
+    requireBytes(client.read(currentEtagKey), two, "after it was replaced");
+    expect(
+        results.get(1), PreconditionFailed.class, "412 for a conditional write with a wrong ETag");
+    requireBytes(client.read(wrongEtagKey), one, "after a conditional write with a wrong ETag");
     ObjectResult missingObjectResult = client.sendOnce(new Replace(deletedKey, two, etag));
     require(
         missingObjectResult instanceof Absent || missingObjectResult instanceof PreconditionFailed,
@@ -162,8 +153,10 @@ final class SequentialRequestChecks {
 
   String checkEtags() throws CheckFailedException, InconclusiveException {
     List<ObjectRequest> writes =
-        requestPerKey(
-            index -> new Put(client.key("etag-" + index), ProbeClient.bytes("turn " + index)));
+        IntStream.range(0, KEY_COUNT)
+            .<ObjectRequest>mapToObj(
+                i -> new Put(client.key("etag-" + i), ProbeClient.bytes("turn " + i)))
+            .toList();
     Set<String> etags = new HashSet<>();
     requireNewEtags(writes, etags);
     requireNewEtags(
@@ -191,16 +184,10 @@ final class SequentialRequestChecks {
     client.sendOnce(new Put(key, ProbeClient.bytes("one")));
     String etag = client.read(key).etag();
     ObjectResult same = client.sendWithRetries(new Get(key, etag));
-    require(
-        same instanceof Unchanged,
-        "expected 304 for a conditional read with the current ETag, but got: "
-            + ProbeClient.describe(same));
+    expect(same, Unchanged.class, "304 for a conditional read with the current ETag");
     client.sendOnce(new Put(key, ProbeClient.bytes("two")));
     ObjectResult changed = client.sendWithRetries(new Get(key, etag));
-    require(
-        changed instanceof Found,
-        "expected the object for a conditional read with an outdated ETag, but got: "
-            + ProbeClient.describe(changed));
+    expect(changed, Found.class, "the object for a conditional read with an outdated ETag");
     return "an unchanged object returns 304";
   }
 
@@ -216,9 +203,11 @@ final class SequentialRequestChecks {
     return "a new key is listed under its prefix";
   }
 
-  private static void require(boolean condition, String message) throws CheckFailedException {
-    if (!condition) {
-      throw new CheckFailedException(message);
-    }
+  private static void expect(
+      ObjectResult result, Class<? extends ObjectResult> type, String expected)
+      throws CheckFailedException {
+    require(
+        type.isInstance(result),
+        "expected " + expected + ", but got: " + ProbeClient.describe(result));
   }
 }

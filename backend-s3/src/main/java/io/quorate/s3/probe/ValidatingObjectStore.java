@@ -7,10 +7,10 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
+import io.quorate.s3.request.BlockingObjectStoreClient;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -81,14 +81,11 @@ public final class ValidatingObjectStore implements ObjectStore {
    *     inconclusive
    */
   public Optional<String> checkAtStartup() {
+    var readRoot = new ObjectRequest.Get(rootKey, null);
     boolean refused = false;
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-      store.submit(
-          new ObjectRequest.Get(rootKey, null),
-          ATTEMPT_TIMEOUT_NANOS << attempt,
-          response::complete);
-      switch (response.join()) {
+      long timeoutNanos = ATTEMPT_TIMEOUT_NANOS << attempt;
+      switch (BlockingObjectStoreClient.sendOnce(store, readRoot, timeoutNanos).join()) {
         case ObjectResult.Found found -> {
           verified = true;
           return Optional.empty();
