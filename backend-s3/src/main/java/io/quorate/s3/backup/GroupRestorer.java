@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.Arrays;
+
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +159,16 @@ public final class GroupRestorer {
   }
 
   private boolean writeRoot(NewLog log, RootManifest root) throws IOException {
-    // A retried request fails if its first attempt succeeded.
-    return group.compareAndSet(log.previous(), root)
-        || Arrays.equals(group.store().get(keys.root()), root.encode());
+    if (group.compareAndSet(log.previous(), root)) {
+      return true;
+    }
+    // A retry fails if the first attempt succeeded, and a replica may have taken over since then.
+    try {
+      StoredRoot stored = group.readRoot(keys.root());
+      return stored != null && stored.manifest().group().equals(log.id());
+    } catch (CorruptObjectException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   private static SnapshotRef write(GroupSeed seed, PartsOutputStream parts) throws IOException {

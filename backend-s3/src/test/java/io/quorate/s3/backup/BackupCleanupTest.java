@@ -2,6 +2,12 @@
 
 package io.quorate.s3.backup;
 
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.LeaderId;
+import io.quorate.s3.request.GroupObjects.StoredRoot;
+import io.quorate.s3.request.GroupObjects;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -131,6 +137,39 @@ public final class BackupCleanupTest {
         .isInstanceOf(InterruptedIOException.class);
 
     assertThat(keys()).as("root, manifest and part").hasSize(3);
+  }
+
+  @Test
+  void restoreKeepsItsSnapshotIfAReplicaTakesOverBeforeTheRetry() throws IOException {
+    SnapshotRef draft =
+        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
+    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+    ObjectStore store = bucket.open();
+    StubObjectStore retrying =
+        (request, timeoutNanos, listener) -> {
+          if (request instanceof ObjectRequest.Create) {
+            store.submit(request, timeoutNanos, _ -> takeOver());
+          }
+          store.submit(request, timeoutNanos, listener);
+        };
+
+    new GroupRestorer(retrying, "", GroupId.of("orders")).createGroup(NodeId.of("n1"), seed, 1024);
+
+    assertThat(keys()).as("root, manifest and part").hasSize(3);
+  }
+
+  private void takeOver() {
+    var group =
+        new GroupObjects(BlockingObjectStoreClient.forBackups(bucket.open()), "", GroupId.of("orders"));
+    try {
+      StoredRoot root = Objects.requireNonNull(group.readRoot(group.keys().root()));
+      var leader = new LeaderId(NodeId.of("n2"), new UUID(2, 2));
+      RootManifest next =
+          root.manifest().withNewLeader(new UUID(3, 3), leader, 6, ChainHash.ROOT, 0, 0);
+      assertThat(group.compareAndSet(root, next)).isTrue();
+    } catch (IOException | CorruptObjectException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Test
