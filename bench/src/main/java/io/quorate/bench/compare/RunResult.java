@@ -3,9 +3,9 @@
 package io.quorate.bench.compare;
 
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.Function;
 
 /**
  * The results of one run of one contender.
@@ -63,41 +63,12 @@ public record RunResult(
     return calls.perCall(prices.costInDollars(counts) * 1e6);
   }
 
-  /** Returns the system-wide bytes written to disk per completed call, if available. */
-  public OptionalDouble diskBytesPerCommand() {
-    return perCommand(costs.diskBytes());
-  }
-
-  /** Returns the system-wide disk flushes per thousand completed calls, if available. */
-  public OptionalDouble diskFlushesPerThousand() {
-    return multiply(perCommand(costs.diskFlushes()), 1000);
-  }
-
-  /** Returns the system-wide loopback packets per thousand completed calls, if available. */
-  public OptionalDouble loopbackPacketsPerThousand() {
-    return multiply(perCommand(costs.loopbackPackets()), 1000);
-  }
-
-  /** Returns the system-wide loopback bytes per completed call, if available. */
-  public OptionalDouble loopbackBytesPerCommand() {
-    return perCommand(costs.loopbackBytes());
-  }
-
-  /**
-   * Returns the bytes allocated per completed call, or empty if replicas run in separate processes.
-   */
-  public OptionalDouble allocatedBytesPerCommand() {
-    return perCommand(costs.allocatedBytes());
-  }
-
-  private OptionalDouble perCommand(OptionalLong bytes) {
-    return bytes.isEmpty() || calls.answered() == 0
-        ? OptionalDouble.empty()
-        : OptionalDouble.of(calls.perCall((double) bytes.getAsLong()));
-  }
-
-  private static OptionalDouble multiply(OptionalDouble value, double factor) {
-    return value.isEmpty() ? value : OptionalDouble.of(value.getAsDouble() * factor);
+  /** Returns one of the costs per completed call, or NaN if it is not available. */
+  public double perCommand(Function<ResourceUsage, OptionalLong> cost) {
+    OptionalLong total = cost.apply(costs);
+    return total.isEmpty() || calls.answered() == 0
+        ? Double.NaN
+        : calls.perCall((double) total.getAsLong());
   }
 
   /** Returns the CPU seconds of all replicas and the load generator per million completed calls. */

@@ -4,14 +4,13 @@ package io.quorate.bench.report;
 
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.report.ResultRow.Statistics;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -239,29 +238,29 @@ record Metric(
               "diskBytesPerCommand",
               "disk bytes / command, machine-wide",
               "Bytes written to the replicas' disk by all processes.",
-              run -> run.measured().diskBytesPerCommand()),
+              run -> run.perCommand(ResourceUsage::diskBytes)),
           machineWide(
               "diskFlushesPerThousand",
               "disk flushes / 1,000 commands, machine-wide",
               "Number of cache flushes on the replicas' disk, including those of other processes."
                   + " Concurrent syncs can share a flush.",
-              run -> run.measured().diskFlushesPerThousand()),
+              run -> run.perCommand(ResourceUsage::diskFlushes) * 1000),
           machineWide(
               "loopbackPacketsPerThousand",
               "loopback packets / 1,000 commands, machine-wide",
               "TCP and UDP loopback packets of all processes, including TCP acknowledgements. A"
                   + " packet can carry several messages.",
-              run -> run.measured().loopbackPacketsPerThousand()),
+              run -> run.perCommand(ResourceUsage::loopbackPackets) * 1000),
           machineWide(
               "loopbackBytesPerCommand",
               "loopback bytes / command, machine-wide",
               "Size of the loopback packets, including headers.",
-              run -> run.measured().loopbackBytesPerCommand()),
+              run -> run.perCommand(ResourceUsage::loopbackBytes)),
           counterMetric(
               "allocatedBytesPerCommand",
               "bytes allocated / command",
               "Bytes allocated on the heap by all replicas and the load generator.",
-              run -> run.measured().allocatedBytesPerCommand()),
+              run -> run.measured().perCommand(ResourceUsage::allocatedBytes)),
           informational(
               "cpuPercentOfOthers",
               "% of CPU used by other processes",
@@ -345,25 +344,15 @@ record Metric(
         meaning,
         run ->
             run.measured().counts().containsKey(counter)
-                ? OptionalDouble.of(run.measured().perThousand(counter) / divisor)
-                : OptionalDouble.empty());
+                ? run.measured().perThousand(counter) / divisor
+                : NONE);
   }
 
   /** Creates a metric from a count that may be unavailable. */
   private static Metric counterMetric(
-      String key,
-      String title,
-      String meaning,
-      Function<ParameterSweepResult, OptionalDouble> value) {
+      String key, String title, String meaning, ToDoubleFunction<ParameterSweepResult> value) {
     return new Metric(
-        key,
-        title,
-        "",
-        Direction.LESS,
-        meaning,
-        NoiseThreshold.COUNTER,
-        false,
-        run -> value.apply(run).orElse(NONE));
+        key, title, "", Direction.LESS, meaning, NoiseThreshold.COUNTER, false, value);
   }
 
   private static Metric objectStoreMetric(
@@ -414,12 +403,9 @@ record Metric(
    * external group, whose replicas may run elsewhere.
    */
   private static Metric machineWide(
-      String key,
-      String title,
-      String meaning,
-      Function<ParameterSweepResult, OptionalDouble> value) {
+      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
     return counterMetric(
-        key, title, meaning, run -> isExternal(run) ? OptionalDouble.empty() : value.apply(run));
+        key, title, meaning, run -> isExternal(run) ? NONE : value.applyAsDouble(run.measured()));
   }
 
   private static boolean isExternal(ParameterSweepResult run) {
