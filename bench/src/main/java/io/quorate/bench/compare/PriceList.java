@@ -232,13 +232,8 @@ public record PriceList(
   }
 
   private static long sum(SortedMap<String, Long> counts, String prefix) {
-    long sum = 0;
-    for (Map.Entry<String, Long> each : counts.tailMap(prefix).entrySet()) {
-      if (!each.getKey().startsWith(prefix)) {
-        break;
-      }
-      sum += each.getValue();
-    }
-    return sum;
+    return counts.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
+        .mapToLong(Long::longValue)
+        .sum();
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.node.plugin.StorageEngine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,40 +23,24 @@ import org.jspecify.annotations.Nullable;
  * failing. Reads continue, as they would from the page cache. Thread-safe.
  */
 final class StallableDisk {
-  private final Object lock = new Object();
-  private volatile boolean stalled;
+  /** Completes when the current stall ends. */
+  private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
   /** Blocks all writes. */
-  void stall() {
-    stalled = true;
+  synchronized void stall() {
+    if (resumed.isDone()) {
+      resumed = new CompletableFuture<>();
+    }
   }
 
   /** Ends the stall and releases the blocked writes. */
   void resume() {
-    synchronized (lock) {
-      stalled = false;
-      lock.notifyAll();
-    }
+    resumed.complete(null);
   }
 
+  /** Ignores interrupts, because I/O on a real hung disk cannot be interrupted. */
   private void awaitResume() {
-    if (!stalled) {
-      return;
-    }
-    boolean interrupted = false;
-    synchronized (lock) {
-      while (stalled) {
-        try {
-          lock.wait();
-        } catch (InterruptedException e) {
-          // Keep waiting, because I/O on a real hung disk cannot be interrupted.
-          interrupted = true;
-        }
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    resumed.join();
   }
 
   /** Wraps a storage engine so that its writes block during an injected disk stall. */
