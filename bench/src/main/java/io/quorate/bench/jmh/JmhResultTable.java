@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.results.RunResult;
 
@@ -55,13 +54,9 @@ final class JmhResultTable {
           .put(result.getParams().getParam("backend"), formatScore(scores(result)));
     }
     List<List<String>> rows = new ArrayList<>();
-    rows.add(Stream.concat(Stream.of(""), backends.stream()).toList());
+    rows.add(TextTable.row("", backends));
     cells.forEach((label, scores) ->
-        rows.add(
-            Stream.concat(
-                    Stream.of(label),
-                    backends.stream().map(name -> scores.getOrDefault(name, "failed")))
-                .toList()));
+        rows.add(TextTable.row(label, backends, name -> scores.getOrDefault(name, "failed"))));
     List<String> lines = TextTable.align(rows);
     lines.add("");
     lines.addAll(notes(backends, shared));

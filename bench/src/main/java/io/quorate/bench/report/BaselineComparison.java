@@ -3,6 +3,7 @@
 package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.bench.TextTable;
 import io.quorate.bench.report.Metric.Direction;
 import io.quorate.bench.report.Metric.NoiseThreshold;
 import io.quorate.bench.report.ResultRow.Statistics;
@@ -72,6 +73,20 @@ record BaselineComparison(
       Statistics newValue,
       Kind kind,
       double threshold) {
+
+    /** The titles of the {@link #values} and of the kind. */
+    static final List<String> COLUMNS = List.of("before", "after", "change", "");
+
+    String title() {
+      return contender + (point.isEmpty() ? "" : " " + point) + ": " + metric.title();
+    }
+
+    List<String> values() {
+      return List.of(
+          ReportNumberFormatter.formatRange(oldValue, metric.unit()),
+          ReportNumberFormatter.formatRange(newValue, metric.unit()),
+          formatPercent());
+    }
 
     /** Formats the smallest change for the worse that would have been reported. */
     String formatDetectable() {
@@ -308,26 +323,18 @@ record BaselineComparison(
    * noise threshold.
    */
   String render() {
-    List<ComparisonTable.Line> lines = new ArrayList<>();
-    lines.add(
-        new ComparisonTable.Line("since " + created, List.of("before", "after", "change", "")));
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(TextTable.row("since " + created, Change.COLUMNS));
     int quiet = 0;
     for (Change change : changes) {
       if (change.kind == Kind.NOISE && !change.metric.key().equals("perSecond")) {
         quiet++;
         continue;
       }
-      String point = change.point.isEmpty() ? "" : " " + change.point;
-      lines.add(
-          new ComparisonTable.Line(
-              change.contender + point + ": " + change.metric.title(),
-              List.of(
-                  ReportNumberFormatter.formatRange(change.oldValue, change.metric.unit()),
-                  ReportNumberFormatter.formatRange(change.newValue, change.metric.unit()),
-                  change.formatPercent(),
-                  change.kind.label())));
+      lines.add(TextTable.row(change.title(), change.values()));
+      lines.getLast().add(change.kind.label());
     }
-    return ComparisonTable.formatTable(lines)
+    return TextTable.underlined(lines)
         + "Medians, with the range of the rounds. Not shown: %s change(s) within noise.%n"
             .formatted(quiet)
         + describeSensitivity()

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.TextTable;
 import io.quorate.bench.report.BaselineComparison.Change;
 import java.util.List;
 
@@ -39,22 +40,10 @@ final class BaselineSectionRenderer {
   }
 
   private static void appendTable(HtmlBuilder html, String caption, List<Change> changes) {
-    html.open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
-    html.open("table").textElement("caption", caption).open("thead").open("tr");
-    for (String head : List.of("", "before", "after", "change", "")) {
-      html.textElement("th", head, "scope", "col");
-    }
-    html.close().close().open("tbody");
+    html.openTable(caption).close().header(TextTable.row("", Change.COLUMNS));
     for (Change change : changes) {
-      String point = change.point().isEmpty() ? "" : " " + change.point();
-      html.open("tr");
-      html.textElement(
-          "th", change.contender() + point + ": " + change.metric().title(), "scope", "row");
-      html.textElement(
-          "td", ReportNumberFormatter.formatRange(change.oldValue(), change.metric().unit()));
-      html.textElement(
-          "td", ReportNumberFormatter.formatRange(change.newValue(), change.metric().unit()));
-      html.textElement("td", change.formatPercent());
+      html.openRow(change.title());
+      change.values().forEach(value -> html.textElement("td", value));
       String style =
           switch (change.kind()) {
             case WORSE -> "bad";
@@ -63,6 +52,6 @@ final class BaselineSectionRenderer {
           };
       html.textElement("td", change.kind().label(), "class", style).closeLine();
     }
-    html.close().close().closeLine();
+    html.closeTable();
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
@@ -110,7 +111,7 @@ public record ComparisonReport(
     String text =
         verbose
             ? section.text(true)
-            : section.title() + "\n" + ComparisonTable.formatTable(section.longPauses(false));
+            : section.title() + "\n" + TextTable.underlined(section.longPauses(false));
     return "\n" + text + FaultMatrixSection.CAVEAT + "\n";
   }
 

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Renders results for a terminal, with a column per contender and a row per metric. For a parameter
@@ -20,9 +19,6 @@ final class ComparisonTable {
   static final String SKIPPED = "not checked";
 
   private ComparisonTable() {}
-
-  /** A table row with its title and cells. */
-  record Line(String title, List<String> cells) {}
 
   /**
    * Renders the content of {@code results.json} as a table. The returned text ends with a newline.
@@ -35,7 +31,8 @@ final class ComparisonTable {
         results.points().forEach(point -> text.append('\n').append(allMetrics(results, point)));
       }
     } else {
-      text.append(verbose ? allMetrics(results, "") : formatTable(mainMetrics(results, "")));
+      text.append(
+          verbose ? allMetrics(results, "") : TextTable.underlined(mainMetrics(results, "")));
     }
     text.append(describeError(results)).append('\n');
     RunWarnings.formatAll(results).forEach(sentence -> text.append(sentence).append('\n'));
@@ -53,11 +50,11 @@ final class ComparisonTable {
   }
 
   /** Returns the throughput ratios, which are more precise than the throughputs themselves. */
-  static Optional<Line> ratios(List<ResultRow> rows) {
+  static Optional<List<String>> ratios(List<ResultRow> rows) {
     return rows.size() < 2
         ? Optional.empty()
         : Optional.of(
-            line(
+            TextTable.row(
                 "throughput relative to " + rows.getFirst().contender(),
                 rows,
                 row ->
@@ -66,21 +63,22 @@ final class ComparisonTable {
                         : MeanEstimate.stored(row.ratio().mean(), row.ratio().error()).format("")));
   }
 
-  static Line tolerance(Results results, List<ResultRow> rows) {
-    return line(FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(results, row));
+  static List<String> tolerance(Results results, List<ResultRow> rows) {
+    return TextTable.row(
+        FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(results, row));
   }
 
-  static List<Line> mainMetrics(Results results, String point) {
+  static List<List<String>> mainMetrics(Results results, String point) {
     List<ResultRow> table = results.rowsAt(point);
-    List<Line> lines = new ArrayList<>();
-    lines.add(line("", table, ResultRow::contender));
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(TextTable.row("", table, ResultRow::contender));
     ratios(table).ifPresent(lines::add);
     for (Metric metric : Metric.summary(results)) {
-      lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
+      lines.add(TextTable.row(metric.title(), table, row -> formatCell(row, metric)));
     }
     lines.add(tolerance(results, table));
     lines.add(
-        line(
+        TextTable.row(
             "history check",
             table,
             row -> row.isReference() ? SKIPPED : row.history().passed() ? "passed" : "FAILED"));
@@ -89,22 +87,22 @@ final class ComparisonTable {
 
   private static String allMetrics(Results results, String point) {
     List<ResultRow> table = results.rowsAt(point);
-    List<Line> lines = new ArrayList<>();
-    lines.add(line(results.atPoint(point).strip(), table, ResultRow::contender));
-    lines.add(line("durability", table, ResultRow::durability));
+    List<List<String>> lines = new ArrayList<>();
+    lines.add(TextTable.row(results.atPoint(point).strip(), table, ResultRow::contender));
+    lines.add(TextTable.row("durability", table, ResultRow::durability));
     lines.add(tolerance(results, table));
     ratios(table).ifPresent(lines::add);
     for (Metric metric : Metric.ALL) {
       if (table.stream().anyMatch(row -> row.has(metric.key()))) {
-        lines.add(line(metric.title(), table, row -> formatCell(row, metric)));
+        lines.add(TextTable.row(metric.title(), table, row -> formatCell(row, metric)));
       }
     }
     lines.addAll(historyCheckRows(table));
-    return formatTable(lines);
+    return TextTable.underlined(lines);
   }
 
   /** Returns one row for each history check. */
-  static List<Line> historyCheckRows(List<ResultRow> table) {
+  static List<List<String>> historyCheckRows(List<ResultRow> table) {
     return List.of(
         checkLine("history: calls checked", table, "checked", each -> formatNumber(each.checked())),
         checkLine(
@@ -114,12 +112,12 @@ final class ComparisonTable {
         checkLine("replicas agree", table, "statesAgree", each -> yesNo(each.statesAgree())));
   }
 
-  private static Line checkLine(
+  private static List<String> checkLine(
       String title,
       List<ResultRow> table,
       String check,
       Function<HistoryValidationResult, String> cell) {
-    return line(
+    return TextTable.row(
         title,
         table,
         row -> row.history().skipped().contains(check) ? SKIPPED : cell.apply(row.history()));
@@ -130,44 +128,36 @@ final class ComparisonTable {
   }
 
   private static String renderSweep(Results results) {
-    List<Line> lines = new ArrayList<>();
+    List<List<String>> lines = new ArrayList<>();
     lines.add(
-        new Line(
-            results.sweptName(), ResultRow.names(results.rowsAt(results.points().getFirst()))));
+        TextTable.row(
+            results.sweptName(),
+            results.rowsAt(results.points().getFirst()),
+            ResultRow::contender));
     for (String point : results.points()) {
       List<ResultRow> rows = results.rowsAt(point);
-      Stream.concat(ratios(rows).stream(), Stream.of(tolerance(results, rows)))
-          .forEach(line -> lines.add(new Line(point + ": " + line.title, line.cells)));
+      int first = lines.size();
+      ratios(rows).ifPresent(lines::add);
+      lines.add(tolerance(results, rows));
+      lines
+          .subList(first, lines.size())
+          .forEach(line -> line.set(0, point + ": " + line.getFirst()));
     }
     for (Metric metric : Metric.ofSweep(results)) {
       for (String point : results.points()) {
         lines.add(
-            line(
+            TextTable.row(
                 point + ": " + metric.title(),
                 results.rowsAt(point),
                 row -> formatCell(row, metric) + (row.history().passed() ? "" : " FAILED")));
       }
     }
-    return formatTable(lines);
+    return TextTable.underlined(lines);
   }
 
   /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
   static String formatCell(ResultRow row, Metric metric) {
     ResultRow.Statistics of = row.figures().get(metric.key());
     return of == null ? "-" : metric.estimate(of).format(metric.unit());
-  }
-
-  private static Line line(String title, List<ResultRow> table, Function<ResultRow, String> cell) {
-    return new Line(title, table.stream().map(cell).toList());
-  }
-
-  /** Aligns the columns and underlines the header. */
-  static String formatTable(List<Line> lines) {
-    List<List<String>> rows = new ArrayList<>();
-    lines.forEach(
-        line -> rows.add(Stream.concat(Stream.of(line.title), line.cells.stream()).toList()));
-    List<String> table = TextTable.align(rows);
-    table.add(1, "-".repeat(table.getFirst().length()));
-    return String.join("\n", table) + "\n";
   }
 }

@@ -6,12 +6,12 @@ import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.bench.Launcher;
+import io.quorate.bench.TextTable;
 import io.quorate.bench.faults.FaultMatrix;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * The fault matrix as it is stored in {@code results.json}. Renders it for a terminal, the HTML
@@ -81,14 +81,14 @@ public record FaultMatrixSection(
 
   /** Returns the terminal output. If {@code verbose}, it has the replay command of each cell. */
   public String text(boolean verbose) {
-    List<List<String>> times = new ArrayList<>(List.of(header("")));
+    List<List<String>> times = new ArrayList<>(List.of(TextTable.row("", backends)));
     StringBuilder notes = new StringBuilder();
-    if (!List.of("", "raft", "vsr", "paxos", "s3").containsAll(header(""))) {
+    if (!List.of("raft", "vsr", "paxos", "s3").containsAll(backends)) {
       notes.append("These notes describe only the built-in backends.\n");
     }
     for (Row row : rows) {
       String name = row.fault();
-      times.add(line(name, row.cells(), Cell::format));
+      times.add(TextTable.row(name, row.cells(), Cell::format));
       notes.append(name).append(": ").append(verbose ? row.description() + " " : "");
       notes.append(row.explanation()).append('\n');
       if (verbose) {
@@ -101,19 +101,21 @@ public record FaultMatrixSection(
           .append(" faults --backends NAME --fault NAME --verbose\n");
     }
     return String.join(
-        "\n", title(), textTable(times), notes, COUNTS_TITLE, textTable(countsTable()));
+        "\n",
+        title(),
+        TextTable.underlined(times),
+        notes,
+        COUNTS_TITLE,
+        TextTable.underlined(countsTable()));
   }
 
   /** Returns a table of the faults that cause a noticeable pause. */
-  List<ComparisonTable.Line> longPauses(boolean described) {
-    List<ComparisonTable.Line> lines =
-        new ArrayList<>(List.of(new ComparisonTable.Line("", backends)));
+  List<List<String>> longPauses(boolean described) {
+    List<List<String>> lines = new ArrayList<>(List.of(TextTable.row("", backends)));
     for (Row row : rows) {
       if (backends.stream().anyMatch(name -> median(row, name) >= PAUSE_MILLIS_MIN)) {
-        lines.add(
-            new ComparisonTable.Line(
-                row.fault() + (described ? ": " + row.description() : ""),
-                row.cells().stream().map(Cell::format).toList()));
+        String name = row.fault() + (described ? ": " + row.description() : "");
+        lines.add(TextTable.row(name, row.cells(), Cell::format));
       }
     }
     return lines;
@@ -165,19 +167,19 @@ public record FaultMatrixSection(
 
   /** Returns the tables of {@code docs/learning/protocol-differences.md}. */
   public String markdown() {
-    List<List<String>> times = new ArrayList<>(List.of(header("fault")));
+    List<List<String>> times = new ArrayList<>(List.of(TextTable.row("fault", backends)));
     times.getFirst().add("why");
     for (Row row : rows) {
       String name = "`" + row.fault() + "`: " + row.description();
-      times.add(line(name, row.cells(), Cell::format));
+      times.add(TextTable.row(name, row.cells(), Cell::format));
       times.getLast().add(row.explanation());
     }
     return String.join(
         "\n",
         title() + ":\n",
-        markdownTable(times),
+        TextTable.markdown(times),
         COUNTS_TITLE + ":\n",
-        markdownTable(countsTable()));
+        TextTable.markdown(countsTable()));
   }
 
   String html() {
@@ -191,9 +193,7 @@ public record FaultMatrixSection(
             + CAVEAT,
         "class",
         "note");
-    html.open("div", "class", "scroll", "tabindex", "0").open("table").open("thead").open("tr");
-    header("").forEach(name -> html.textElement("th", name, "scope", "col"));
-    html.close().close().open("tbody");
+    html.openTable().header(TextTable.row("", backends));
     for (Row row : rows) {
       html.open("tr").open("th", "scope", "row").textElement("b", row.fault());
       html.text(": " + row.description());
@@ -209,8 +209,11 @@ public record FaultMatrixSection(
       }
       html.closeLine();
     }
-    html.close().close().closeLine();
-    return html.textElement("h3", COUNTS_TITLE).table(countsTable()).closeLine().toString();
+    return html.closeTable()
+        .textElement("h3", COUNTS_TITLE)
+        .table(countsTable())
+        .closeLine()
+        .toString();
   }
 
   String title() {
@@ -222,34 +225,10 @@ public record FaultMatrixSection(
 
   private List<List<String>> countsTable() {
     return List.of(
-        header(""),
-        line("messages", counts, each -> formatNumber(each.messages())),
-        line("bytes", counts, each -> formatNumber(each.bytes())),
-        line("fsyncs", counts, each -> formatNumber(each.fsyncs())),
-        line("PUTs", counts, each -> formatNumber(each.puts())));
-  }
-
-  private List<String> header(String first) {
-    return line(first, backends, Function.identity());
-  }
-
-  private static <T> List<String> line(String title, List<T> cells, Function<T, String> format) {
-    List<String> line = new ArrayList<>(List.of(title));
-    cells.forEach(cell -> line.add(format.apply(cell)));
-    return line;
-  }
-
-  private static String textTable(List<List<String>> rows) {
-    return ComparisonTable.formatTable(
-        rows.stream()
-            .map(row -> new ComparisonTable.Line(row.getFirst(), row.subList(1, row.size())))
-            .toList());
-  }
-
-  static String markdownTable(List<List<String>> rows) {
-    List<String> lines = new ArrayList<>();
-    rows.forEach(row -> lines.add("| " + String.join(" | ", row) + " |\n"));
-    lines.add(1, "|---".repeat(rows.getFirst().size()) + "|\n");
-    return String.join("", lines);
+        TextTable.row("", backends),
+        TextTable.row("messages", counts, each -> formatNumber(each.messages())),
+        TextTable.row("bytes", counts, each -> formatNumber(each.bytes())),
+        TextTable.row("fsyncs", counts, each -> formatNumber(each.fsyncs())),
+        TextTable.row("PUTs", counts, each -> formatNumber(each.puts())));
   }
 }

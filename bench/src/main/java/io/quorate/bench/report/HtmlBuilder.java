@@ -47,14 +47,42 @@ final class HtmlBuilder {
 
   /** Adds a table whose first row and first column are headers. */
   HtmlBuilder table(List<List<String>> rows) {
-    open("div", "class", "scroll", "tabindex", "0").open("table").open("thead").open("tr");
-    rows.getFirst().forEach(title -> textElement("th", title, "scope", "col"));
-    close().close().open("tbody");
-    for (List<String> row : rows.subList(1, rows.size())) {
-      open("tr").textElement("th", row.getFirst(), "scope", "row");
-      row.stream().skip(1).forEach(cell -> textElement("td", cell));
-      closeLine();
-    }
+    openTable().header(rows.getFirst());
+    rows.stream().skip(1).forEach(this::row);
+    return closeTable();
+  }
+
+  /** Opens a table that can scroll. Its {@link #header} must follow. */
+  HtmlBuilder openTable() {
+    return open("div", "class", "scroll", "tabindex", "0").open("table");
+  }
+
+  /** Opens a table that screen readers announce, and its caption, which the caller must close. */
+  HtmlBuilder openTable(String caption) {
+    open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
+    return open("table").open("caption").text(caption);
+  }
+
+  /** Adds the column titles, and opens the body of the table. */
+  HtmlBuilder header(List<String> titles) {
+    open("thead").open("tr");
+    titles.forEach(title -> textElement("th", title, "scope", "col"));
+    return close().close().open("tbody");
+  }
+
+  /** Opens a row and adds its title. */
+  HtmlBuilder openRow(String title) {
+    return open("tr").textElement("th", title, "scope", "row");
+  }
+
+  /** Adds a row whose first cell is its title. The other cells get the attributes. */
+  HtmlBuilder row(List<String> cells, String... attributes) {
+    openRow(cells.getFirst());
+    cells.stream().skip(1).forEach(cell -> textElement("td", cell, attributes));
+    return closeLine();
+  }
+
+  HtmlBuilder closeTable() {
     return close().close().closeLine();
   }
 

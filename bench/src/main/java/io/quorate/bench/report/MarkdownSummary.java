@@ -3,11 +3,11 @@
 package io.quorate.bench.report;
 
 import io.quorate.bench.Launcher;
+import io.quorate.bench.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Renders {@code summary.md}, which can be pasted into a document without the other files. */
 final class MarkdownSummary {
@@ -69,14 +69,9 @@ final class MarkdownSummary {
     }
   }
 
-  private static String table(List<ComparisonTable.Line> lines) {
-    return FaultMatrixSection.markdownTable(
-        lines.stream()
-            .map(line ->
-                Stream.concat(Stream.of(line.title()), line.cells().stream())
-                    .map(MarkdownSummary::escape)
-                    .toList())
-            .toList());
+  private static String table(List<List<String>> rows) {
+    return TextTable.markdown(
+        rows.stream().map(row -> row.stream().map(MarkdownSummary::escape).toList()).toList());
   }
 
   private static String escape(String text) {

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.TextTable;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ final class MetricTables {
       appendMetricRow(metric.title(), "", rows, metric);
     }
     appendLine(ComparisonTable.tolerance(results, rows));
-    html.open("tr").textElement("th", "history check", "scope", "row");
+    html.openRow("history check");
     for (ResultRow row : rows) {
       boolean good = row.history().passed();
       if (row.isReference()) {
@@ -37,7 +38,7 @@ final class MetricTables {
       }
     }
     html.closeLine();
-    closeTable();
+    html.closeTable();
     html.open("ul", "class", "recommendation");
     RecommendationGenerator.generate(results).forEach(sentence -> html.textElement("li", sentence));
     html.closeLine();
@@ -62,7 +63,7 @@ final class MetricTables {
         appendMetricRow(point + ": " + metric.title(), "", results.rowsAt(point), metric);
       }
     }
-    closeTable();
+    html.closeTable();
     for (String point : points) {
       html.open("details").textElement("summary", "All metrics" + results.atPoint(point));
       renderPoint(point);
@@ -82,47 +83,32 @@ final class MetricTables {
         appendMetricRow(metric.title(), metric.meaning(), rows, metric);
       }
     }
-    for (ComparisonTable.Line line : ComparisonTable.historyCheckRows(rows)) {
-      html.open("tr").textElement("th", line.title(), "scope", "row");
-      for (String cell : line.cells()) {
-        boolean neutral = line.title().contains("checked") || cell.equals(ComparisonTable.SKIPPED);
+    for (List<String> line : ComparisonTable.historyCheckRows(rows)) {
+      String title = line.getFirst();
+      html.openRow(title);
+      for (String cell : line.subList(1, line.size())) {
+        boolean neutral = title.contains("checked") || cell.equals(ComparisonTable.SKIPPED);
         String style = cell.equals("yes") || cell.equals("0") ? "yes" : "bad";
         html.textElement("td", cell, "class", neutral ? "value" : style);
       }
       html.closeLine();
     }
-    closeTable();
+    html.closeTable();
   }
 
   private void openTable(String caption, List<ResultRow> rows) {
-    html.open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
-    html.open("table").open("caption").text(caption);
-    html.textElement(
-            "span",
-            ComparisonTable.describeError(results) + " ★ best, or tied for best",
-            "class",
-            "range")
-        .close();
-    html.open("thead").open("tr").textElement("th", "", "scope", "col");
-    ResultRow.names(rows).forEach(name -> html.textElement("th", name, "scope", "col"));
-    html.close().close().open("tbody");
+    String legend = ComparisonTable.describeError(results) + " ★ best, or tied for best";
+    html.openTable(caption).textElement("span", legend, "class", "range").close();
+    html.header(TextTable.row("", rows, ResultRow::contender));
   }
 
-  private void closeTable() {
-    html.close().close().closeLine();
-  }
-
-  private void appendLine(ComparisonTable.Line line) {
-    html.open("tr").textElement("th", line.title(), "scope", "row");
-    line.cells().forEach(cell -> html.textElement("td", cell, "class", "wraps"));
-    html.closeLine();
+  private void appendLine(List<String> line) {
+    html.row(line, "class", "wraps");
   }
 
   private void appendTextRow(String title, List<ResultRow> rows, Function<ResultRow, String> text) {
     if (!rows.stream().map(text).allMatch(String::isEmpty)) {
-      html.open("tr").textElement("th", title, "scope", "row");
-      rows.forEach(row -> html.textElement("td", text.apply(row), "class", "text"));
-      html.closeLine();
+      html.row(TextTable.row(title, rows, text), "class", "text");
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -105,7 +104,7 @@ public final class YcsbCommand extends Subcommand {
 
   private void print(Set<YcsbWorkload> selected, List<Map<YcsbWorkload, YcsbResult>> results) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(Stream.concat(Stream.of("operations/s"), backends.stream()).toList());
+    rows.add(TextTable.row("operations/s", backends));
     long verified = 0;
     for (YcsbWorkload workload : selected) {
       List<String> row = new ArrayList<>(List.of(workload.label()));
