@@ -196,7 +196,7 @@ class QuorateConfigTest {
           raft = 5 | 'quorate.raft (line 6) must be a section in braces'
           limits.command = 100 | 'quorate.limits.command (line 6) has no unit: must be a size with a unit, such as 64 MiB, was "100"'
           limits.command = 1 GiB | 'quorate.limits.command (line 6) must be between 1 KiB and 16 MiB, was 1 GiB'
-          limits.in-flight = 64 KiB | 'quorate.limits.in-flight must be at least quorate.limits.command (1 MiB)'
+          limits.in-flight = 64 KiB | 'quorate.limits.in-flight (line 6) must be at least quorate.limits.command (1 MiB)'
           sessions.max = 0 | 'quorate.sessions.max (line 6) must be a whole number between 1 and 10000000, was 0'
           sessions.max = many | 'quorate.sessions.max (line 6) must be a whole number between 1 and 10000000, was "many"'
           sessions.max = {} | 'quorate.sessions.max (line 6) must be a single value'
