@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

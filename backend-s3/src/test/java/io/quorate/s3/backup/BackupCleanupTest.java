@@ -2,12 +2,6 @@
 
 package io.quorate.s3.backup;
 
-import io.quorate.s3.layout.CorruptObjectException;
-import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.layout.LeaderId;
-import io.quorate.s3.request.GroupObjects.StoredRoot;
-import io.quorate.s3.request.GroupObjects;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,12 +16,18 @@ import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.s3.StubObjectStore;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LeaderId;
+import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.s3.request.GroupObjects;
+import io.quorate.s3.request.GroupObjects.StoredRoot;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -160,7 +160,8 @@ public final class BackupCleanupTest {
 
   private void takeOver() {
     var group =
-        new GroupObjects(BlockingObjectStoreClient.forBackups(bucket.open()), "", GroupId.of("orders"));
+        new GroupObjects(
+            BlockingObjectStoreClient.forBackups(bucket.open()), "", GroupId.of("orders"));
     try {
       StoredRoot root = Objects.requireNonNull(group.readRoot(group.keys().root()));
       var leader = new LeaderId(NodeId.of("n2"), new UUID(2, 2));

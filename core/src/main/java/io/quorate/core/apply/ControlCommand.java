@@ -49,9 +49,7 @@ public record ControlCommand(long baseSlot, byte[] baseConfiguration, List<Contr
 
   /** Decodes a payload; throws {@link IllegalArgumentException} if this release cannot apply it. */
   static ControlCommand decode(byte[] payload) {
-    var in =
-        new ByteReader<>(
-            payload, ByteReader.Errors.of("the control command", IllegalArgumentException::new));
+    var in = ByteReader.of(payload, "the control command");
     long baseSlot = in.getLong();
     byte[] baseConfiguration = in.getBytes();
     List<ControlRecord> records = new ArrayList<>();

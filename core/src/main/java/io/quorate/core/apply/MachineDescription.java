@@ -70,10 +70,7 @@ public record MachineDescription(String name, Layouts layouts) {
 
   /** Decodes a description, or throws {@link IllegalArgumentException}. */
   public static MachineDescription decode(byte[] bytes) {
-    var in =
-        new ByteReader<>(
-            bytes,
-            ByteReader.Errors.of("the state machine's description", IllegalArgumentException::new));
+    var in = ByteReader.of(bytes, "the state machine's description");
     String name = in.getText();
     var layouts =
         new Layouts(

@@ -3,9 +3,9 @@
 package io.quorate.core.events;
 
 import io.quorate.api.watch.Event;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.outbox.Origin;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,9 +33,7 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
   public record Query(Origin from, long waitNanos) {
     /** Encodes this request. */
     public byte[] encode() {
-      ByteBuffer out = ByteBuffer.allocate(POSITION_BYTES + Long.BYTES);
-      writePosition(from, out);
-      return out.putLong(waitNanos).array();
+      return from.writeTo(new ByteWriter()).putLong(waitNanos).toBytes();
     }
 
     /**
@@ -44,12 +42,10 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
      * @throws IllegalArgumentException if the input is malformed
      */
     public static Query decode(byte[] bytes) {
-      if (bytes.length != POSITION_BYTES + Long.BYTES) {
-        throw new IllegalArgumentException(
-            "watch request has an invalid length: " + bytes.length + " bytes");
-      }
-      ByteBuffer in = ByteBuffer.wrap(bytes);
-      return new Query(readPosition(in), in.getLong());
+      var in = ByteReader.of(bytes, "the watch request");
+      Query query = new Query(Origin.read(in), in.getLong());
+      in.end();
+      return query;
     }
   }
 
@@ -59,17 +55,13 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
 
   /** Encodes this page. */
   public byte[] encode() {
-    int size = 1 + POSITION_BYTES;
+    ByteWriter out =
+        new ByteWriter(1 + POSITION_BYTES + events.stream().mapToInt(EventPage::sizeOf).sum());
+    next.writeTo(out.putByte(gone ? 1 : 0));
     for (Event event : events) {
-      size += sizeOf(event);
+      new Origin(event.index(), event.ordinal()).writeTo(out).putBytes(event.payload());
     }
-    ByteBuffer out = ByteBuffer.allocate(size).put((byte) (gone ? 1 : 0));
-    writePosition(next, out);
-    for (Event event : events) {
-      writePosition(new Origin(event.index(), event.ordinal()), out);
-      out.putInt(event.payload().length).put(event.payload());
-    }
-    return out.array();
+    return out.toBytes();
   }
 
   /**
@@ -78,33 +70,14 @@ public record EventPage(boolean gone, Origin next, List<Event> events) {
    * @throws IllegalArgumentException if the input is malformed
    */
   public static EventPage decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    try {
-      boolean gone = in.get() != 0;
-      Origin next = readPosition(in);
-      List<Event> events = new ArrayList<>();
-      while (in.hasRemaining()) {
-        Origin origin = readPosition(in);
-        int length = in.getInt();
-        if (length < 0 || length > in.remaining()) {
-          throw new IllegalArgumentException(
-              "watch response has an invalid event length: " + length);
-        }
-        byte[] payload = new byte[length];
-        in.get(payload);
-        events.add(new Event(origin.index(), origin.ordinal(), payload));
-      }
-      return new EventPage(gone, next, events);
-    } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("watch response is truncated", e);
+    var in = ByteReader.of(bytes, "the watch response");
+    boolean gone = in.getByte() != 0;
+    Origin next = Origin.read(in);
+    List<Event> events = new ArrayList<>();
+    while (in.remaining() > 0) {
+      Origin origin = Origin.read(in);
+      events.add(new Event(origin.index(), origin.ordinal(), in.getBytes()));
     }
-  }
-
-  private static void writePosition(Origin position, ByteBuffer out) {
-    out.putLong(position.index()).putInt(position.ordinal());
-  }
-
-  private static Origin readPosition(ByteBuffer in) {
-    return new Origin(in.getLong(), in.getInt());
+    return new EventPage(gone, next, events);
   }
 }

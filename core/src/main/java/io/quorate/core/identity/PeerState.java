@@ -64,9 +64,7 @@ record PeerState(
 
   /** Decodes the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
   static PeerState decode(NodeId sender, byte[] bytes) {
-    var in =
-        new ByteReader<>(
-            bytes, ByteReader.Errors.of("the handshake", IllegalArgumentException::new));
+    var in = ByteReader.of(bytes, "the handshake");
     return new PeerState(
         sender,
         NodeId.of(in.getText()),

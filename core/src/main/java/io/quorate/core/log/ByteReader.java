@@ -41,6 +41,11 @@ public final class ByteReader<E extends Exception> {
     this.errors = errors;
   }
 
+  /** Returns a reader whose errors name the input, such as "the snapshot header". */
+  public static ByteReader<IllegalArgumentException> of(byte[] bytes, String subject) {
+    return new ByteReader<>(bytes, Errors.of(subject, IllegalArgumentException::new));
+  }
+
   /** Reads an unsigned byte. */
   public int getByte() throws E {
     return bytes[skip(1)] & 0xff;

@@ -51,11 +51,13 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
             + "\". Expected an id such as 4711.0, as shown by 'quorate admin effects list'");
   }
 
-  ByteWriter writeTo(ByteWriter out) {
+  /** Appends this id, and returns the writer. */
+  public ByteWriter writeTo(ByteWriter out) {
     return out.putLong(index).putInt(ordinal);
   }
 
-  static Origin read(ByteReader<IllegalArgumentException> in) {
+  /** Reads the result of {@link #writeTo}. */
+  public static Origin read(ByteReader<IllegalArgumentException> in) {
     return new Origin(in.getLong(), in.getInt());
   }
 }

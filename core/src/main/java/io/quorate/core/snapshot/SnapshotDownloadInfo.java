@@ -2,9 +2,8 @@
 
 package io.quorate.core.snapshot;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 
 /**
  * Describes a snapshot that a client downloads from a replica in chunks.
@@ -33,17 +32,15 @@ public record SnapshotDownloadInfo(String id, long sizeBytes, byte[] sha256) {
    * @param bytesMax the maximum chunk size; the replica may return less
    */
   public record Query(long clientId, String id, long offset, int bytesMax) {
-    private static final int FIXED_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     /** Encodes this request. */
     public byte[] encode() {
-      byte[] name = id.getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(FIXED_BYTES + name.length)
+      return new ByteWriter()
           .putLong(clientId)
+          .putText(id)
           .putLong(offset)
           .putInt(bytesMax)
-          .put(name)
-          .array();
+          .toBytes();
     }
 
     /**
@@ -52,28 +49,14 @@ public record SnapshotDownloadInfo(String id, long sizeBytes, byte[] sha256) {
      * @throws IllegalArgumentException if the input is malformed
      */
     public static Query decode(byte[] bytes) {
-      if (bytes.length < FIXED_BYTES) {
-        throw new IllegalArgumentException("snapshot download request is truncated");
-      }
-      ByteBuffer in = ByteBuffer.wrap(bytes);
-      long clientId = in.getLong();
-      long offset = in.getLong();
-      int limit = in.getInt();
-      String id =
-          new String(bytes, FIXED_BYTES, bytes.length - FIXED_BYTES, StandardCharsets.UTF_8);
-      return new Query(clientId, id, offset, limit);
+      var in = ByteReader.of(bytes, "the snapshot download request");
+      return new Query(in.getLong(), in.getText(), in.getLong(), in.getInt());
     }
   }
 
   /** Encodes this description. */
   public byte[] encode() {
-    byte[] name = id.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + sha256.length + name.length)
-        .putLong(sizeBytes)
-        .putInt(sha256.length)
-        .put(sha256)
-        .put(name)
-        .array();
+    return new ByteWriter().putText(id).putLong(sizeBytes).putBytes(sha256).toBytes();
   }
 
   /**
@@ -82,20 +65,7 @@ public record SnapshotDownloadInfo(String id, long sizeBytes, byte[] sha256) {
    * @throws IllegalArgumentException if the input is malformed
    */
   public static SnapshotDownloadInfo decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    try {
-      long sizeBytes = in.getLong();
-      int length = in.getInt();
-      if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("snapshot metadata is truncated");
-      }
-      byte[] sha256 = new byte[length];
-      in.get(sha256);
-      byte[] name = new byte[in.remaining()];
-      in.get(name);
-      return new SnapshotDownloadInfo(new String(name, StandardCharsets.UTF_8), sizeBytes, sha256);
-    } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("snapshot metadata is truncated", e);
-    }
+    var in = ByteReader.of(bytes, "the snapshot metadata");
+    return new SnapshotDownloadInfo(in.getText(), in.getLong(), in.getBytes());
   }
 }

@@ -2,23 +2,29 @@
 
 package io.quorate.core.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderBalanceMessage;
-import io.quorate.core.log.Bytes;
+import io.quorate.core.balance.LeaderBalanceMessage.Hold;
+import io.quorate.core.balance.LeaderBalanceMessage.Offer;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.quorum.IndirectPing;
-import io.quorate.core.sleep.SleepMessage;
+import io.quorate.core.sleep.SleepMessage.Sleep;
+import io.quorate.core.sleep.SleepMessage.Wake;
 import io.quorate.core.time.ClockReading;
+import io.quorate.core.verify.VerificationMessage.NewestSnapshot;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
+import io.quorate.core.verify.VerificationMessage.StateRequest;
+import io.quorate.core.verify.VerificationMessage.StateResponse;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes all messages between replicas: those of a backend, {@link LeaderBalanceMessage} and
@@ -52,141 +58,106 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long SLEEP_MAGIC = 0x31_70_65_65_6c_73_61_00L;
   private static final long CLOCK_MAGIC = 0x31_73_6b_63_6f_6c_63_00L;
   private static final long PING_MAGIC = 0x31_73_79_61_6c_65_72_00L;
-  private static final int PING_TARGET_AT = 9;
-  private static final int CLOCK_BYTES = 24;
-  private static final int WAKE_BYTES = 8;
-  private static final int SLEEP_BYTES = 32;
-  private static final int STATE_REQUEST_BYTES = 16;
-  private static final int STATE_RESPONSE_BYTES = 24;
-  private static final int SNAPSHOT_BYTES = 32;
-  private static final int HOLD_BYTES = 8;
-  private static final int OFFER_BYTES = 24;
-  private static final int REQUEST_BYTES = 40;
-  private static final int SAMPLES_AT = 64;
 
   @Override
   public WireMessage encode(ProtocolMessage message) {
-    if (message instanceof Request request) {
-      byte[] head = new byte[REQUEST_BYTES];
-      write(request, ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN));
-      return new WireMessage(head, List.of());
-    }
-    if (message instanceof Response response) {
-      byte[] head = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(response.samples())];
-      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
-      write(response.request(), out);
-      StateDigest digest = response.digest();
-      out.putInt(response.version());
-      out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
-      ResultHashSample.write(response.samples(), out);
-      return new WireMessage(head, List.of());
-    }
-    if (message instanceof LeaderBalanceMessage) {
-      return message instanceof LeaderBalanceMessage.Offer offer
-          ? ofLongs(BALANCE_MAGIC, offer.fingerprint(), offer.slot())
-          : ofLongs(BALANCE_MAGIC);
-    }
-    if (message instanceof VerificationMessage.StateRequest request) {
-      return ofLongs(STATE_MAGIC, request.minSlot());
-    }
-    if (message instanceof VerificationMessage.StateResponse response) {
-      return ofLongs(STATE_MAGIC, response.slot(), response.hash());
-    }
-    if (message instanceof VerificationMessage.NewestSnapshot snapshot) {
-      return ofLongs(STATE_MAGIC, snapshot.slot(), snapshot.checksum(), snapshot.version());
-    }
-    if (message instanceof SleepMessage) {
-      return message instanceof SleepMessage.Sleep sleep
-          ? ofLongs(SLEEP_MAGIC, sleep.epoch(), sleep.slot(), sleep.roundTripNanos())
-          : ofLongs(SLEEP_MAGIC);
-    }
-    if (message instanceof ClockReading reading) {
-      return ofLongs(CLOCK_MAGIC, reading.wallNanos(), reading.consensusNanos());
-    }
-    if (message instanceof IndirectPing ping) {
-      byte[] target = ping.target().value().getBytes(StandardCharsets.UTF_8);
-      byte[] head = new byte[PING_TARGET_AT + target.length];
-      Bytes.putLong(head, 0, PING_MAGIC);
-      head[Long.BYTES] = (byte) ping.hop().ordinal();
-      System.arraycopy(target, 0, head, PING_TARGET_AT, target.length);
-      return new WireMessage(head, List.of());
-    }
-    return backend.encode(message);
+    ByteWriter out =
+        switch (message) {
+          case Request request -> write(request);
+          case Response response -> write(response);
+          case StateRequest request -> start(STATE_MAGIC).putLong(request.minSlot());
+          case StateResponse state ->
+              start(STATE_MAGIC).putLong(state.slot()).putLong(state.hash());
+          case NewestSnapshot(long slot, long checksum, int version) ->
+              start(STATE_MAGIC).putLong(slot).putLong(checksum).putLong(version);
+          case Hold _ -> start(BALANCE_MAGIC);
+          case Offer offer ->
+              start(BALANCE_MAGIC).putLong(offer.fingerprint()).putLong(offer.slot());
+          case Wake _ -> start(SLEEP_MAGIC);
+          case Sleep(long epoch, long slot, long roundTripNanos) ->
+              start(SLEEP_MAGIC).putLong(epoch).putLong(slot).putLong(roundTripNanos);
+          case ClockReading clock ->
+              start(CLOCK_MAGIC).putLong(clock.wallNanos()).putLong(clock.consensusNanos());
+          case IndirectPing ping ->
+              start(PING_MAGIC)
+                  .putByte(ping.hop().ordinal())
+                  .putRaw(ping.target().value().getBytes(UTF_8));
+          default -> null;
+        };
+    return out == null ? backend.encode(message) : new WireMessage(out.toBytes(), List.of());
   }
 
-  private static WireMessage ofLongs(long... values) {
-    byte[] head = new byte[values.length * Long.BYTES];
-    for (int i = 0; i < values.length; i++) {
-      Bytes.putLong(head, i * Long.BYTES, values[i]);
-    }
-    return new WireMessage(head, List.of());
+  private static ByteWriter start(long magic) {
+    return new ByteWriter().putLong(magic);
   }
 
-  private static void write(Request request, ByteBuffer out) {
-    out.putLong(MAGIC)
-        .putLong(request.slot())
-        .putLong(request.from())
-        .putLong(request.to())
-        .putLong(request.digestSlot());
+  private static ByteWriter write(Request request) {
+    ByteWriter out = start(MAGIC).putLong(request.slot());
+    return out.putLong(request.from()).putLong(request.to()).putLong(request.digestSlot());
   }
 
-  private static IndirectPing decodePing(byte[] head) throws MalformedMessage {
-    String target =
-        new String(head, PING_TARGET_AT, head.length - PING_TARGET_AT, StandardCharsets.UTF_8);
-    try {
-      return new IndirectPing(IndirectPing.Hop.values()[head[Long.BYTES]], NodeId.of(target));
-    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw new MalformedMessage("an indirect ping has an invalid hop or target", e);
-    }
+  private static ByteWriter write(Response response) {
+    ByteWriter out = write(response.request()).putInt(response.version());
+    response.digest().writeTo(out);
+    ResultHashSample.write(response.samples(), out);
+    return out;
   }
 
   @Override
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     byte[] head = wire.head();
-    if (head.length == WAKE_BYTES && Bytes.getLong(head, 0) == SLEEP_MAGIC) {
-      return new SleepMessage.Wake();
-    }
-    if (head.length == SLEEP_BYTES && Bytes.getLong(head, 0) == SLEEP_MAGIC) {
-      return new SleepMessage.Sleep(
-          Bytes.getLong(head, 8), Bytes.getLong(head, 16), Bytes.getLong(head, 24));
-    }
-    if (head.length == HOLD_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
-      return new LeaderBalanceMessage.Hold();
-    }
-    if (head.length == OFFER_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
-      return new LeaderBalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
-    }
-    if (head.length == STATE_REQUEST_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
-      return new VerificationMessage.StateRequest(Bytes.getLong(head, 8));
-    }
-    if (head.length == STATE_RESPONSE_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
-      return new VerificationMessage.StateResponse(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
-    }
-    if (head.length == SNAPSHOT_BYTES && Bytes.getLong(head, 0) == STATE_MAGIC) {
-      return new VerificationMessage.NewestSnapshot(
-          Bytes.getLong(head, 8), Bytes.getLong(head, 16), (int) Bytes.getLong(head, 24));
-    }
-    if (head.length == CLOCK_BYTES && Bytes.getLong(head, 0) == CLOCK_MAGIC) {
-      return new ClockReading(Bytes.getLong(head, 8), Bytes.getLong(head, 16), false);
-    }
-    if (head.length > PING_TARGET_AT && Bytes.getLong(head, 0) == PING_MAGIC) {
-      return decodePing(head);
-    }
-    if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
+    if (head.length < Long.BYTES || head[0] != 0) {
       return backend.decode(wire);
     }
-    ByteBuffer in = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
-    in.position(Long.BYTES);
+    try {
+      ProtocolMessage message = read(ByteReader.of(head, "the message"));
+      return message == null ? backend.decode(wire) : message;
+    } catch (IllegalArgumentException e) {
+      throw new MalformedMessage(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Returns null if the message belongs to the backend. */
+  private static @Nullable ProtocolMessage read(ByteReader<IllegalArgumentException> in) {
+    long magic = in.getLong();
+    if (magic == SLEEP_MAGIC) {
+      return in.remaining() == 0 ? new Wake() : new Sleep(in.getLong(), in.getLong(), in.getLong());
+    }
+    if (magic == BALANCE_MAGIC) {
+      return in.remaining() == 0 ? new Hold() : new Offer(in.getLong(), in.getLong());
+    }
+    if (magic == STATE_MAGIC) {
+      return switch (in.remaining() / Long.BYTES) {
+        case 1 -> new StateRequest(in.getLong());
+        case 2 -> new StateResponse(in.getLong(), in.getLong());
+        default -> new NewestSnapshot(in.getLong(), in.getLong(), (int) in.getLong());
+      };
+    }
+    if (magic == CLOCK_MAGIC) {
+      return new ClockReading(in.getLong(), in.getLong(), false);
+    }
+    if (magic == PING_MAGIC) {
+      return readPing(in);
+    }
+    return magic == MAGIC ? readVerification(in) : null;
+  }
+
+  private static IndirectPing readPing(ByteReader<IllegalArgumentException> in) {
+    int hop = in.getByte();
+    if (hop >= IndirectPing.Hop.values().length) {
+      throw new IllegalArgumentException("an indirect ping has the unknown hop " + hop);
+    }
+    NodeId target = NodeId.of(new String(in.getRaw(in.remaining()), UTF_8));
+    return new IndirectPing(IndirectPing.Hop.values()[hop], target);
+  }
+
+  private static VerificationMessage readVerification(ByteReader<IllegalArgumentException> in) {
     Request request = new Request(in.getLong(), in.getLong(), in.getLong(), in.getLong());
-    if (!in.hasRemaining()) {
+    if (in.remaining() == 0) {
       return request;
     }
-    try {
-      int version = in.getInt();
-      StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
-      return new Response(request, ResultHashSample.read(in), version, digest);
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new MalformedMessage("a result verification response is truncated", e);
-    }
+    int version = in.getInt();
+    StateDigest digest = StateDigest.read(in);
+    return new Response(request, ResultHashSample.read(in), version, digest);
   }
 }

@@ -2,14 +2,13 @@
 
 package io.quorate.core.verify;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
-import io.quorate.core.log.ChainHash;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import io.quorate.core.log.Checksums;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +40,8 @@ public record ResultHashCheckpoint(
   private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
   private static final int CRC_AT = 8;
   private static final int BODY_AT = 12;
-  private static final int HASH_AT = 60;
-  private static final int SAMPLES_AT = HASH_AT + ChainHash.BYTES;
+
+  private static final int SAMPLES_AT = 76;
   private static final int PAGE_BYTES = 4096;
 
   /** The number of evenly spaced samples, chosen so that a checkpoint fits in one page. */
@@ -144,15 +143,13 @@ public record ResultHashCheckpoint(
 
   /** Returns the encoded checkpoint. */
   public byte[] encode() {
-    byte[] bytes = new byte[SAMPLES_AT + ResultHashSample.sizeBytes(samples) + STATE_BYTES];
-    ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    out.putLong(MAGIC).putInt(0).putInt(-version);
+    ByteWriter out = new ByteWriter().putLong(MAGIC).putInt(0).putInt(-version);
     out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
-    out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
-    end.hash().write(bytes, HASH_AT);
-    out.position(SAMPLES_AT);
+    end.digest().writeTo(out);
+    out.putHash(end.hash());
     ResultHashSample.write(samples, out);
-    out.putLong(state.slot()).putLong(state.index()).putLong(state.value());
+    byte[] bytes =
+        out.putLong(state.slot()).putLong(state.index()).putLong(state.value()).toBytes();
     Bytes.putInt(bytes, CRC_AT, checksum(bytes));
     return bytes;
   }
@@ -172,16 +169,15 @@ public record ResultHashCheckpoint(
         || Bytes.getInt(bytes, CRC_AT) != checksum(bytes)) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    in.position(BODY_AT);
+    var in = ByteReader.of(bytes, "the saved results");
+    var _ = in.skip(BODY_AT);
     int version = -in.getInt();
     long slot = in.getLong();
     long epoch = in.getLong();
     long index = in.getLong();
-    StateDigest digest = new StateDigest(in.getLong(), in.getLong(), in.getInt());
-    AppliedPosition end =
-        new AppliedPosition(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
-    in.position(SAMPLES_AT);
+    StateDigest digest = StateDigest.read(in);
+    AppliedPosition end = new AppliedPosition(slot, epoch, in.getHash(), index, digest);
+
     List<ResultHashSample> samples = ResultHashSample.read(in);
     StateHash state =
         in.remaining() < STATE_BYTES
@@ -207,8 +203,6 @@ public record ResultHashCheckpoint(
   }
 
   private static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, BODY_AT, bytes.length - BODY_AT);
-    return (int) crc.getValue();
+    return Checksums.crc32c(bytes, BODY_AT, bytes.length - BODY_AT);
   }
 }

@@ -2,7 +2,8 @@
 
 package io.quorate.core.verify;
 
-import java.nio.ByteBuffer;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,22 +14,15 @@ import java.util.List;
 public record ResultHashSample(long index, int sum) {
   private static final int BYTES = Long.BYTES + Integer.BYTES;
 
-  static int sizeBytes(List<ResultHashSample> samples) {
-    return Integer.BYTES + samples.size() * BYTES;
-  }
-
-  static void write(List<ResultHashSample> samples, ByteBuffer out) {
+  static void write(List<ResultHashSample> samples, ByteWriter out) {
     out.putInt(samples.size());
     for (ResultHashSample sample : samples) {
       out.putLong(sample.index).putInt(sample.sum);
     }
   }
 
-  static List<ResultHashSample> read(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > in.remaining() / BYTES) {
-      throw new IllegalArgumentException("invalid number of result hash samples: " + count);
-    }
+  static List<ResultHashSample> read(ByteReader<IllegalArgumentException> in) {
+    int count = in.getCount(BYTES);
     List<ResultHashSample> samples = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       samples.add(new ResultHashSample(in.getLong(), in.getInt()));

@@ -2,6 +2,9 @@
 
 package io.quorate.core.verify;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+
 /**
  * A hash of {@link io.quorate.api.statemachine.StateMachine#digest()} after a slot. Digests can be
  * compared only if the same state machine version computed them, because the algorithm may change
@@ -22,5 +25,13 @@ public record StateDigest(long slot, long index, int value) {
   /** Returns true unless this is {@link #NONE}. */
   public boolean exists() {
     return slot != 0;
+  }
+
+  static StateDigest read(ByteReader<IllegalArgumentException> in) {
+    return new StateDigest(in.getLong(), in.getLong(), in.getInt());
+  }
+
+  void writeTo(ByteWriter out) {
+    out.putLong(slot).putLong(index).putInt(value);
   }
 }

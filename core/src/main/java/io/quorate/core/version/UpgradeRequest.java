@@ -2,6 +2,8 @@
 
 package io.quorate.core.version;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
@@ -12,7 +14,6 @@ import io.quorate.core.log.Bytes;
  * @param dryRun whether to check the request without activating anything
  */
 public record UpgradeRequest(int version, boolean force, boolean dryRun) {
-  private static final int BYTES = Integer.BYTES + 2;
 
   /**
    * The active state machine version before and after an upgrade request. The two are equal if no
@@ -21,10 +22,7 @@ public record UpgradeRequest(int version, boolean force, boolean dryRun) {
   public record Result(int from, int to) {
     /** Returns the encoded result. */
     public byte[] encode() {
-      byte[] bytes = new byte[2 * Integer.BYTES];
-      Bytes.putInt(bytes, 0, from);
-      Bytes.putInt(bytes, Integer.BYTES, to);
-      return bytes;
+      return new ByteWriter().putInt(from).putInt(to).toBytes();
     }
 
     /** Decodes the leader's response to an upgrade request. */
@@ -43,20 +41,14 @@ public record UpgradeRequest(int version, boolean force, boolean dryRun) {
 
   /** Returns the encoded request. */
   public byte[] encode() {
-    byte[] bytes = new byte[BYTES];
-    Bytes.putInt(bytes, 0, version);
-    bytes[Integer.BYTES] = (byte) (force ? 1 : 0);
-    bytes[Integer.BYTES + 1] = (byte) (dryRun ? 1 : 0);
-    return bytes;
+    return new ByteWriter().putInt(version).putFlag(force).putFlag(dryRun).toBytes();
   }
 
   /** Decodes a request; throws {@link IllegalArgumentException} if it is malformed. */
   public static UpgradeRequest decode(byte[] bytes) {
-    if (bytes.length != BYTES) {
-      throw new IllegalArgumentException(
-          "upgrade request has " + bytes.length + " bytes, expected " + BYTES);
-    }
-    return new UpgradeRequest(
-        Bytes.getInt(bytes, 0), bytes[Integer.BYTES] == 1, bytes[Integer.BYTES + 1] == 1);
+    var in = ByteReader.of(bytes, "the upgrade request");
+    var request = new UpgradeRequest(in.getInt(), in.getFlag(), in.getFlag());
+    in.end();
+    return request;
   }
 }

@@ -137,9 +137,7 @@ final class PeerListener implements Transport.Listener {
   private record Hello(
       ClockReading reading, int version, boolean verifiesResults, byte[] membership) {
     static Hello decode(byte[] bytes) {
-      var in =
-          new ByteReader<>(
-              bytes, ByteReader.Errors.of("the handshake", IllegalArgumentException::new));
+      var in = ByteReader.of(bytes, "the handshake");
       return new Hello(
           new ClockReading(in.getLong(), in.getLong(), false),
           in.getInt(),

@@ -39,9 +39,7 @@ public record BackendSwitchCheckResponse(
    * @throws IllegalArgumentException if the input is malformed
    */
   public static BackendSwitchCheckResponse decode(byte[] bytes) {
-    ByteReader<IllegalArgumentException> in =
-        new ByteReader<>(
-            bytes, ByteReader.Errors.of("the check result", IllegalArgumentException::new));
+    ByteReader<IllegalArgumentException> in = ByteReader.of(bytes, "the check result");
     return new BackendSwitchCheckResponse(
         in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt(), in.getLong(), in.getFlag());
   }

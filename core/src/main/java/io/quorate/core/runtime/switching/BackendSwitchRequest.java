@@ -63,9 +63,7 @@ public sealed interface BackendSwitchRequest {
    * @throws IllegalArgumentException if the input is malformed
    */
   static BackendSwitchRequest decode(byte[] bytes) {
-    ByteReader<IllegalArgumentException> in =
-        new ByteReader<>(
-            bytes, ByteReader.Errors.of("the switch request", IllegalArgumentException::new));
+    ByteReader<IllegalArgumentException> in = ByteReader.of(bytes, "the switch request");
     int type = in.getByte();
     return switch (type) {
       case 1 -> new Status();

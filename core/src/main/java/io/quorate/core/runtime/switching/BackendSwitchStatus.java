@@ -135,9 +135,7 @@ public record BackendSwitchStatus(
    * @throws IllegalArgumentException if the input is malformed
    */
   public static BackendSwitchStatus decode(byte[] bytes) {
-    ByteReader<IllegalArgumentException> in =
-        new ByteReader<>(
-            bytes, ByteReader.Errors.of("the switch status", IllegalArgumentException::new));
+    ByteReader<IllegalArgumentException> in = ByteReader.of(bytes, "the switch status");
     return new BackendSwitchStatus(
         IdentityReport.readFrom(in),
         in.getInt(),
