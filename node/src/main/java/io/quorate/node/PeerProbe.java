@@ -17,10 +17,12 @@ import io.quorate.node.backup.Waits;
 import io.quorate.node.client.AdminRequestSender;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.client.Responses;
+import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
+import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,10 +123,7 @@ final class PeerProbe implements StartupProbe {
     if (configured == null) {
       return Location.SAME;
     }
-    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
-    if (effective.equals(config)
-        || configured.hasSameLocation(
-            Objects.requireNonNull(plugins.afterSwitch(effective).remoteLog(effective)))) {
+    if (configured.hasSameLocation(Objects.requireNonNull(plugins.remoteLog(config, backend)))) {
       return Location.SAME;
     }
     return BackendSpecs.differInEndpoint(BackendSpecs.of(config), backend)
@@ -140,18 +139,12 @@ final class PeerProbe implements StartupProbe {
   @Override
   public boolean namesStoreOf(BackendSpec backend) {
     try {
-      RemoteLogManager named = logOf(settingsOf(backend.name()));
-      RemoteLogManager needed = logOf(backend);
+      RemoteLogManager named = plugins.remoteLog(config, settingsOf(backend.name()));
+      RemoteLogManager needed = plugins.remoteLog(config, backend);
       return named != null && needed != null && named.hasSameLocation(needed);
-    } catch (IllegalArgumentException e) {
+    } catch (StartException | ConfigurationException e) {
       return false; // The file has no usable settings for that backend.
     }
-  }
-
-  private @Nullable RemoteLogManager logOf(BackendSpec backend) {
-    QuorateConfig effective = BackendSpecs.overlay(config, backend);
-    return (effective.equals(config) ? plugins : plugins.afterSwitch(effective))
-        .remoteLog(effective);
   }
 
   /** Returns a running member, or null if none responds. */

@@ -133,7 +133,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     if (saved != null && saved.generation() > replica.stored().generation()) {
       return List.of(saved);
     }
-    if (switches().locate(replica.stored().spec()) != null) {
+    if (plugins.remoteLog(config, replica.stored().spec()) != null) {
       return current == null ? List.of() : current.location.findSeals(current.id);
     }
     List<SnapshotRef> snapshots = replica.files().snapshots().found();
@@ -168,7 +168,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     if (last != null) {
       return logAt(replica.stored().spec(), last.seal().id());
     }
-    RemoteLogManager location = switches().locate(replica.stored().spec());
+    RemoteLogManager location = plugins.remoteLog(config, replica.stored().spec());
     if (location == null) {
       return null;
     }
@@ -185,7 +185,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     try {
       RemoteLogManager location = plugins.remoteLog(config);
       if (location == null && config.document().config().hasPath("quorate.s3")) {
-        location = switches().locateNamed("s3");
+        location = plugins.remoteLog(config, BackendSpecs.of("s3", config.document().config()));
       }
       LogState state = location == null ? null : location.state();
       return location != null
@@ -200,7 +200,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   }
 
   private @Nullable StoredLog logAt(BackendSpec backend, @Nullable UUID id) {
-    RemoteLogManager location = id == null ? null : switches().locate(backend);
+    RemoteLogManager location = id == null ? null : plugins.remoteLog(config, backend);
     return location == null || id == null ? null : new StoredLog(location, id);
   }
 }

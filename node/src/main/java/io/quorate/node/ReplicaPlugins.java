@@ -82,6 +82,12 @@ record ReplicaPlugins(
         log);
   }
 
+  /** Returns the log of a backend in its object store, or null if the backend uses disks. */
+  @Nullable RemoteLogManager remoteLog(QuorateConfig config, BackendSpec backend) {
+    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
+    return (effective.equals(config) ? this : afterSwitch(effective)).remoteLog(effective);
+  }
+
   /** Returns the components for another backend. They keep the application's overrides. */
   ReplicaPlugins afterSwitch(QuorateConfig effective) {
     ReplicaPlugins next = of(effective);
