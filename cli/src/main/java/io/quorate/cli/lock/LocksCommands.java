@@ -29,9 +29,11 @@ import picocli.CommandLine.Parameters;
       LocksCommands.Resume.class
     })
 public final class LocksCommands extends CommandGroup {
-  @Command(name = "list", description = "Lists the holders and waiters of all locks and elections.")
-  static final class ListLocks extends Subcommand {
+  /** A command that uses the coordination service of a running group. */
+  abstract static class LocksCommand extends Subcommand {
     @Mixin private GroupConnectionOptions group;
+
+    abstract void run(Coordination coordination);
 
     @Override
     public Integer call() {
@@ -39,24 +41,33 @@ public final class LocksCommands extends CommandGroup {
           Coordination coordination = Coordination.of(client.log())) {
         // Any release can answer this, so it distinguishes another state machine from an old one.
         LockErrors.explain(coordination.lock("any")::holder);
-        var table = new Table("LOCK", "STATE", "TOKEN", "OWNER");
-        for (LockStatus lock : coordination.locks()) {
-          String state = lock.revoked() ? "revoked" : "held";
-          lock.holder()
-              .ifPresent(holder ->
-                  table.add(lock.name(), state, Long.toString(holder.token()), holder.name()));
-          lock.waiters().forEach(waiter -> table.add(lock.name(), "waiting", "-", waiter));
-        }
-        table.print(out());
-        Duration pause = coordination.recoveryPause();
-        if (pause.isPositive()) {
-          err()
-              .println(
-                  "The group was recovered, and grants no lock for about "
-                      + FormatUtils.formatDuration(pause)
-                      + ". To shorten this, run 'quorate locks resume --longest-lease DURATION'.");
-        }
+        run(coordination);
         return 0;
+      }
+    }
+  }
+
+  @Command(name = "list", description = "Lists the holders and waiters of all locks and elections.")
+  static final class ListLocks extends LocksCommand {
+    @Override
+    void run(Coordination coordination) {
+
+      var table = new Table("LOCK", "STATE", "TOKEN", "OWNER");
+      for (LockStatus lock : coordination.locks()) {
+        String state = lock.revoked() ? "revoked" : "held";
+        lock.holder()
+            .ifPresent(holder ->
+                table.add(lock.name(), state, Long.toString(holder.token()), holder.name()));
+        lock.waiters().forEach(waiter -> table.add(lock.name(), "waiting", "-", waiter));
+      }
+      table.print(out());
+      Duration pause = coordination.recoveryPause();
+      if (pause.isPositive()) {
+        err()
+            .println(
+                "The group was recovered, and grants no lock for about "
+                    + FormatUtils.formatDuration(pause)
+                    + ". To shorten this, run 'quorate locks resume --longest-lease DURATION'.");
       }
     }
   }
@@ -68,9 +79,7 @@ public final class LocksCommands extends CommandGroup {
         "",
         "The lock passes on when the holder has released it, or its lease has run out."
       })
-  static final class Revoke extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
-
+  static final class Revoke extends LocksCommand {
     @Parameters(paramLabel = "<name>", description = "The name of the lock.")
     private String name;
 
@@ -82,33 +91,27 @@ public final class LocksCommands extends CommandGroup {
     private long token;
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = group.connect();
-          Coordination coordination = Coordination.of(client.log())) {
-        Optional<Holder> holder = LockErrors.explain(() -> coordination.lock(name).holder());
-        if (holder.isEmpty() || !coordination.lock(name).revoke(token)) {
-          throw CommandException.failed(
-              "token " + token + " does not hold lock " + name + ". Run 'quorate locks list'");
-        }
-        out()
-            .println(
-                FormatUtils.escapeControlCharacters(
-                    "Revoked the lease of "
-                        + holder.get().name()
-                        + ". Lock "
-                        + name
-                        + " passes on when it is released or expires."));
-        return 0;
+    void run(Coordination coordination) {
+      Optional<Holder> holder = LockErrors.explain(() -> coordination.lock(name).holder());
+      if (holder.isEmpty() || !coordination.lock(name).revoke(token)) {
+        throw CommandException.failed(
+            "token " + token + " does not hold lock " + name + ". Run 'quorate locks list'");
       }
+      out()
+          .println(
+              FormatUtils.escapeControlCharacters(
+                  "Revoked the lease of "
+                      + holder.get().name()
+                      + ". Lock "
+                      + name
+                      + " passes on when it is released or expires."));
     }
   }
 
   @Command(
       name = "resume",
       description = "Shortens the pause in which a restored or recovered group grants no lock.")
-  static final class Resume extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
-
+  static final class Resume extends LocksCommand {
     @Option(
         names = "--longest-lease",
         required = true,
@@ -117,23 +120,19 @@ public final class LocksCommands extends CommandGroup {
     private Duration longestLease;
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = group.connect();
-          Coordination coordination = Coordination.of(client.log())) {
-        LockErrors.explain(coordination.lock("any")::holder);
-        try {
-          coordination.shortenRecoveryPause(longestLease);
-        } catch (IllegalArgumentException e) {
-          throw CommandException.usageError("--longest-lease must be between 1s and 5m");
-        }
-        Duration pause = coordination.recoveryPause();
-        out()
-            .println(
-                pause.isZero()
-                    ? "The group grants locks."
-                    : "The group grants locks again in " + FormatUtils.formatDuration(pause) + ".");
-        return 0;
+    void run(Coordination coordination) {
+
+      try {
+        coordination.shortenRecoveryPause(longestLease);
+      } catch (IllegalArgumentException e) {
+        throw CommandException.usageError("--longest-lease must be between 1s and 5m");
       }
+      Duration pause = coordination.recoveryPause();
+      out()
+          .println(
+              pause.isZero()
+                  ? "The group grants locks."
+                  : "The group grants locks again in " + FormatUtils.formatDuration(pause) + ".");
     }
   }
 }
