@@ -44,11 +44,6 @@ public final class AccessControl {
     this.lastValid = rules;
   }
 
-  /** Returns an instance that allows every operation to every caller. */
-  public static AccessControl allowAll() {
-    return of(AccessRules.OPEN);
-  }
-
   /** Returns an instance whose rules never change. */
   public static AccessControl of(AccessRules rules) {
     return new AccessControl(() -> rules, false);

@@ -22,21 +22,6 @@ public record ClientConfig(
     @Nullable BearerToken token,
     Limits limits,
     boolean replica) {
-  /** Creates a configuration for an ordinary client. */
-  public ClientConfig(
-      @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable BearerToken token, Limits limits) {
-    this(group, tls, token, limits, false);
-  }
-
-  /** Creates a configuration without a token. */
-  public ClientConfig(@Nullable GroupId group, @Nullable TlsFiles tls, Limits limits) {
-    this(group, tls, null, limits);
-  }
-
-  /** Returns a plaintext configuration with the default limits. */
-  public static ClientConfig of(GroupId group) {
-    return new ClientConfig(group, null, Limits.DEFAULT);
-  }
 
   /**
    * The limits of one connection.
@@ -77,19 +62,6 @@ public record ClientConfig(
      */
     int callBytesMax() {
       return Math.max(0, messageBytesMax - frameBytes - RECORD_OVERHEAD_BYTES);
-    }
-
-    /** Validates the limits. */
-    public Limits {
-      if (callsMax < 1 || queueBytesMax < 1 || frameBytes < 1 || messageBytesMax < 1) {
-        throw new IllegalArgumentException(
-            "callsMax, queueBytesMax, frameBytes and messageBytesMax must be positive, but got "
-                + "%s, %s, %s, %s".formatted(callsMax, queueBytesMax, frameBytes, messageBytesMax));
-      }
-      if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
-        throw new IllegalArgumentException(
-            "expected 0 < backoffMin <= backoffMax, but got " + backoffMin + ", " + backoffMax);
-      }
     }
   }
 }

@@ -70,7 +70,12 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private boolean everConnected; // guarded by this
   private @Nullable Future<?> retry; // guarded by this
 
-  private GrpcGateway(ClientConfig config, Endpoint endpoint, @Nullable ExpectedHistory expected) {
+  /**
+   * Creates a gateway that connects on its first call and then stays connected.
+   *
+   * @param expected the history that the replica must have to accept calls, or null for any
+   */
+  public GrpcGateway(ClientConfig config, Endpoint endpoint, @Nullable ExpectedHistory expected) {
     this.config = config;
     this.endpoint = endpoint;
     this.expected = expected;
@@ -140,25 +145,6 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     } else {
       channel.shutdownNow();
     }
-  }
-
-  /** Returns a gateway that connects on its first call and then stays connected. */
-  public static GrpcGateway to(ClientConfig config, Endpoint endpoint) {
-    return new GrpcGateway(config, endpoint, null);
-  }
-
-  /**
-   * Like {@link #to(ClientConfig, Endpoint)}, but a replica of another history rejects all calls.
-   */
-  public static GrpcGateway to(ClientConfig config, Endpoint endpoint, ExpectedHistory expected) {
-    return new GrpcGateway(config, endpoint, expected);
-  }
-
-  /** Returns a gateway that starts connecting in the background. It accepts calls immediately. */
-  public static GrpcGateway connect(ClientConfig config, Endpoint endpoint) {
-    GrpcGateway gateway = to(config, endpoint);
-    gateway.dialFirst();
-    return gateway;
   }
 
   /**

@@ -26,6 +26,7 @@ import io.quorate.grpc.client.GrpcStatusClient;
 import io.quorate.grpc.client.ServerInfo;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.peer.PeerConfig;
+import io.quorate.grpc.peer.TransportStats;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.HostService;
 import io.quorate.grpc.server.ServerBindException;
@@ -122,7 +123,8 @@ public final class GrpcNetwork implements Network {
         log.info("listening on {}, advertised as {}", server.endpoint(), place.address());
       }
       GrpcTransport transport =
-          new GrpcTransport(peerConfig(place, access, 0), place.codec(), server.channels());
+          new GrpcTransport(
+              peerConfig(place, access, 0), place.codec(), server.channels(), new TransportStats());
       server.servePeers(transport);
       if (access.rules().equals(AccessRules.OPEN)) {
         log.info(
@@ -349,7 +351,7 @@ public final class GrpcNetwork implements Network {
     RemoteReplicaClient(ClientConfig config, Endpoint endpoint) {
       this.config = config;
       this.endpoint = endpoint;
-      gateway = GrpcGateway.to(config, endpoint);
+      gateway = new GrpcGateway(config, endpoint, null);
       statusClient = new GrpcStatusClient(config.tls(), config.group(), config.token(), gateway);
     }
 
@@ -424,7 +426,7 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public Gateway gateway(ExpectedHistory expected) {
-      GrpcGateway checked = GrpcGateway.to(config, endpoint, expected);
+      GrpcGateway checked = new GrpcGateway(config, endpoint, expected);
       checkedGateway = checked;
       return checked;
     }

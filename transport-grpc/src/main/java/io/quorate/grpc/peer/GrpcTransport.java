@@ -12,7 +12,6 @@ import io.quorate.core.sleep.CongestionDetector;
 import io.quorate.core.sleep.WakeUpPacer;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.node.config.Endpoint;
@@ -51,33 +50,10 @@ public final class GrpcTransport implements Transport {
   private final ServerServiceDefinition service;
 
   /**
-   * Creates a transport with its own connections. It is inactive until {@link #start}.
+   * Creates a transport, which is inactive until {@link #start}.
    *
-   * @throws IllegalArgumentException if the TLS files are invalid
-   */
-  public GrpcTransport(PeerConfig config, MessageCodec codec) {
-    this(config, codec, new ChannelPool());
-  }
-
-  /**
-   * Creates a transport that shares connections with the transports of other groups.
-   *
-   * @param channels the connection pool of this replica's port
-   * @throws IllegalArgumentException if the TLS files are invalid
-   */
-  public GrpcTransport(PeerConfig config, MessageCodec codec, ChannelPool channels) {
-    this(config, codec, channels, new TransportStats());
-    TlsFiles tls = config.tls();
-    if (tls != null) {
-      tls.verify();
-    }
-  }
-
-  /**
-   * Creates the transport that replaces another one after a backend switch. It does not verify the
-   * TLS files again, because a certificate renewal must not make the switch fail.
-   *
-   * @param stats the counters of the previous transport
+   * @param channels the connection pool of this replica's port, which other groups may share
+   * @param stats new counters, or those of the previous transport after a backend switch
    */
   public GrpcTransport(
       PeerConfig config, MessageCodec codec, ChannelPool channels, TransportStats stats) {

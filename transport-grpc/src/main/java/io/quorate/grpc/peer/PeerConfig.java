@@ -37,18 +37,6 @@ public record PeerConfig(
     Limits limits,
     int generation) {
 
-  /** Creates a configuration for a group with static membership. */
-  public PeerConfig(
-      GroupId group,
-      NodeId self,
-      UUID runId,
-      String configurationHash,
-      SortedMap<NodeId, Endpoint> members,
-      @Nullable TlsFiles tls,
-      Limits limits) {
-    this(group, self, runId, configurationHash, members, tls, AccessControl.allowAll(), limits, 0);
-  }
-
   /** Checks that this replica is one of the members. */
   public PeerConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -89,23 +77,6 @@ public record PeerConfig(
             Duration.ofSeconds(1),
             Duration.ofSeconds(5),
             Duration.ofSeconds(3));
-
-    /** Validates the limits. */
-    public Limits {
-      if (frameBytesMax < 1 || messageBytesMax < frameBytesMax || queueBytesMax < 1) {
-        throw new IllegalArgumentException(
-            "expected 1 <= frameBytesMax <= messageBytesMax and 1 <= queueBytesMax, but got "
-                + frameBytesMax
-                + ", "
-                + messageBytesMax
-                + ", "
-                + queueBytesMax);
-      }
-      if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
-        throw new IllegalArgumentException(
-            "expected 0 < backoffMin <= backoffMax, but got " + backoffMin + ", " + backoffMax);
-      }
-    }
   }
 
   ReplicaContext context() {

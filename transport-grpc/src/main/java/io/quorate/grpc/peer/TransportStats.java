@@ -20,16 +20,6 @@ public final class TransportStats {
   final LongAdder malformed = new LongAdder();
   final LongAdder connects = new LongAdder();
 
-  /** Returns the number of messages dropped before sending, for any reason. */
-  public long dropped() {
-    return droppedUnconnected.sum() + droppedFull.sum() + droppedTooLarge.sum();
-  }
-
-  /** Returns the number of successful handshakes. */
-  public long connects() {
-    return connects.sum();
-  }
-
   /** Returns all counters by name. */
   public SortedMap<String, Long> counters() {
     SortedMap<String, Long> counters = new TreeMap<>();

@@ -60,7 +60,8 @@ public final class GrpcServer implements AutoCloseable {
   private final @Nullable PeriodicReloader reloader;
   private volatile @Nullable GrpcTransport transport;
 
-  private GrpcServer(ServerConfig config, Duration reloadInterval) {
+  /** Like {@link #bind}, with a custom reload interval. */
+  GrpcServer(ServerConfig config, Duration reloadInterval) {
     this.config = config;
     clients = new ClientService(config, switchAccess);
     services = new ServiceRegistry();
@@ -95,12 +96,7 @@ public final class GrpcServer implements AutoCloseable {
    * @throws IllegalArgumentException if the TLS files cannot be read
    */
   public static GrpcServer bind(ServerConfig config) {
-    return bind(config, RELOAD_INTERVAL);
-  }
-
-  /** Like {@link #bind(ServerConfig)}, with a custom reload interval. */
-  static GrpcServer bind(ServerConfig config, Duration reloadInterval) {
-    return new GrpcServer(config, reloadInterval);
+    return new GrpcServer(config, RELOAD_INTERVAL);
   }
 
   /** Declares that no other group will share this group's port, so other names are mistakes. */
@@ -108,12 +104,7 @@ public final class GrpcServer implements AutoCloseable {
     ExpectedGroups.declareOnly(group);
   }
 
-  /** Returns the bound port, which the system chooses if the configured port is 0. */
-  public int port() {
-    return endpoint().port();
-  }
-
-  /** Returns the bound address. */
+  /** Returns the bound address. The system chooses the port if the configured one is 0. */
   public Endpoint endpoint() {
     return endpoint;
   }

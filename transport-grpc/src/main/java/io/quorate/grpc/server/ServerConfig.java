@@ -30,17 +30,6 @@ public record ServerConfig(
     AccessControl access,
     Limits limits) {
 
-  /** Creates a configuration without access control. */
-  public ServerConfig(
-      GroupId group,
-      NodeId self,
-      ListenAddress listen,
-      SortedMap<NodeId, Endpoint> members,
-      @Nullable TlsFiles tls,
-      Limits limits) {
-    this(group, self, listen, members, tls, AccessControl.allowAll(), limits);
-  }
-
   /** Makes an immutable copy of the members. */
   public ServerConfig {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -58,15 +47,5 @@ public record ServerConfig(
 
     /** Defaults suitable for clients with many commands in flight. */
     public static final Limits DEFAULT = new Limits(80 << 20, 1 << 17, 16L << 20, 64 << 10);
-
-    /** Validates the limits. */
-    public Limits {
-      if (messageBytesMax < 1 || callsMax < 1 || repliesBytesMax < 1 || frameBytes < 1) {
-        throw new IllegalArgumentException(
-            "messageBytesMax, callsMax, repliesBytesMax and frameBytes must be positive, but got "
-                + "%s, %s, %s, %s"
-                    .formatted(messageBytesMax, callsMax, repliesBytesMax, frameBytes));
-      }
-    }
   }
 }

@@ -22,6 +22,7 @@ import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.FakeServer;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.GrpcChannelFactory;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.codec.CallFrame;
@@ -65,7 +66,7 @@ final class GrpcGatewayTest {
   }
 
   private static ClientConfig limits(int callsMax, long queueBytesMax, Duration handshake) {
-    return new ClientConfig(
+    return Fixtures.clientConfig(
         ORDERS,
         null,
         new ClientConfig.Limits(
@@ -83,7 +84,7 @@ final class GrpcGatewayTest {
     members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
     members.put(NodeId.of("n2"), new Endpoint("::1", 7102));
     return GrpcServer.bind(
-        new ServerConfig(
+        Fixtures.serverConfig(
             ORDERS,
             NodeId.of("n1"),
             new ListenAddress("127.0.0.1", port),
@@ -127,7 +128,7 @@ final class GrpcGatewayTest {
   @Test
   void reportsMemberAddresses() {
     try (GrpcServer server = startServer(new EchoRequestHandler());
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       ServerInfo welcome = Await.value(gateway.handshake());
       assertThat(welcome.group()).isEqualTo(ORDERS);
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
@@ -163,7 +164,7 @@ final class GrpcGatewayTest {
     try (ServerSocket silent =
             new ServerSocket(FreePorts.nextPort(), 1, InetAddress.getByName("127.0.0.1"));
         GrpcGateway gateway =
-            GrpcGateway.connect(
+            Fixtures.connect(
                 limits(10, 1 << 20, Duration.ofSeconds(1)),
                 new Endpoint("127.0.0.1", silent.getLocalPort()))) {
       gateway.submit(
@@ -186,7 +187,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       byte[] payload = {0, 1, 2, 3, 0};
       gateway.submit(
           new SubmitRequest(
@@ -211,7 +212,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < commands; i++) {
         submit(gateway, i, replies);
         if (i % 7 == 0) {
@@ -240,7 +241,7 @@ final class GrpcGatewayTest {
     int each = 5_000;
     List<RecordingReplySink> all = new ArrayList<>();
     try (GrpcServer server = startServer(new EchoRequestHandler());
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       List<Thread> callers = new ArrayList<>();
       for (int t = 0; t < threads; t++) {
         RecordingReplySink replies = new RecordingReplySink();
@@ -277,7 +278,7 @@ final class GrpcGatewayTest {
             ReadConsistency.bounded(Duration.ofMillis(1_500)),
             ReadConsistency.local(42));
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       for (int i = 0; i < reads.size(); i++) {
         gateway.read(reads.get(i), new byte[] {(byte) i}, replies, i);
       }
@@ -303,7 +304,7 @@ final class GrpcGatewayTest {
     Refusal refusal = Refusal.notLeader(NodeId.of("n2"));
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(new EchoRequestHandler().rejectWith(command -> refusal));
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       submit(gateway, 1, replies);
       gateway.flush();
       replies.await(1);
@@ -317,7 +318,7 @@ final class GrpcGatewayTest {
     large[large.length - 1] = 9;
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(new EchoRequestHandler());
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       gateway.submit(SubmitRequest.of(CommandKind.PLAIN, large), replies, 1);
       submit(gateway, 2, replies);
       gateway.flush();
@@ -329,7 +330,7 @@ final class GrpcGatewayTest {
   @Test // Sending an oversized call would close the connection and fail all other calls.
   void rejectsOversizedCallLocally() {
     try (GrpcServer server = startServer(new EchoRequestHandler());
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       RecordingReplySink replies = new RecordingReplySink();
       byte[] oversized = new byte[QUICK.limits().messageBytesMax()];
       gateway.submit(SubmitRequest.of(CommandKind.SESSION, 7, 1, 1, oversized), replies, 1);
@@ -348,7 +349,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     GrpcServer server = startServer(handler);
-    try (GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+    try (GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < 500; i++) {
         submit(gateway, i, replies);
       }
@@ -381,7 +382,7 @@ final class GrpcGatewayTest {
             new FakeServer(
                 GrpcMethodDescriptors.CALLS,
                 (call, frame) -> call.sendMessage(new CallFrame.Hello(hello.toByteArray())));
-        GrpcGateway gateway = GrpcGateway.connect(limits(1 << 17, 1 << 20), stalled.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(limits(1 << 17, 1 << 20), stalled.endpoint())) {
       Await.value(gateway.handshake());
       byte[] payload = new byte[100_000];
       List<Long> overloaded = new ArrayList<>();
@@ -425,7 +426,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(limits(10, 1 << 20), server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(limits(10, 1 << 20), server.endpoint())) {
       for (long i = 0; i < 12; i++) {
         submit(gateway, i, replies);
       }
@@ -446,8 +447,8 @@ final class GrpcGatewayTest {
   @Test
   void reconnectsAndReportsOutage() {
     GrpcServer first = startServer(new EchoRequestHandler());
-    int port = first.port();
-    try (GrpcGateway gateway = GrpcGateway.connect(QUICK, first.endpoint())) {
+    int port = first.endpoint().port();
+    try (GrpcGateway gateway = Fixtures.connect(QUICK, first.endpoint())) {
       Await.value(gateway.handshake());
       first.close();
       Await.until("a reconnect attempt has failed", () -> gateway.problem().isPresent());
@@ -478,7 +479,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler)) {
-      GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint());
+      GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint());
       submit(gateway, 1, replies);
       gateway.flush();
       Await.until("the command arrived", () -> handler.count() == 1);
@@ -496,7 +497,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       submit(gateway, 1, replies);
       gateway.flush();
       Await.until("the command arrived", () -> handler.count() == 1);
@@ -520,7 +521,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[1], replies, 1);
       gateway.flush();
       Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
@@ -537,7 +538,7 @@ final class GrpcGatewayTest {
     EchoRequestHandler handler = new EchoRequestHandler().hold();
     RecordingReplySink replies = new RecordingReplySink();
     try (GrpcServer server = startServer(handler);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[] {7}, replies, 1);
       gateway.flush();
       Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
@@ -550,7 +551,7 @@ final class GrpcGatewayTest {
   @Test
   void reportsStartingReplica() {
     try (GrpcServer server = server(0);
-        GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
+        GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
       Await.until("the gateway reports a problem", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.NOT_READY);
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is starting");
@@ -563,7 +564,7 @@ final class GrpcGatewayTest {
   private static void assertProblem(
       ClientConfig config, Endpoint endpoint, Kind kind, String... words) {
     RecordingReplySink replies = new RecordingReplySink();
-    try (GrpcGateway gateway = GrpcGateway.connect(withoutReconnect(config), endpoint)) {
+    try (GrpcGateway gateway = Fixtures.connect(withoutReconnect(config), endpoint)) {
       Throwable failed = Await.failure(gateway.handshake());
       assertThat(failed).isInstanceOf(ConnectionFailedException.class);
       assertThat(((ConnectionFailedException) failed).problem().kind()).isEqualTo(kind);
@@ -582,7 +583,7 @@ final class GrpcGatewayTest {
   private static ClientConfig withoutReconnect(ClientConfig config) {
     ClientConfig.Limits limits = config.limits();
     Duration backoff = Duration.ofHours(1);
-    return new ClientConfig(
+    return Fixtures.clientConfig(
         config.group(),
         config.tls(),
         new ClientConfig.Limits(
@@ -598,11 +599,11 @@ final class GrpcGatewayTest {
   @Test
   void reportsGroupMismatch() {
     try (GrpcServer server = startServer(new EchoRequestHandler())) {
-      ClientConfig other = new ClientConfig(GroupId.of("ledger"), null, QUICK.limits());
+      ClientConfig other = Fixtures.clientConfig(GroupId.of("ledger"), null, QUICK.limits());
       assertProblem(
           other, server.endpoint(), Kind.OTHER_GROUP, "\"orders\"", "\"ledger\"", "Correct");
-      ClientConfig any = new ClientConfig(null, null, QUICK.limits());
-      try (GrpcGateway gateway = GrpcGateway.connect(any, server.endpoint())) {
+      ClientConfig any = Fixtures.clientConfig(null, null, QUICK.limits());
+      try (GrpcGateway gateway = Fixtures.connect(any, server.endpoint())) {
         assertThat(Await.value(gateway.handshake()).group()).isEqualTo(ORDERS);
       }
     }
@@ -672,7 +673,7 @@ final class GrpcGatewayTest {
   void handshakeTimeoutGrowsUntilFirstConnection() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         GrpcGateway gateway =
-            GrpcGateway.connect(SHORT_TIMEOUT, new Endpoint("127.0.0.1", silent.getLocalPort()))) {
+            Fixtures.connect(SHORT_TIMEOUT, new Endpoint("127.0.0.1", silent.getLocalPort()))) {
       for (int millis : new int[] {100, 200, 400}) {
         Await.until(
             "the handshake has timed out after " + millis + " ms",
@@ -697,7 +698,7 @@ final class GrpcGatewayTest {
       List<GrpcGateway> gateways = new ArrayList<>();
       Set<Object> attempts = Collections.newSetFromMap(new IdentityHashMap<>());
       for (int i = 0; i < 100; i++) {
-        gateways.add(GrpcGateway.connect(QUICK, closedPort));
+        gateways.add(Fixtures.connect(QUICK, closedPort));
       }
       Await.until(
           "more than 500 connection attempts have failed",

@@ -9,6 +9,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
@@ -28,7 +29,7 @@ final class LargeCommandsTest {
     byte[] command = new byte[1 << 20];
     try (GrpcServer server =
         GrpcServer.bind(
-            new ServerConfig(
+            Fixtures.serverConfig(
                 group,
                 NodeId.of("n1"),
                 new ListenAddress("127.0.0.1", 0),
@@ -37,7 +38,8 @@ final class LargeCommandsTest {
                 ServerConfig.Limits.DEFAULT))) {
       // Start serving before the client connects, or the server would reject it.
       server.serveClients(handler);
-      try (GrpcGateway gateway = GrpcGateway.connect(ClientConfig.of(group), server.endpoint())) {
+      try (GrpcGateway gateway =
+          Fixtures.connect(Fixtures.clientConfig(group), server.endpoint())) {
         for (int i = 0; i < COMMANDS; i++) {
           gateway.submit(SubmitRequest.of(CommandKind.SESSION, 1, i, 0, command), answers, i);
         }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
-import io.quorate.grpc.access.AccessControl;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class BackendGenerationHandshakeTest {
                 "5eed",
                 cluster.members,
                 null,
-                AccessControl.allowAll(),
+                Fixtures.allowAll(),
                 NO_RETRIES,
                 generation));
     replica.start();

@@ -7,7 +7,9 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
+import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
@@ -45,7 +47,7 @@ final class GrpcTransportContractTest extends TransportContract {
     public Transport open(NodeId self, MessageCodec codec) {
       GrpcServer server =
           GrpcServer.bind(
-              new ServerConfig(
+              Fixtures.serverConfig(
                   GROUP,
                   self,
                   ListenAddress.of(members.get(self)),
@@ -54,7 +56,7 @@ final class GrpcTransportContractTest extends TransportContract {
                   ServerConfig.Limits.DEFAULT));
       GrpcTransport transport =
           new GrpcTransport(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GROUP,
                   self,
                   UUID.randomUUID(),
@@ -62,7 +64,9 @@ final class GrpcTransportContractTest extends TransportContract {
                   members,
                   null,
                   TransportTestCluster.QUICK),
-              codec);
+              codec,
+              new ChannelPool(),
+              new TransportStats());
       server.servePeers(transport);
       Transport both = new TransportWithServer(transport, server);
       opened.add(both);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
@@ -41,8 +42,8 @@ final class GrpcTransportTest {
       assertThat(a.next().text()).isEqualTo("pong");
       assertThat(a.next().text()).isEqualTo("pong again");
       assertThat(b.senders).containsExactly(A);
-      assertThat(a.transport.stats().connects()).isEqualTo(1);
-      assertThat(b.transport.stats().connects()).isEqualTo(1);
+      assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
+      assertThat(b.transport.stats().connects.sum()).isEqualTo(1);
     }
   }
 
@@ -98,8 +99,8 @@ final class GrpcTransportTest {
       a.awaitConnected(B);
       a.send(B, TextMessage.of("too large", new byte[80 << 20]), TextMessage.of("fits"));
       assertThat(b.next().text()).isEqualTo("fits");
-      assertThat(a.transport.stats().dropped()).isEqualTo(1);
-      assertThat(a.transport.stats().connects()).isEqualTo(1);
+      assertThat(dropped(a)).isEqualTo(1);
+      assertThat(a.transport.stats().connects.sum()).isEqualTo(1);
     }
   }
 
@@ -120,9 +121,9 @@ final class GrpcTransportTest {
     try (TransportTestCluster group = new TransportTestCluster(A, B)) {
       TestReplica a = group.startReplica(A);
       a.send(B, TextMessage.of("lost"));
-      assertThat(a.transport.stats().dropped()).isEqualTo(1);
+      assertThat(dropped(a)).isEqualTo(1);
       a.send(C, TextMessage.of("to nobody"));
-      assertThat(a.transport.stats().dropped()).isEqualTo(2);
+      assertThat(dropped(a)).isEqualTo(2);
     }
   }
 
@@ -168,7 +169,7 @@ final class GrpcTransportTest {
       members.put(B, new Endpoint("127.0.0.1", FreePorts.nextPort()));
       TestReplica a =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   outdated.group(),
                   A,
                   outdated.runId(),
@@ -225,7 +226,7 @@ final class GrpcTransportTest {
    */
   private static PeerConfig withHandshakeTimeout(PeerConfig config, Duration timeout) {
     PeerConfig.Limits usual = config.limits();
-    return new PeerConfig(
+    return Fixtures.peerConfig(
         config.group(),
         config.self(),
         config.runId(),
@@ -267,5 +268,10 @@ final class GrpcTransportTest {
       Await.until("the disconnect is detected", () -> !a.transport.isConnected(B));
       assertThat(b.received).isEmpty();
     }
+  }
+
+  private static long dropped(TestReplica replica) {
+    TransportStats stats = replica.transport.stats();
+    return stats.droppedUnconnected.sum() + stats.droppedFull.sum() + stats.droppedTooLarge.sum();
   }
 }

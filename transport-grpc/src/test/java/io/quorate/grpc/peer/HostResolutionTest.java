@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestHostResolver;
 import io.quorate.grpc.client.ClientConfig;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that replicas and clients can connect through any resolvable host name. */
 final class HostResolutionTest {
-  private static final ClientConfig CLIENT = ClientConfig.of(GroupId.of("orders"));
+  private static final ClientConfig CLIENT = Fixtures.clientConfig(GroupId.of("orders"));
 
   @ParameterizedTest
   @ValueSource(strings = {"stack_orders_1", "orders.1", "orders-", "3f2a.9c"})
@@ -48,7 +49,7 @@ final class HostResolutionTest {
       TestReplica a = group.startReplica(A);
       group.startReplica(B);
       a.awaitConnected(B);
-      try (GrpcGateway gateway = GrpcGateway.connect(CLIENT, named)) {
+      try (GrpcGateway gateway = Fixtures.connect(CLIENT, named)) {
         assertThat(Await.value(gateway.handshake()).node()).isEqualTo(B);
       }
       GrpcStatusClient statusClient = new GrpcStatusClient(null, null, null);
@@ -65,7 +66,7 @@ final class HostResolutionTest {
       String address, int port, NodeId node, EchoRequestHandler handler) {
     GrpcServer server =
         GrpcServer.bind(
-            new ServerConfig(
+            Fixtures.serverConfig(
                 GroupId.of("orders"),
                 node,
                 new ListenAddress(address, port),
@@ -82,8 +83,8 @@ final class HostResolutionTest {
   void reconnectsAfterAddressChange() throws UnknownHostException {
     TestHostResolver.put("orders_moves", "127.0.0.1");
     GrpcServer first = server("127.0.0.1", 0);
-    int port = first.port();
-    try (GrpcGateway gateway = GrpcGateway.connect(CLIENT, new Endpoint("orders_moves", port))) {
+    int port = first.endpoint().port();
+    try (GrpcGateway gateway = Fixtures.connect(CLIENT, new Endpoint("orders_moves", port))) {
       Await.until("the gateway is connected", gateway::connected);
       first.close();
       Await.until("the connection is lost", () -> !gateway.connected());
@@ -105,7 +106,7 @@ final class HostResolutionTest {
     var moved = new EchoRequestHandler().withGroupId(4);
     var wrong = new EchoRequestHandler().withGroupId(groupId);
     GrpcServer first = server("127.0.0.1", 0, B, moved);
-    int port = first.port();
+    int port = first.endpoint().port();
     try (var client = QuorateClient.connect(List.of(new Endpoint(host, port)))) {
       client.findMembers(Duration.ofSeconds(20));
       first.close();

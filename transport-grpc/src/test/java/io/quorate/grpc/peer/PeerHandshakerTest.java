@@ -13,6 +13,7 @@ import io.quorate.api.NodeId;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.FakeServer;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.peer.TransportTestCluster.TestReplica;
@@ -42,7 +43,7 @@ final class PeerHandshakerTest {
       PeerConfig config = group.config(B);
       TestReplica b =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GroupId.of("ledger"),
                   B,
                   config.runId(),
@@ -67,7 +68,7 @@ final class PeerHandshakerTest {
       PeerConfig config = group.config(B);
       TestReplica b =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   config.group(),
                   B,
                   config.runId(),
@@ -97,7 +98,7 @@ final class PeerHandshakerTest {
       swapped.put(B, group.members.get(C));
       TestReplica a =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GroupId.of("orders"),
                   A,
                   UUID.randomUUID(),
@@ -121,7 +122,7 @@ final class PeerHandshakerTest {
       withoutA.remove(A);
       TestReplica b =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GroupId.of("orders"),
                   B,
                   UUID.randomUUID(),
@@ -202,7 +203,7 @@ final class PeerHandshakerTest {
               java.time.Duration.ofMillis(50));
       TestReplica a =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GroupId.of("orders"),
                   A,
                   UUID.randomUUID(),
@@ -244,7 +245,7 @@ final class PeerHandshakerTest {
       group.members.put(B, stalled.endpoint());
       TestReplica a =
           group.createReplica(
-              new PeerConfig(
+              Fixtures.peerConfig(
                   GroupId.of("orders"), A, UUID.randomUUID(), "5eed", group.members, null, small));
       a.start();
       a.awaitConnected(B);

@@ -12,6 +12,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
@@ -65,9 +66,11 @@ final class SharedPortTest {
 
     void start(SortedMap<NodeId, Endpoint> members) {
       PeerConfig config =
-          new PeerConfig(
+          Fixtures.peerConfig(
               group, self, UUID.randomUUID(), "5eed", members, null, TransportTestCluster.QUICK);
-      transport = new GrpcTransport(config, new TextMessage.Codec(), server.channels());
+      transport =
+          new GrpcTransport(
+              config, new TextMessage.Codec(), server.channels(), new TransportStats());
       server.servePeers(transport);
       server.serveClients(new EchoRequestHandler());
       transport.start(this);
@@ -104,7 +107,7 @@ final class SharedPortTest {
 
   private static ServerConfig config(
       GroupId group, NodeId self, ListenAddress listen, ServerConfig.Limits limits) {
-    return new ServerConfig(group, self, listen, new TreeMap<>(), null, limits);
+    return Fixtures.serverConfig(group, self, listen, new TreeMap<>(), null, limits);
   }
 
   @AfterEach
@@ -168,7 +171,7 @@ final class SharedPortTest {
         "group orders detects the disconnect", () -> !replicas.get(1).transport.isConnected(A));
     replicas.get(2).transport.send(B, List.of(TextMessage.of("still here")));
     assertThat(nextMessage(replicas.get(3))).isEqualTo(TextMessage.of("still here"));
-    assertThat(replicas.get(2).transport.stats().connects()).isEqualTo(1);
+    assertThat(replicas.get(2).transport.stats().connects.sum()).isEqualTo(1);
   }
 
   @Test
@@ -262,9 +265,11 @@ final class SharedPortTest {
   void onlyClientsOfDifferentGroupsShareAConnection() throws IOException {
     startAll();
     try (ThrottlingProxy proxy = new ThrottlingProxy(replicas.get(0).server.endpoint());
-        GrpcGateway orders = GrpcGateway.to(ClientConfig.of(ORDERS), proxy.endpoint());
-        GrpcGateway stock = GrpcGateway.to(ClientConfig.of(STOCK), proxy.endpoint());
-        GrpcGateway secondStock = GrpcGateway.to(ClientConfig.of(STOCK), proxy.endpoint())) {
+        GrpcGateway orders =
+            new GrpcGateway(Fixtures.clientConfig(ORDERS), proxy.endpoint(), null);
+        GrpcGateway stock = new GrpcGateway(Fixtures.clientConfig(STOCK), proxy.endpoint(), null);
+        GrpcGateway secondStock =
+            new GrpcGateway(Fixtures.clientConfig(STOCK), proxy.endpoint(), null)) {
       proxy.allow(1L << 30);
       assertThat(Await.value(orders.handshake()).group()).isEqualTo(ORDERS);
       assertThat(Await.value(stock.handshake()).group()).isEqualTo(STOCK);
@@ -285,7 +290,7 @@ final class SharedPortTest {
     try (ThrottlingProxy proxy = new ThrottlingProxy(replicas.get(0).server.endpoint())) {
       proxy.allow(1L << 30);
       for (int i = 0; i < 20; i++) {
-        try (GrpcGateway gateway = GrpcGateway.to(config, proxy.endpoint())) {
+        try (GrpcGateway gateway = new GrpcGateway(config, proxy.endpoint(), null)) {
           var status = new GrpcStatusClient(null, STOCK, null, gateway);
           assertThat(Await.value(status.fetchMembers(proxy.endpoint(), TIMEOUT)).group())
               .isEqualTo(STOCK);

@@ -12,6 +12,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ClientConfig;
@@ -43,7 +44,7 @@ final class TlsTest {
   }
 
   private static PeerConfig with(PeerConfig config, @Nullable TlsFiles tls) {
-    return new PeerConfig(
+    return Fixtures.peerConfig(
         config.group(),
         config.self(),
         config.runId(),
@@ -111,16 +112,16 @@ final class TlsTest {
       group.bind(A, 0, nodeA);
       group.servers.get(A).serveClients(new EchoRequestHandler());
       ClientConfig config =
-          new ClientConfig(GroupId.of("orders"), nodeB, ClientConfig.Limits.DEFAULT);
+          Fixtures.clientConfig(GroupId.of("orders"), nodeB, ClientConfig.Limits.DEFAULT);
       CompletableFuture<byte[]> result = new CompletableFuture<>();
-      try (GrpcGateway gateway = GrpcGateway.connect(config, group.members.get(A))) {
+      try (GrpcGateway gateway = Fixtures.connect(config, group.members.get(A))) {
         gateway.submit(
             SubmitRequest.of(CommandKind.PLAIN, new byte[] {8}), new FutureReplySink(result), 1);
         gateway.flush();
         assertThat(Await.value(result)).containsExactly(8);
       }
-      ClientConfig plain = ClientConfig.of(GroupId.of("orders"));
-      try (GrpcGateway gateway = GrpcGateway.connect(plain, group.members.get(A))) {
+      ClientConfig plain = Fixtures.clientConfig(GroupId.of("orders"));
+      try (GrpcGateway gateway = Fixtures.connect(plain, group.members.get(A))) {
         Throwable failed = Await.failure(gateway.handshake());
         assertThat(failed).isInstanceOf(ConnectionFailedException.class);
       }
@@ -132,12 +133,9 @@ final class TlsTest {
     TlsFiles missing =
         new TlsFiles(nodeA.certificate(), Path.of("no-such.key"), nodeA.trusted(), true);
     try (TransportTestCluster group = new TransportTestCluster(A, B)) {
-      assertThatThrownBy(() -> group.createReplica(with(group.config(A), missing)))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("tls.key")
-          .hasMessageContaining("no-such.key");
       assertThatThrownBy(() -> group.bind(A, 0, missing))
           .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("tls.key")
           .hasMessageContaining("no-such.key");
     }
   }

@@ -7,8 +7,10 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.port.Transport.Rejection;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
@@ -50,7 +52,9 @@ final class TransportTestCluster implements AutoCloseable {
     volatile @Nullable Rejection rejection;
 
     private TestReplica(PeerConfig config) {
-      transport = new GrpcTransport(config, new TextMessage.Codec());
+      transport =
+          new GrpcTransport(
+              config, new TextMessage.Codec(), new ChannelPool(), new TransportStats());
       servers.get(config.self()).servePeers(transport);
     }
 
@@ -114,7 +118,7 @@ final class TransportTestCluster implements AutoCloseable {
   void bind(NodeId node, int port, @Nullable TlsFiles tls) {
     GrpcServer server =
         GrpcServer.bind(
-            new ServerConfig(
+            Fixtures.serverConfig(
                 GroupId.of("orders"),
                 node,
                 new ListenAddress("127.0.0.1", port),
@@ -126,7 +130,7 @@ final class TransportTestCluster implements AutoCloseable {
   }
 
   PeerConfig config(NodeId node) {
-    return new PeerConfig(
+    return Fixtures.peerConfig(
         GroupId.of("orders"), node, UUID.randomUUID(), "5eed", members, null, QUICK);
   }
 

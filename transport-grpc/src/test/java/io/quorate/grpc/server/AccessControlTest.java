@@ -19,6 +19,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
@@ -79,7 +80,7 @@ final class AccessControlTest {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
     GrpcServer server =
-        GrpcServer.bind(
+        new GrpcServer(
             new ServerConfig(
                 ORDERS,
                 NodeId.of("n1"),
@@ -144,8 +145,8 @@ final class AccessControlTest {
   /** Tries each kind of call and returns the highest access level granted to the client. */
   private static AccessLevel grantedLevel(
       GrpcServer server, @Nullable TlsFiles tls, @Nullable BearerToken token) {
-    ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT);
-    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+    ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT, false);
+    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
       boolean reads = outcome(gateway, READ) == null;
       boolean writes = outcome(gateway, WRITE) == null;
       boolean operates = outcome(gateway, TRANSFER) == null;
@@ -197,7 +198,7 @@ final class AccessControlTest {
     try (GrpcServer server = serve(new AccessControl(() -> rules), null);
         GrpcServer unrestricted =
             GrpcServer.bind(
-                new ServerConfig(
+                Fixtures.serverConfig(
                     stock,
                     NodeId.of("n1"),
                     ListenAddress.of(server.endpoint()),
@@ -205,9 +206,10 @@ final class AccessControlTest {
                     null,
                     ServerConfig.Limits.DEFAULT));
         GrpcGateway first =
-            GrpcGateway.to(
-                new ClientConfig(stock, null, token("r-1"), ClientConfig.Limits.DEFAULT),
-                server.endpoint())) {
+            new GrpcGateway(
+                new ClientConfig(stock, null, token("r-1"), ClientConfig.Limits.DEFAULT, false),
+                server.endpoint(),
+                null)) {
       unrestricted.serveClients(new EchoRequestHandler());
       assertThat(outcome(first, TRANSFER)).isNull();
 
@@ -223,9 +225,10 @@ final class AccessControlTest {
     AccessRules rules = rules(Map.of(), Map.of("ann", AccessLevel.WRITE));
     try (GrpcServer server = serve(new AccessControl(() -> rules), node);
         GrpcGateway first =
-            GrpcGateway.to(
-                new ClientConfig(null, ann, null, ClientConfig.Limits.DEFAULT),
-                server.endpoint())) {
+            new GrpcGateway(
+                new ClientConfig(null, ann, null, ClientConfig.Limits.DEFAULT, false),
+                server.endpoint(),
+                null)) {
       assertThat(outcome(first, WRITE)).isNull();
 
       assertThat(grantedLevel(server, ann, null)).isEqualTo(AccessLevel.WRITE);
@@ -257,8 +260,8 @@ final class AccessControlTest {
   }
 
   private static String refusal(GrpcServer server, @Nullable BearerToken token, Call call) {
-    ClientConfig config = new ClientConfig(ORDERS, null, token, ClientConfig.Limits.DEFAULT);
-    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+    ClientConfig config = new ClientConfig(ORDERS, null, token, ClientConfig.Limits.DEFAULT, false);
+    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
       Refusal refusal = outcome(gateway, call);
       assertThat(refusal).isNotNull();
       assertThat(refusal.code()).isEqualTo(RefusalCode.NOT_AUTHORIZED);
@@ -273,8 +276,8 @@ final class AccessControlTest {
     AtomicReference<AccessRules> settings = new AtomicReference<>(first);
     try (GrpcServer server = serve(new AccessControl(settings::get), null);
         GrpcGateway gateway =
-            GrpcGateway.connect(
-                new ClientConfig(ORDERS, null, token("w-1"), ClientConfig.Limits.DEFAULT),
+            Fixtures.connect(
+                new ClientConfig(ORDERS, null, token("w-1"), ClientConfig.Limits.DEFAULT, false),
                 server.endpoint())) {
       assertThat(outcome(gateway, WRITE)).isNull();
       settings.set(rules(Map.of("w-2", "shop"), Map.of("shop", AccessLevel.WRITE)));
@@ -328,7 +331,7 @@ final class AccessControlTest {
     try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
       assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.READ);
     }
-    try (GrpcServer server = serve(AccessControl.allowAll(), null)) {
+    try (GrpcServer server = serve(Fixtures.allowAll(), null)) {
       assertThat(grantedLevel(server, null, null)).isEqualTo(AccessLevel.OPERATE);
     }
   }
@@ -344,7 +347,7 @@ final class AccessControlTest {
 
   private static List<Call> allowedAsReplica(GrpcServer server, @Nullable TlsFiles tls) {
     ClientConfig config = new ClientConfig(ORDERS, tls, null, ClientConfig.Limits.DEFAULT, true);
-    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+    try (GrpcGateway gateway = Fixtures.connect(config, server.endpoint())) {
       return Stream.of(SWITCH_STATUS, SWITCH_CHECK, BACKUP, READ, WRITE, TRANSFER)
           .filter(call -> outcome(gateway, call) == null)
           .toList();

@@ -15,6 +15,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.grpc.ByteBudget;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
@@ -37,7 +38,7 @@ final class ClientMemoryTest {
   private static final int MIB = 1 << 20;
   private static final int LARGE = MIB / 4;
   private static final ServerConfig CONFIG =
-      new ServerConfig(
+      Fixtures.serverConfig(
           GroupId.of("orders"),
           NodeId.of("n1"),
           new ListenAddress("127.0.0.1", 0),

@@ -8,6 +8,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
@@ -49,8 +50,8 @@ final class ExpiredCertificatesTest {
 
   private static GrpcServer server(TlsFiles tls) {
     GrpcServer server =
-        GrpcServer.bind(
-            new ServerConfig(
+        new GrpcServer(
+            Fixtures.serverConfig(
                 GroupId.of("orders"),
                 NodeId.of("n1"),
                 new ListenAddress("127.0.0.1", 0),
@@ -73,8 +74,8 @@ final class ExpiredCertificatesTest {
     TlsFiles client = valid;
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
-            GrpcGateway.connect(
-                new ClientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
+            Fixtures.connect(
+                Fixtures.clientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
                 server.endpoint())) {
       assertThat(failure(client, server.endpoint()))
           .contains("the certificate of " + server.endpoint() + " expired at 20")
@@ -113,8 +114,8 @@ final class ExpiredCertificatesTest {
     TlsFiles client = new TlsFiles(foreign.certificate(), foreign.key(), valid.trusted(), true);
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
-            GrpcGateway.connect(
-                new ClientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
+            Fixtures.connect(
+                Fixtures.clientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
                 server.endpoint())) {
       assertThat(Await.failure(gateway.handshake())).hasMessageContaining("the TLS connection to");
       Path both = directory.resolve("both.pem");

@@ -17,6 +17,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ConnectionFailureReason.Kind;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
@@ -42,17 +43,17 @@ final class GrpcServerTest {
   private static ServerConfig config(ListenAddress listen) {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
-    return new ServerConfig(
+    return Fixtures.serverConfig(
         GroupId.of("orders"), NodeId.of("n1"), listen, members, null, ServerConfig.Limits.DEFAULT);
   }
 
   @Test
   void reportsPortInUse() {
     try (GrpcServer first = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
-      assertThat(first.port()).isPositive();
+      assertThat(first.endpoint().port()).isPositive();
       assertThatThrownBy(() -> GrpcServer.bind(config(ListenAddress.of(first.endpoint()))))
           .isInstanceOf(ServerBindException.class)
-          .hasMessageStartingWith("cannot listen on 127.0.0.1:" + first.port())
+          .hasMessageStartingWith("cannot listen on 127.0.0.1:" + first.endpoint().port())
           .hasMessageContaining("in use")
           .hasMessageEndingWith("in quorate.listen");
     }
@@ -75,7 +76,9 @@ final class GrpcServerTest {
   void peerGetsTransientErrorDuringStartup() {
     GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)));
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+        NettyChannelBuilder.forAddress("127.0.0.1", server.endpoint().port())
+            .usePlaintext()
+            .build();
     try (server) {
       CompletableFuture<Status> closed = new CompletableFuture<>();
       channel
@@ -105,7 +108,7 @@ final class GrpcServerTest {
     first.close();
     first.close();
     try (GrpcServer second = GrpcServer.bind(config(ListenAddress.of(endpoint)))) {
-      assertThat(second.port()).isEqualTo(endpoint.port());
+      assertThat(second.endpoint().port()).isEqualTo(endpoint.port());
     }
   }
 
@@ -139,7 +142,9 @@ final class GrpcServerTest {
     EchoRequestHandler handler = new EchoRequestHandler();
     GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)));
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
+        NettyChannelBuilder.forAddress("127.0.0.1", server.endpoint().port())
+            .usePlaintext()
+            .build();
     try (server) {
       HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
       HealthCheckRequest whole = HealthCheckRequest.getDefaultInstance();

@@ -9,6 +9,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.GrpcStatusClient;
@@ -58,7 +59,7 @@ final class OpensslCertificatesTest {
   private static GrpcServer server(TlsFiles tls) {
     GrpcServer server =
         GrpcServer.bind(
-            new ServerConfig(
+            Fixtures.serverConfig(
                 GroupId.of("orders"),
                 NodeId.of("n1"),
                 new ListenAddress("127.0.0.1", 0),
@@ -88,7 +89,7 @@ final class OpensslCertificatesTest {
 
     try (GrpcServer server = server(files)) {
       assertThat(Await.value(status(files, server.endpoint())).healthy()).isTrue();
-      assertThat(Await.failure(status(files, new Endpoint("localhost", server.port()))))
+      assertThat(Await.failure(status(files, new Endpoint("localhost", server.endpoint().port()))))
           .hasMessageContaining("the TLS connection to");
       assertThat(Await.failure(status(anonymous, server.endpoint())))
           .hasMessageContaining(server.endpoint().toString());

@@ -200,11 +200,11 @@ final class SessionOwnershipTest {
     var leader = cluster.node(cluster.awaitLeader());
     var token = new BearerToken(tokenFile(caller), false);
     var config =
-        new ClientConfig(leader.config().group(), null, token, ClientConfig.Limits.DEFAULT);
+        new ClientConfig(leader.config().group(), null, token, ClientConfig.Limits.DEFAULT, false);
     boolean renews = kind == CommandKind.KEEP_ALIVE;
     byte[] payload = renews ? KeepAliveCommand.encode(new long[] {0, session}, 2) : PUT;
     var reply = new Reply(new CompletableFuture<>());
-    try (var gateway = GrpcGateway.connect(config, Endpoint.parse(leader.address().toString()))) {
+    try (var gateway = new GrpcGateway(config, Endpoint.parse(leader.address().toString()), null)) {
       gateway.submit(SubmitRequest.of(kind, renews ? 0 : session, 1, 1, payload), reply, 0);
       gateway.flush();
       return Await.value(reply.text());
