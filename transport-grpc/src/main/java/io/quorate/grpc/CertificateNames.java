@@ -2,6 +2,8 @@
 
 package io.quorate.grpc;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.quorate.api.NodeId;
 import io.quorate.node.config.Endpoint;
 import java.net.IDN;
@@ -52,17 +54,27 @@ public record CertificateNames(Set<String> all, Likeness likeness) {
     all = Collections.unmodifiableSet(new LinkedHashSet<>(all));
   }
 
-  /** Returns the names in a session's peer certificate, or none without TLS or a certificate. */
-  public static CertificateNames of(@Nullable SSLSession session) {
+  /** Returns the certificate that the remote side has presented, or null if there is none. */
+  public static @Nullable X509Certificate presentedOn(Attributes connection) {
+    SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
-      if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate remote) {
-        Certificate[] own = session.getLocalCertificates();
-        return of(remote, own == null ? null : (X509Certificate) own[0]);
-      }
-    } catch (SSLPeerUnverifiedException ignored) {
-      // The caller has no certificate.
+      return session != null && session.getPeerCertificates()[0] instanceof X509Certificate remote
+          ? remote
+          : null;
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
     }
-    return new CertificateNames(Set.of(), Likeness.DIFFERENT);
+  }
+
+  /** Returns the names in a connection's peer certificate, or none without TLS or a certificate. */
+  public static CertificateNames of(Attributes connection) {
+    SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    X509Certificate remote = presentedOn(connection);
+    if (session == null || remote == null) {
+      return new CertificateNames(Set.of(), Likeness.DIFFERENT);
+    }
+    Certificate[] own = session.getLocalCertificates();
+    return of(remote, own == null ? null : (X509Certificate) own[0]);
   }
 
   /** Returns the names in a certificate, compared with the local certificate if there is one. */

@@ -4,13 +4,10 @@ package io.quorate.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
-import io.grpc.Grpc;
 import io.quorate.node.config.Endpoint;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /**
  * The PEM files that configure TLS for all connections of a node. They may be renewed in place, and
@@ -61,14 +58,9 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    * @param connection the connection's gRPC attributes
    */
   public void recordPeerCertificate(Endpoint endpoint, Attributes connection) {
-    SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    try {
-      if (session != null
-          && session.getPeerCertificates()[0] instanceof X509Certificate presented) {
-        TlsIdentity.of(this).recordPeerCertificate(endpoint, presented);
-      }
-    } catch (SSLPeerUnverifiedException e) {
-      return; // The remote side did not present a certificate.
+    X509Certificate presented = CertificateNames.presentedOn(connection);
+    if (presented != null) {
+      TlsIdentity.of(this).recordPeerCertificate(endpoint, presented);
     }
   }
 

@@ -128,7 +128,7 @@ public final class CallerIdentity {
   private CertificateNames certificate() {
     CertificateNames known = certificateNames;
     if (known == null) {
-      known = CertificateNames.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+      known = CertificateNames.of(call.getAttributes());
       certificateNames = known;
     }
     return known;

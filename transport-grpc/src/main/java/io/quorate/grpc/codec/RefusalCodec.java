@@ -83,6 +83,12 @@ public final class RefusalCodec {
     return new ServerCall.Listener<>() {};
   }
 
+  /** Like {@link #reject(ServerCall, Refusal)}, for a status that comes from the transport. */
+  public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
+    call.close(status, new Metadata());
+    return new ServerCall.Listener<>() {};
+  }
+
   /** Returns the trailers with a refusal's code and leader. */
   public static Metadata toTrailers(Refusal refusal) {
     Metadata trailers = new Metadata();

@@ -67,7 +67,9 @@ public final class GrpcTransport implements Transport {
     service =
         ServerServiceDefinition.builder(GrpcMethodDescriptors.PEER_SERVICE)
             .addMethod(GrpcMethodDescriptors.EXCHANGE, acceptor)
-            .addMethod(GrpcMethodDescriptors.PRIORITY, new PriorityStream.Acceptor(acceptor, inbox))
+            .addMethod(
+                GrpcMethodDescriptors.PRIORITY,
+                (call, _) -> PriorityStream.accept(call, acceptor.mainStreamOf(call), inbox))
             .build();
   }
 

@@ -17,6 +17,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.InboundConnections;
 import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.PeerFrame;
+import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.proto.PeerHello;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -24,8 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -55,14 +54,13 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   public ServerCall.Listener<PeerFrame> startCall(
       ServerCall<PeerFrame, PeerFrame> call, Metadata headers) {
     if (!inbox.isOpen()) {
-      call.close(Status.UNAVAILABLE.withDescription("the replica is not running"), new Metadata());
-      return new ServerCall.Listener<>() {};
+      return RefusalCodec.reject(
+          call, Status.UNAVAILABLE.withDescription("the replica is not running"));
     }
-    if (config.tls() != null && !hasCertificate(call)) {
-      call.close(
-          Status.UNAUTHENTICATED.withDescription("the peer did not present a TLS certificate"),
-          new Metadata());
-      return new ServerCall.Listener<>() {};
+    if (config.tls() != null && CertificateNames.presentedOn(call.getAttributes()) == null) {
+      return RefusalCodec.reject(
+          call,
+          Status.UNAUTHENTICATED.withDescription("the peer did not present a TLS certificate"));
     }
     call.setOnReadyThreshold(PeerStream.READY_BELOW_BYTES);
     call.sendHeaders(new Metadata());
@@ -80,15 +78,6 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     if (!text.equals(lastRefusal)) {
       lastRefusal = text;
       log.warn("refused a connection: {}", text);
-    }
-  }
-
-  private static boolean hasCertificate(ServerCall<?, ?> call) {
-    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    try {
-      return session != null && session.getPeerCertificates().length > 0;
-    } catch (SSLPeerUnverifiedException e) {
-      return false;
     }
   }
 
@@ -154,7 +143,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       Executor loop = EventLoops.get().current();
       var _ =
           authenticator
-              .check(peer, CertificateNames.of(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
+              .check(peer, CertificateNames.of(attributes))
               .thenAcceptAsync(
                   problem ->
                       problem.ifPresentOrElse(

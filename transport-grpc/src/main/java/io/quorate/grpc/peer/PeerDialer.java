@@ -48,7 +48,13 @@ final class PeerDialer {
   private final Backoff backoff;
   private final PeerRegistry peers;
   private final ChannelPool channels;
+
+  /**
+   * Whether this replica normally initiates the connection to this peer. If not, it dials only
+   * after waiting for the peer, which may have an outdated address for this replica.
+   */
   private final boolean initiator;
+
   private int attempts;
   private int ended;
   private boolean idle;
@@ -57,13 +63,6 @@ final class PeerDialer {
   private @Nullable Future<?> retry;
   private SharedConnector.@Nullable Member member;
 
-  /**
-   * Creates a dialer.
-   *
-   * @param initiator whether this replica normally initiates the connection to this peer. If not,
-   *     it dials only after waiting for the peer, which may have an outdated address for this
-   *     replica.
-   */
   PeerDialer(
       PeerConfig config,
       PeerLink link,
@@ -71,11 +70,10 @@ final class PeerDialer {
       InboundMessageHandler inbox,
       TransportStats stats,
       PeerRegistry peers,
-      ChannelPool channels,
-      boolean initiator) {
+      ChannelPool channels) {
     this.peers = peers;
     this.channels = channels;
-    this.initiator = initiator;
+    this.initiator = new HandshakeSequence(config.self(), link.peer()).isInitiator();
     this.config = config;
     this.log = ReplicaLogger.of(PeerDialer.class, config.context());
     this.link = link;
@@ -119,14 +117,6 @@ final class PeerDialer {
   }
 
   /**
-   * Connects immediately, regardless of which side normally initiates the connection. Used for a
-   * newly added peer, which may no longer be trying to connect to this replica.
-   */
-  void dialNow() {
-    dial();
-  }
-
-  /**
    * Dials now instead of after the retry delay. Does nothing on the replica that normally initiates
    * the connection. If both sides skipped the delay, two replicas that reject each other would
    * redial in a tight loop.
@@ -158,7 +148,8 @@ final class PeerDialer {
     }
   }
 
-  private synchronized void dial() {
+  /** Connects immediately, regardless of which side normally initiates the connection. */
+  synchronized void dial() {
     // Set the flag before checking the link, so that a concurrent disconnect is not missed.
     idle = true;
     if (closed || link.isConnected()) {

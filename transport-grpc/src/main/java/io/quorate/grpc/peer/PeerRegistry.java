@@ -5,7 +5,6 @@ package io.quorate.grpc.peer;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberAddresses;
-import io.quorate.core.port.HandshakeSequence;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.node.config.Endpoint;
@@ -51,16 +50,14 @@ final class PeerRegistry {
     if (closed || node.equals(config.self())) {
       return;
     }
-    PeerLink link =
-        links.computeIfAbsent(node, peer -> new PeerLink(config.context(), peer, stats));
-    boolean first = new HandshakeSequence(config.self(), node).isInitiator();
-    PeerDialer dialer = new PeerDialer(config, link, endpoint, inbox, stats, this, channels, first);
+    PeerDialer dialer = new PeerDialer(config, admit(node), endpoint, inbox, stats, this, channels);
     PeerDialer before = dialers.put(node, dialer);
     if (before != null) {
       before.close();
     }
     if (started) {
-      dialer.dialNow();
+      // A newly added peer may no longer be trying to connect to this replica.
+      dialer.dial();
     }
   }
 
@@ -155,10 +152,7 @@ final class PeerRegistry {
 
   /** Resumes dialing a peer after its inbound connection is lost. */
   void onConnectionLost(NodeId node) {
-    PeerDialer dialer;
-    synchronized (this) {
-      dialer = dialers.get(node);
-    }
+    PeerDialer dialer = dialer(node);
     if (dialer != null) {
       dialer.resume();
     }
@@ -169,13 +163,14 @@ final class PeerRegistry {
    * member. Dialing shows which process is actually running at the member's address.
    */
   void onInboundRejected(NodeId node) {
-    PeerDialer dialer;
-    synchronized (this) {
-      dialer = dialers.get(node);
-    }
+    PeerDialer dialer = dialer(node);
     if (dialer != null) {
       dialer.skipRetryDelay();
     }
+  }
+
+  private synchronized @Nullable PeerDialer dialer(NodeId node) {
+    return dialers.get(node);
   }
 
   void close() {

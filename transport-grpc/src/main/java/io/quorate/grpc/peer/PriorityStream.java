@@ -7,7 +7,6 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -15,7 +14,9 @@ import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.codec.PeerFrame;
+import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.mux.ProcessMonitor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A second stream on a peer connection, for priority messages that are sent ahead of queued data.
@@ -75,59 +76,51 @@ final class PriorityStream {
     }
   }
 
-  /** Accepts the priority streams that peers open. */
-  static final class Acceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
-    private final PeerAcceptor acceptor;
-    private final InboundMessageHandler inbox;
-
-    Acceptor(PeerAcceptor acceptor, InboundMessageHandler inbox) {
-      this.acceptor = acceptor;
-      this.inbox = inbox;
+  /**
+   * Accepts a priority stream that a peer has opened.
+   *
+   * @param mainStream the established main stream on the same connection, or null if there is none
+   */
+  static ServerCall.Listener<PeerFrame> accept(
+      ServerCall<PeerFrame, PeerFrame> call,
+      PeerAcceptor.@Nullable InboundStream mainStream,
+      InboundMessageHandler inbox) {
+    NodeId peer = mainStream == null ? null : mainStream.peer();
+    if (mainStream == null || peer == null) {
+      return RefusalCodec.reject(
+          call, Status.FAILED_PRECONDITION.withDescription("the handshake has not completed"));
     }
-
-    @Override
-    public ServerCall.Listener<PeerFrame> startCall(
-        ServerCall<PeerFrame, PeerFrame> call, Metadata headers) {
-      PeerAcceptor.InboundStream mainStream = acceptor.mainStreamOf(call);
-      NodeId peer = mainStream == null ? null : mainStream.peer();
-      if (mainStream == null || peer == null) {
-        call.close(
-            Status.FAILED_PRECONDITION.withDescription("the handshake has not completed"),
-            new Metadata());
-        return new ServerCall.Listener<>() {};
+    PeerStream stream = mainStream.stream();
+    call.sendHeaders(new Metadata());
+    call.request(1);
+    stream.setPriorityStream(new MessageStream.Accepted<>(call));
+    monitor(call, stream, inbox.observerOf(peer));
+    return new ServerCall.Listener<>() {
+      @Override
+      public void onReady() {
+        stream.drain();
       }
-      PeerStream stream = mainStream.stream();
-      call.sendHeaders(new Metadata());
-      call.request(1);
-      stream.setPriorityStream(new MessageStream.Accepted<>(call));
-      monitor(call, stream, inbox.observerOf(peer));
-      return new ServerCall.Listener<>() {
-        @Override
-        public void onReady() {
-          stream.drain();
-        }
 
-        @Override
-        public void onMessage(PeerFrame frame) {
-          if (frame instanceof PeerFrame.Messages messages) {
-            inbox.deliver(peer, messages);
-            call.request(1);
-          } else {
-            stream.close(UNEXPECTED_FRAME);
-          }
+      @Override
+      public void onMessage(PeerFrame frame) {
+        if (frame instanceof PeerFrame.Messages messages) {
+          inbox.deliver(peer, messages);
+          call.request(1);
+        } else {
+          stream.close(UNEXPECTED_FRAME);
         }
+      }
 
-        @Override
-        public void onHalfClose() {
-          stream.setPriorityStream(null);
-          call.close(Status.OK, new Metadata());
-        }
+      @Override
+      public void onHalfClose() {
+        stream.setPriorityStream(null);
+        call.close(Status.OK, new Metadata());
+      }
 
-        @Override
-        public void onCancel() {
-          stream.setPriorityStream(null);
-        }
-      };
-    }
+      @Override
+      public void onCancel() {
+        stream.setPriorityStream(null);
+      }
+    };
   }
 }

@@ -16,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.proto.HostGrpc;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.health.HealthGrpc;
@@ -107,8 +108,7 @@ final class MethodTable implements ServerCallHandler<InputStream, InputStream> {
       }
       return handler.startCall(call, headers);
     } catch (StatusRuntimeException e) {
-      call.close(Statuses.truncate(e.getStatus()), new Metadata());
-      return new ServerCall.Listener<>() {};
+      return RefusalCodec.reject(call, Statuses.truncate(e.getStatus()));
     }
   }
 }

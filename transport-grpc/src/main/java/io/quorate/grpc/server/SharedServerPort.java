@@ -6,7 +6,6 @@ import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -356,7 +355,7 @@ final class SharedServerPort {
       if (groups.isEmpty() || name.equals(GrpcMethodDescriptors.EXCHANGE.getFullMethodName())) {
         return ServerMethodDefinition.create(
             GrpcMethodDescriptors.EXCHANGE.toBuilder().setFullMethodName(name).build(),
-            (call, headers) -> rejectUnavailable(call, headers));
+            (call, headers) -> RefusalCodec.reject(call, unavailable(headers)));
       }
       return null;
     }
@@ -376,7 +375,7 @@ final class SharedServerPort {
             }
             ServerMethodDefinition<Q, R> method = findTargetMethod(name, template, headers);
             return method == null
-                ? rejectUnavailable(call, headers)
+                ? RefusalCodec.reject(call, unavailable(headers))
                 : method.getServerCallHandler().startCall(call, headers);
           });
     }
@@ -390,12 +389,6 @@ final class SharedServerPort {
       }
       ServiceRegistry services = groups.get(group);
       return services == null ? null : (ServerMethodDefinition<Q, R>) services.method(name);
-    }
-
-    private static <Q, R> ServerCall.Listener<Q> rejectUnavailable(
-        ServerCall<Q, R> call, Metadata headers) {
-      call.close(unavailable(headers), new Metadata());
-      return new ServerCall.Listener<>() {};
     }
 
     private static Status unavailable(Metadata headers) {
