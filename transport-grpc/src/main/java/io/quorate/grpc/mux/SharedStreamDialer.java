@@ -57,8 +57,7 @@ final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>> {
     if (stream == null || !method.equals(wanted)) {
       return null;
     }
-    return (ClientCall<Q, R>)
-        new VirtualClientCall<>(new VirtualStream<>(stream, lastNumber.incrementAndGet()));
+    return (ClientCall<Q, R>) new VirtualStream<>(stream, lastNumber.incrementAndGet());
   }
 
   /** Ends the stream and its virtual calls, if the server has accepted it. */

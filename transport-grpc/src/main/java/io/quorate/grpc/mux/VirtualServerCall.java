@@ -56,7 +56,7 @@ final class VirtualServerCall<T> extends ServerCall<T, T> implements ProcessMoni
 
   @Override
   public void sendMessage(T message) {
-    stream.send(message);
+    stream.sendMessage(message);
   }
 
   @Override

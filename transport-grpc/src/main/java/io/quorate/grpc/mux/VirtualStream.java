@@ -2,11 +2,15 @@
 
 package io.quorate.grpc.mux;
 
+import io.grpc.Attributes;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.grpc.codec.FrameStream;
+import io.quorate.grpc.codec.GroupHeader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,8 +23,11 @@ import org.slf4j.LoggerFactory;
  * One group's share of a {@link SharedStream}. It has its own flow control window, so a group that
  * stops reading blocks only its own sender. The methods named {@code on...} and the listener run on
  * the event loop. Any thread may call the others.
+ *
+ * <p>The dialing side uses this class as its gRPC call. The accepting side wraps it in a {@link
+ * VirtualServerCall}.
  */
-final class VirtualStream<T> {
+final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor {
   private static final Logger log = LoggerFactory.getLogger(VirtualStream.class);
 
   /** A sender may start a message while fewer bytes are undelivered. Part of the wire protocol. */
@@ -35,8 +42,8 @@ final class VirtualStream<T> {
 
   private final AtomicLong windowBytes = new AtomicLong(WINDOW_BYTES);
   private final AtomicBoolean ended = new AtomicBoolean();
-  private volatile ClientCall.Listener<T> listener = new ClientCall.Listener<>() {};
-  private volatile ProcessMonitor.@Nullable Observer observer;
+  private volatile Listener<T> listener = new Listener<>() {};
+  private volatile @Nullable Observer observer;
 
   private final Queue<Packet.Data<T>> inbound = new ArrayDeque<>(1); // guarded by this
   private long requested; // guarded by this
@@ -48,11 +55,25 @@ final class VirtualStream<T> {
     this.number = number;
   }
 
-  void listen(ClientCall.Listener<T> listener) {
+  @Override
+  public void start(Listener<T> listener, Metadata headers) {
+    listen(listener);
+    shared.add(this);
+    String group = Objects.toString(GroupHeader.read(headers), "");
+    shared.writer.write(PacketCodec.OPEN, number, group.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  void listen(Listener<T> listener) {
     this.listener = listener;
   }
 
-  void observe(ProcessMonitor.Observer observer) {
+  @Override
+  public Attributes getAttributes() {
+    return shared.attributes;
+  }
+
+  @Override
+  public void observe(Observer observer) {
     this.observer = observer;
   }
 
@@ -60,15 +81,18 @@ final class VirtualStream<T> {
     return ended.get();
   }
 
-  boolean isResponsive() {
+  @Override
+  public boolean isResponsive() {
     return !isEnded() && shared.isResponsive();
   }
 
-  boolean isReady() {
+  @Override
+  public boolean isReady() {
     return !isEnded() && windowBytes.get() > 0 && shared.isReadyFor(this);
   }
 
-  void send(T message) {
+  @Override
+  public void sendMessage(T message) {
     if (isEnded()) {
       return;
     }
@@ -88,11 +112,23 @@ final class VirtualStream<T> {
     shared.writer.write(PacketCodec.DATA, number, body);
   }
 
-  synchronized void request(int messages) {
+  @Override
+  public synchronized void request(int messages) {
     if (requested == 0 && !inbound.isEmpty()) {
       shared.loop.execute(this::deliver);
     }
     requested += messages;
+  }
+
+  @Override
+  public void cancel(@Nullable String message, @Nullable Throwable cause) {
+    end(Status.CANCELLED.withDescription(message).withCause(cause), new Metadata());
+  }
+
+  @Override
+  public void halfClose() {
+    // The servers respond to a half-close by ending the call, so this skips a round trip.
+    end(Status.OK, new Metadata());
   }
 
   /** Ends the stream after the messages sent so far, and notifies the listeners on both sides. */
@@ -168,8 +204,8 @@ final class VirtualStream<T> {
     }
   }
 
-  void notifyObserver(Consumer<ProcessMonitor.Observer> notification) {
-    ProcessMonitor.Observer known = observer;
+  void notifyObserver(Consumer<Observer> notification) {
+    Observer known = observer;
     if (known != null && !isEnded()) {
       runIsolated(() -> notification.accept(known));
     }

@@ -104,7 +104,7 @@ final class SharedStreamTest {
     @Override
     public void onReady() {
       while (!unsent.isEmpty() && stream.isReady()) {
-        stream.send(unsent.remove());
+        stream.sendMessage(unsent.remove());
       }
     }
 
@@ -130,7 +130,7 @@ final class SharedStreamTest {
 
   private Group open(String name) {
     Group group = new Group(name, new VirtualStream<>(client.shared, accepted.size() + 1L));
-    new VirtualClientCall<>(group.stream).start(group, GroupHeader.of(GroupId.of(name)));
+    group.stream.start(group, GroupHeader.of(GroupId.of(name)));
     runTasks();
     return group;
   }
@@ -238,7 +238,7 @@ final class SharedStreamTest {
     Group ignoringWindow = open("stuck");
     oversized.send(1, MESSAGE_BYTES_MAX);
     for (int i = 0; i < 5; i++) {
-      ignoringWindow.stream.send(new CallFrame.Hello(new byte[1 << 20]));
+      ignoringWindow.stream.sendMessage(new CallFrame.Hello(new byte[1 << 20]));
     }
     throwing.send(1, 1);
     orders.send(1, 1);
