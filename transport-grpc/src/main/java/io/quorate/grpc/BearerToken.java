@@ -3,6 +3,7 @@
 package io.quorate.grpc;
 
 import io.grpc.Metadata;
+import io.quorate.core.log.Checksums;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Endpoint;
@@ -10,8 +11,6 @@ import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -111,11 +110,7 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   private static String hash(String text) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(sha256.digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return HexFormat.of()
+        .formatHex(Checksums.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import com.google.common.collect.Comparators;
 import io.quorate.node.config.Endpoint;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
@@ -81,14 +82,10 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
    */
   private List<Duration> warningThresholds() {
     return List.of(
-        min(lifetime.dividedBy(4), Duration.ofDays(30)),
-        min(lifetime.dividedBy(10), Duration.ofDays(7)),
-        min(lifetime.dividedBy(50), Duration.ofDays(1)),
+        Comparators.min(lifetime.dividedBy(4), Duration.ofDays(30)),
+        Comparators.min(lifetime.dividedBy(10), Duration.ofDays(7)),
+        Comparators.min(lifetime.dividedBy(50), Duration.ofDays(1)),
         Duration.ZERO);
-  }
-
-  private static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
   }
 
   /** Returns a warning if the certificate has expired or expires soon. */

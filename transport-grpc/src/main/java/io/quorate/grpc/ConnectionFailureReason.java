@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.quorate.node.config.Endpoint;
 import java.net.ConnectException;
@@ -149,11 +150,6 @@ public record ConnectionFailureReason(Kind kind, String text) {
   }
 
   private static boolean hasCause(@Nullable Throwable thrown, Class<? extends Throwable> type) {
-    for (Throwable t = thrown; t != null; t = t.getCause()) {
-      if (type.isInstance(t)) {
-        return true;
-      }
-    }
-    return false;
+    return thrown != null && Throwables.getCausalChain(thrown).stream().anyMatch(type::isInstance);
   }
 }

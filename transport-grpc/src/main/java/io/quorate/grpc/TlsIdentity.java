@@ -98,7 +98,9 @@ final class TlsIdentity {
       lastError = null;
       if (!found.equals(material)) {
         material = found;
-        log.info("reloaded the TLS files for new connections: {}", found.expiry().message(now()));
+        log.info(
+            "reloaded the TLS files for new connections: {}",
+            found.expiry().message(Instant.now()));
       }
     } catch (IllegalArgumentException e) {
       String text = String.valueOf(e.getMessage());
@@ -119,7 +121,7 @@ final class TlsIdentity {
   static @Nullable String diagnose(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
     Optional<CertificateExpiry> theirs = CertificateExpiry.fromFailure(failure, endpoint);
     if (theirs.isPresent()) {
-      return theirs.get().message(now());
+      return theirs.get().message(Instant.now());
     }
     TlsIdentity own = ALL.get(files); // Null if the files have never been loaded successfully.
     return own == null ? null : own.certificateError(CertificateUsage.CLIENT).orElse(null);
@@ -134,7 +136,7 @@ final class TlsIdentity {
 
   /** Returns a warning if the local certificate has expired or expires soon. */
   Optional<String> expiryWarning() {
-    return material.expiry().warning(now());
+    return material.expiry().warning(Instant.now());
   }
 
   /**
@@ -143,8 +145,8 @@ final class TlsIdentity {
    */
   Optional<String> certificateError(CertificateUsage usage) {
     KeyMaterial current = material;
-    return current.expiry().isExpired(now())
-        ? Optional.of(current.expiry().message(now()))
+    return current.expiry().isExpired(Instant.now())
+        ? Optional.of(current.expiry().message(Instant.now()))
         : current.check(usage);
   }
 
@@ -153,13 +155,13 @@ final class TlsIdentity {
     List<String> notices = new ArrayList<>();
     expiryWarning().ifPresent(notices::add);
     notices.addAll(authorityWarnings());
-    peerExpiries.values().forEach(other -> other.warning(now()).ifPresent(notices::add));
+    peerExpiries.values().forEach(other -> other.warning(Instant.now()).ifPresent(notices::add));
     return notices;
   }
 
   /** Returns a warning for each trusted CA that has expired. */
   List<String> authorityWarnings() {
-    return material.expiredAuthorityWarnings(files.trusted(), now());
+    return material.expiredAuthorityWarnings(files.trusted(), Instant.now());
   }
 
   private void warnAboutFiles() {
@@ -173,16 +175,11 @@ final class TlsIdentity {
 
   /** Logs a certificate expiry warning, at most once for each warning threshold. */
   private void warn(CertificateExpiry expiry) {
-    int due = expiry.warningsDue(now());
+    int due = expiry.warningsDue(Instant.now());
     Integer before = warned.put(expiry.subject(), due);
     if (due > (before == null ? 0 : before)) {
-      log.warn("{}", expiry.message(now()));
+      log.warn("{}", expiry.message(Instant.now()));
     }
-  }
-
-  /** Returns the wall-clock time, on which certificate validity is based. */
-  private static Instant now() {
-    return Instant.now();
   }
 
   private KeyMaterial read() {

@@ -30,14 +30,4 @@ public enum AccessLevel {
   public String key() {
     return name().toLowerCase(Locale.ROOT);
   }
-
-  /** Returns the lower of the two access levels. */
-  AccessLevel min(AccessLevel other) {
-    return compareTo(other) < 0 ? this : other;
-  }
-
-  /** Returns the higher of the two access levels. */
-  AccessLevel max(AccessLevel other) {
-    return compareTo(other) < 0 ? other : this;
-  }
 }

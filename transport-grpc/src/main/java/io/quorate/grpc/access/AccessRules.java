@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.access;
 
+import com.google.common.collect.Comparators;
 import io.quorate.grpc.CertificateNames;
 import java.util.HashMap;
 import java.util.List;
@@ -49,18 +50,19 @@ public record AccessRules(
     commonTokens.entrySet().retainAll(other.tokens.entrySet());
     Map<String, AccessLevel> commonRights = new HashMap<>(other.rights);
     commonRights.putAll(rights);
-    commonRights.replaceAll((name, _) -> levelOf(List.of(name)).min(other.levelOf(List.of(name))));
+    commonRights.replaceAll(
+        (name, _) -> Comparators.min(levelOf(List.of(name)), other.levelOf(List.of(name))));
     return new AccessRules(
         commonTokens,
         commonRights,
-        defaultLevel.min(other.defaultLevel),
+        Comparators.min(defaultLevel, other.defaultLevel),
         namedPeers || other.namedPeers);
   }
 
   AccessLevel levelOf(Iterable<String> names) {
     AccessLevel most = defaultLevel;
     for (String name : names) {
-      most = most.max(rights.getOrDefault(name, AccessLevel.NONE));
+      most = Comparators.max(most, rights.getOrDefault(name, AccessLevel.NONE));
     }
     return most;
   }

@@ -4,11 +4,11 @@ package io.quorate.grpc.codec;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Serializes the frames between a client and a replica. See {@link RecordBatch} for the layout of
@@ -43,10 +43,12 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
     if (bytes.length < PeerFrameMarshaller.PREFIX_BYTES) {
       return new CallFrame.Malformed("a truncated frame of " + bytes.length + " bytes");
     }
-    CRC32C crc = new CRC32C();
-    crc.update(
-        bytes, PeerFrameMarshaller.PREFIX_BYTES, bytes.length - PeerFrameMarshaller.PREFIX_BYTES);
-    if (Bytes.getInt(bytes, PeerFrameMarshaller.CRC_AT) != (int) crc.getValue()) {
+    int crc =
+        Checksums.crc32c(
+            bytes,
+            PeerFrameMarshaller.PREFIX_BYTES,
+            bytes.length - PeerFrameMarshaller.PREFIX_BYTES);
+    if (Bytes.getInt(bytes, PeerFrameMarshaller.CRC_AT) != crc) {
       return new CallFrame.Malformed("a frame with an invalid checksum");
     }
     return switch (bytes[0]) {

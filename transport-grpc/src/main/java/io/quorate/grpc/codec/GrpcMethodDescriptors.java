@@ -3,6 +3,7 @@
 package io.quorate.grpc.codec;
 
 import io.grpc.MethodDescriptor;
+import java.io.InputStream;
 
 /** Descriptors of the streaming gRPC methods. Unary methods are defined in the protobuf service. */
 public final class GrpcMethodDescriptors {
@@ -33,6 +34,20 @@ public final class GrpcMethodDescriptors {
   /** A client's stream of batched calls and responses. */
   public static final MethodDescriptor<CallFrame, CallFrame> CALLS =
       stream(CLIENT_SERVICE, "Calls", new CallFrameMarshaller());
+
+  /** Passes encoded messages to and from gRPC unchanged. */
+  public static final MethodDescriptor.Marshaller<InputStream> BYTES =
+      new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(InputStream message) {
+          return message;
+        }
+
+        @Override
+        public InputStream parse(InputStream message) {
+          return message;
+        }
+      };
 
   private GrpcMethodDescriptors() {}
 

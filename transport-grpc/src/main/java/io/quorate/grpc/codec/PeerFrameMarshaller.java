@@ -5,6 +5,7 @@ package io.quorate.grpc.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.MethodDescriptor;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.grpc.proto.PeerHello;
 import java.io.IOException;
@@ -57,9 +58,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     byte[] frame = new byte[PREFIX_BYTES + body.length];
     frame[0] = HELLO;
     System.arraycopy(body, 0, frame, PREFIX_BYTES, body.length);
-    CRC32C crc = new CRC32C();
-    crc.update(body);
-    Bytes.putInt(frame, CRC_AT, (int) crc.getValue());
+    Bytes.putInt(frame, CRC_AT, Checksums.crc32c(body));
     return new FrameStream(new byte[][] {frame}, frame.length);
   }
 
@@ -120,9 +119,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
   }
 
   private static PeerFrame parseHello(byte[] prefix, byte[] body) {
-    CRC32C crc = new CRC32C();
-    crc.update(body);
-    if (Bytes.getInt(prefix, CRC_AT) != (int) crc.getValue()) {
+    if (Bytes.getInt(prefix, CRC_AT) != Checksums.crc32c(body)) {
       return new PeerFrame.Malformed("a handshake with an invalid checksum");
     }
     try {

@@ -3,8 +3,8 @@
 package io.quorate.grpc.codec;
 
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A frame of calls or responses, with a cursor. Records are written and read in place, without
@@ -172,9 +172,8 @@ public final class RecordBatch {
     bytes[1] = 0;
     bytes[2] = 0;
     bytes[3] = 0;
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, PREFIX_BYTES, length - PREFIX_BYTES);
-    Bytes.putInt(bytes, PeerFrameMarshaller.CRC_AT, (int) crc.getValue());
+    int crc = Checksums.crc32c(bytes, PREFIX_BYTES, length - PREFIX_BYTES);
+    Bytes.putInt(bytes, PeerFrameMarshaller.CRC_AT, crc);
   }
 
   boolean isWellFormed() {

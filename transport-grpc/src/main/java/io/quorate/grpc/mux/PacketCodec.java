@@ -2,10 +2,13 @@
 
 package io.quorate.grpc.mux;
 
+import com.google.common.io.ByteStreams;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.core.log.Bytes;
+import io.quorate.core.log.Checksums;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.StreamEnd;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes and parses the frames of a shared stream. A frame is a sequence of packets.
@@ -53,14 +55,16 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
 
   static <T> MethodDescriptor<InputStream, List<Packet<T>>> clientMethod(
       MethodDescriptor<T, T> method) {
-    return method.toBuilder(new EncodedFrames(), new PacketCodec<>(method.getResponseMarshaller()))
+    return method.toBuilder(
+            GrpcMethodDescriptors.BYTES, new PacketCodec<>(method.getResponseMarshaller()))
         .setFullMethodName(sharedName(method))
         .build();
   }
 
   static <T> MethodDescriptor<List<Packet<T>>, InputStream> serverMethod(
       MethodDescriptor<T, T> method) {
-    return method.toBuilder(new PacketCodec<>(method.getRequestMarshaller()), new EncodedFrames())
+    return method.toBuilder(
+            new PacketCodec<>(method.getRequestMarshaller()), GrpcMethodDescriptors.BYTES)
         .setFullMethodName(sharedName(method))
         .build();
   }
@@ -70,14 +74,8 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
     header[0] = (byte) type;
     Bytes.putLong(header, STREAM_AT, stream);
     Bytes.putInt(header, LENGTH_AT, bodyBytes);
-    Bytes.putInt(header, CRC_AT, checksum(header));
+    Bytes.putInt(header, CRC_AT, Checksums.crc32c(header, 0, CRC_AT));
     return header;
-  }
-
-  private static int checksum(byte[] header) {
-    CRC32C crc = new CRC32C();
-    crc.update(header, 0, CRC_AT);
-    return (int) crc.getValue();
   }
 
   static byte[] encodeLong(long value) {
@@ -111,14 +109,15 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
     try {
       while (in.available() > 0) {
         if (in.readNBytes(header, 0, HEADER_BYTES) < HEADER_BYTES
-            || Bytes.getInt(header, CRC_AT) != checksum(header)) {
+            || Bytes.getInt(header, CRC_AT) != Checksums.crc32c(header, 0, CRC_AT)) {
           throw new IOException("invalid header");
         }
         int length = Bytes.getInt(header, LENGTH_AT);
         if (length < 0 || length > in.available()) {
           throw new IOException("invalid length");
         }
-        Body body = new Body(in, length);
+        // A view, so that a message is parsed directly from gRPC's buffers.
+        InputStream body = ByteStreams.limit(in, length);
         packets.add(parse(header[0], Bytes.getLong(header, STREAM_AT), body));
         body.skipNBytes(body.available());
       }
@@ -128,7 +127,7 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
     return packets;
   }
 
-  private Packet<T> parse(int type, long stream, Body body) throws IOException {
+  private Packet<T> parse(int type, long stream, InputStream body) throws IOException {
     int length = body.available();
     return switch (type) {
       case OPEN ->
@@ -155,47 +154,5 @@ final class PacketCodec<T> implements MethodDescriptor.Marshaller<List<Packet<T>
               length == Long.BYTES ? Bytes.getLong(body.readNBytes(length), 0) : 0);
       default -> throw new IOException("unknown type " + type);
     };
-  }
-
-  /** A view of one packet's body, so that a message is parsed directly from gRPC's buffers. */
-  private static final class Body extends InputStream {
-    private final InputStream frame;
-    private int bytesLeft;
-
-    Body(InputStream frame, int bytes) {
-      this.frame = frame;
-      bytesLeft = bytes;
-    }
-
-    @Override
-    public int available() {
-      return bytesLeft;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int read = frame.readNBytes(target, offset, Math.min(length, bytesLeft));
-      bytesLeft -= read;
-      return read == 0 && length > 0 ? -1 : read;
-    }
-  }
-
-  /** Passes outbound frames to gRPC unchanged. */
-  private static final class EncodedFrames implements MethodDescriptor.Marshaller<InputStream> {
-    @Override
-    public InputStream stream(InputStream frame) {
-      return frame;
-    }
-
-    @Override
-    public InputStream parse(InputStream frame) {
-      return frame;
-    }
   }
 }

@@ -10,6 +10,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.runtime.ThreadPools;
+import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.KvGrpc;
 import io.quorate.grpc.proto.LocksGrpc;
 import io.quorate.grpc.proto.LogGrpc;
@@ -27,18 +28,6 @@ import org.jspecify.annotations.Nullable;
  * description of a method before that, so it sees all messages as bytes.
  */
 public final class PlainServices extends HandlerRegistry {
-  private static final MethodDescriptor.Marshaller<InputStream> BYTES =
-      new MethodDescriptor.Marshaller<>() {
-        @Override
-        public InputStream stream(InputStream message) {
-          return message;
-        }
-
-        @Override
-        public InputStream parse(InputStream message) {
-          return message;
-        }
-      };
 
   private final Function<Metadata, PlainGroup> groups;
   private @Nullable CompletableFuture<MethodTable> table; // Guarded by this.
@@ -72,7 +61,7 @@ public final class PlainServices extends HandlerRegistry {
   @Override
   public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
     return ServerMethodDefinition.create(
-        MethodDescriptor.newBuilder(BYTES, BYTES)
+        MethodDescriptor.newBuilder(GrpcMethodDescriptors.BYTES, GrpcMethodDescriptors.BYTES)
             .setFullMethodName(name)
             .setType(MethodDescriptor.MethodType.UNKNOWN)
             .build(),

@@ -2,6 +2,7 @@
 
 package io.quorate.grpc.server;
 
+import com.google.common.base.Throwables;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
@@ -272,11 +273,7 @@ final class SharedServerPort {
   }
 
   private static String reason(IOException e) {
-    Throwable deepest = e;
-    while (deepest.getCause() != null) {
-      deepest = deepest.getCause();
-    }
-    String text = String.valueOf(deepest.getMessage());
+    String text = String.valueOf(Throwables.getRootCause(e).getMessage());
     // Strip the name of the system call, which native sockets add to the message.
     int failed = text.indexOf("failed: ");
     return failed < 0 ? text : text.substring(failed + "failed: ".length());
