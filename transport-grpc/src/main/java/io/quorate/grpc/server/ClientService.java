@@ -64,6 +64,10 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
     return announced;
   }
 
+  CallerIdentity identify(ServerCall<?, ?> call, Metadata headers) {
+    return new CallerIdentity(config.access(), config.group(), this::members, call, headers);
+  }
+
   ClientMemory memory() {
     return memory;
   }
@@ -123,8 +127,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
       RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
       return RefusalCodec.reject(call, Refusal.of(code, "node " + config.self() + state));
     }
-    CallerIdentity caller =
-        new CallerIdentity(config.access(), config.group(), this::members, call, headers);
+    CallerIdentity caller = identify(call, headers);
     // The check marks the connection as authorized, which it must be before a large frame arrives.
     var _ = caller.hasAccess(AccessLevel.READ);
     ClientConnection connection =

@@ -4,7 +4,6 @@ package io.quorate.grpc.server;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.quorate.api.GroupId;
@@ -18,7 +17,6 @@ import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.ReloadingServerTlsContext;
 import io.quorate.grpc.access.AccessControl;
-import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.mux.ChannelPool;
@@ -69,11 +67,8 @@ public final class GrpcServer implements AutoCloseable {
         ServerServiceDefinition.builder(GrpcMethodDescriptors.CLIENT_SERVICE)
             .addMethod(GrpcMethodDescriptors.CALLS, this::startClientStream)
             .build());
-    services.add(
-        ServerInterceptors.intercept(
-            new StatusService(config, clients, this::withNetworkStatus),
-            new StatusAccessInterceptor(config, clients)));
-    services.add(new HealthService(clients, this::plainServices));
+    services.add(new StatusService(config, clients, this::withNetworkStatus).withAccessCheck());
+    services.add(new HealthService(clients, this::plainServices).bindService());
     port = SharedServerPort.open(config, services, reloadInterval);
     endpoint = port.endpoint();
     AccessControl access = config.access();
@@ -159,8 +154,7 @@ public final class GrpcServer implements AutoCloseable {
     return new PlainGroup(
         config.group(),
         proxy,
-        (call, headers) ->
-            new CallerIdentity(config.access(), config.group(), clients::members, call, headers),
+        clients::identify,
         clients::isOpen,
         clients::history,
         memory.newShare(),

@@ -2,7 +2,6 @@
 
 package io.quorate.grpc.server;
 
-import io.grpc.BindableService;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.grpc.plain.PlainGroup;
@@ -34,10 +33,6 @@ final class ServiceRegistry {
     for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
       methods.put(method.getMethodDescriptor().getFullMethodName(), method);
     }
-  }
-
-  void add(BindableService service) {
-    add(service.bindService());
   }
 
   /** Returns a method's definition, or null if it is not registered. */

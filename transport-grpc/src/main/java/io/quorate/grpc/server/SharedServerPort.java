@@ -90,7 +90,7 @@ final class SharedServerPort {
         new GroupRouter(
             groups, name -> expected.includes(name) || HostService.lists(config.listen(), name));
     sharedStreams = new SharedStreamAcceptor(router, messageBytesMax);
-    server = start(config, address, tls, sharedStreams, sizes);
+    server = start(config, address);
     reloader = tls == null ? null : PeriodicReloader.start(tls::reload, tlsReloadInterval);
   }
 
@@ -198,12 +198,7 @@ final class SharedServerPort {
     return expected;
   }
 
-  private static Server start(
-      ServerConfig config,
-      InetSocketAddress address,
-      @Nullable ReloadingServerTlsContext tls,
-      HandlerRegistry services,
-      RequestSizeLimiter sizes) {
+  private Server start(ServerConfig config, InetSocketAddress address) {
     EventLoops loops = EventLoops.get();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
@@ -215,7 +210,7 @@ final class SharedServerPort {
             .workerEventLoopGroup(loops.group())
             .directExecutor()
             .addStreamTracerFactory(sizes)
-            .fallbackHandlerRegistry(services)
+            .fallbackHandlerRegistry(sharedStreams)
             .maxInboundMessageSize(config.limits().messageBytesMax())
             .flowControlWindow(GrpcChannelFactory.FLOW_CONTROL_WINDOW_BYTES)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
@@ -224,11 +219,11 @@ final class SharedServerPort {
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     loops.options().forEach(builder::withChildOption);
     InboundConnections.install(builder);
-    Server server = builder.build();
+    Server built = builder.build();
     try {
-      return server.start();
+      return built.start();
     } catch (IOException e) {
-      server.shutdownNow();
+      built.shutdownNow();
       String reason = reason(e);
       boolean taken = reason.contains("in use");
       throw new ServerBindException(

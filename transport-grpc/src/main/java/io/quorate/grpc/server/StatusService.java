@@ -2,6 +2,11 @@
 
 package io.quorate.grpc.server;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
@@ -10,6 +15,8 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.access.AccessLevel;
+import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.MembersReply;
@@ -35,6 +42,27 @@ final class StatusService extends ReplicaGrpc.ReplicaImplBase {
     this.config = config;
     this.clients = clients;
     this.addNetworkStatus = addNetworkStatus;
+  }
+
+  /**
+   * Returns the service, which requires read permission for status requests. Member discovery is
+   * open to all callers, because clients must find the members before they can authenticate, and a
+   * joining replica does not have a member's rights yet.
+   */
+  ServerServiceDefinition withAccessCheck() {
+    return ServerInterceptors.intercept(this, this::checkAccess);
+  }
+
+  private <Q, R> ServerCall.Listener<Q> checkAccess(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String method = call.getMethodDescriptor().getFullMethodName();
+    if (method.equals(ReplicaGrpc.getStatusMethod().getFullMethodName())) {
+      CallerIdentity caller = clients.identify(call, headers);
+      if (!caller.hasAccess(AccessLevel.READ)) {
+        return RefusalCodec.reject(call, caller.refusal(AccessLevel.READ));
+      }
+    }
+    return next.startCall(call, headers);
   }
 
   @Override
