@@ -2,10 +2,12 @@
 
 package io.quorate.samples.kv;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -117,63 +119,31 @@ final class FreezableMap<V> {
   }
 
   /** Iterates over the base and the overlay, merged in ascending order. */
-  private static final class MergingIterator<V> implements Iterator<Map.Entry<String, V>> {
-    private final Iterator<Map.Entry<String, V>> lower;
-    private final Iterator<Map.Entry<String, Optional<V>>> upper;
-    private Map.@Nullable Entry<String, V> nextLower;
-    private Map.@Nullable Entry<String, Optional<V>> nextUpper;
-    private Map.@Nullable Entry<String, V> next;
+  private static final class MergingIterator<V> extends AbstractIterator<Map.Entry<String, V>> {
+    private final PeekingIterator<Map.Entry<String, V>> lower;
+    private final PeekingIterator<Map.Entry<String, Optional<V>>> upper;
 
     MergingIterator(NavigableMap<String, V> base, NavigableMap<String, Optional<V>> overlay) {
-      lower = base.entrySet().iterator();
-      upper = overlay.entrySet().iterator();
-      nextLower = lower.hasNext() ? lower.next() : null;
-      nextUpper = upper.hasNext() ? upper.next() : null;
-      next = advance();
+      lower = Iterators.peekingIterator(base.entrySet().iterator());
+      upper = Iterators.peekingIterator(overlay.entrySet().iterator());
     }
 
     @Override
-    public boolean hasNext() {
-      return next != null;
-    }
-
-    @Override
-    public Map.Entry<String, V> next() {
-      Map.Entry<String, V> result = next;
-      if (result == null) {
-        throw new NoSuchElementException();
-      }
-      next = advance();
-      return result;
-    }
-
-    private Map.@Nullable Entry<String, V> advance() {
-      while (nextUpper != null || nextLower != null) {
-        Map.Entry<String, V> low = nextLower;
-        Map.Entry<String, Optional<V>> up = nextUpper;
-        int order = order(low, up);
-        if (order <= 0) {
-          nextLower = lower.hasNext() ? lower.next() : null;
-        }
-        if (order >= 0) {
-          nextUpper = upper.hasNext() ? upper.next() : null;
-        }
+    protected Map.@Nullable Entry<String, V> computeNext() {
+      while (upper.hasNext()) {
+        int order = lower.hasNext() ? lower.peek().getKey().compareTo(upper.peek().getKey()) : 1;
         if (order < 0) {
-          return low;
+          return lower.next();
         }
-        if (up != null && up.getValue().isPresent()) {
-          return Map.entry(up.getKey(), up.getValue().get());
+        if (order == 0) {
+          lower.next(); // The overlay replaces or removes this entry.
+        }
+        Map.Entry<String, Optional<V>> change = upper.next();
+        if (change.getValue().isPresent()) {
+          return Map.entry(change.getKey(), change.getValue().get());
         }
       }
-      return null;
-    }
-
-    private static int order(
-        Map.@Nullable Entry<String, ?> low, Map.@Nullable Entry<String, ?> up) {
-      if (low == null) {
-        return 1;
-      }
-      return up == null ? -1 : low.getKey().compareTo(up.getKey());
+      return lower.hasNext() ? lower.next() : endOfData();
     }
   }
 }

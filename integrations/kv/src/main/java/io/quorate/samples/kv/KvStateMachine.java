@@ -13,12 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +52,9 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   /** The progress of a bulk load, and the revision at which it last advanced. */
   record BulkLoadState(long lines, long revision) {}
 
-  private static final Codec<KvCommand> COMMANDS = codec(KvCommand::encode, KvCommand::decode);
-  private static final Codec<KvResult> RESULTS = codec(KvResult::encode, KvResult::decode);
-  private static final Codec<KvQuery> QUERIES = codec(KvQuery::encode, KvQuery::decode);
+  private static final Codec<KvCommand> COMMANDS = Codec.of(KvCommand::encode, KvCommand::decode);
+  private static final Codec<KvResult> RESULTS = Codec.of(KvResult::encode, KvResult::decode);
+  private static final Codec<KvQuery> QUERIES = Codec.of(KvQuery::encode, KvQuery::decode);
 
   private FreezableMap<VersionedValue> items = new FreezableMap<>();
   private final ChangeHistory history = new ChangeHistory();
@@ -165,14 +166,9 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   }
 
   private void evictOldestLoad() {
-    String oldest = loads.firstKey();
-    for (Map.Entry<String, BulkLoadState> entry : loads.entrySet()) {
-      BulkLoadState candidate = loads.get(oldest);
-      if (candidate == null || entry.getValue().revision() < candidate.revision()) {
-        oldest = entry.getKey();
-      }
-    }
-    loads.remove(oldest);
+    var byRevision = Comparator.comparingLong(BulkLoadState::revision);
+    loads.remove(
+        Collections.min(loads.entrySet(), Map.Entry.comparingByValue(byRevision)).getKey());
   }
 
   private @Nullable VersionedValue change(
@@ -285,19 +281,5 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
       Map.Entry<String, VersionedValue> item = restored.next();
       itemsDigest += digest(item.getKey(), item.getValue());
     }
-  }
-
-  private static <T> Codec<T> codec(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
-    return new Codec<>() {
-      @Override
-      public byte[] encode(T value) {
-        return encoder.apply(value);
-      }
-
-      @Override
-      public T decode(byte[] bytes) {
-        return decoder.apply(bytes);
-      }
-    };
   }
 }
