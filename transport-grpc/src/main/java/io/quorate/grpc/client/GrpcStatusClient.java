@@ -56,6 +56,13 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
+  private record Request<Q, R, T>(
+      Endpoint endpoint,
+      Duration timeout,
+      MethodDescriptor<Q, R> method,
+      Q message,
+      Function<R, T> decode) {}
+
   private final ProcessResources resources = ProcessResources.current();
   private final @Nullable TlsFiles tls;
   private final @Nullable GroupId group;
@@ -69,16 +76,8 @@ public final class GrpcStatusClient {
    * @param group the target group if several share a port, or null for the group whose name sorts
    *     first
    * @param token the client's token, or null to use its certificate or stay anonymous
-   */
-  public GrpcStatusClient(
-      @Nullable TlsFiles tls, @Nullable GroupId group, @Nullable BearerToken token) {
-    this(tls, group, token, null);
-  }
-
-  /**
-   * Creates a client for one address.
-   *
-   * @param gateway a gateway to it with the same credentials, whose connections may be reused
+   * @param gateway a gateway with the same credentials whose connections may be reused, or null. If
+   *     there is one, all requests must go to its address
    */
   public GrpcStatusClient(
       @Nullable TlsFiles tls,
@@ -130,16 +129,16 @@ public final class GrpcStatusClient {
         timeout,
         ReplicaGrpc.getMembersMethod(),
         MembersRequest.getDefaultInstance(),
-        future ->
+        reply ->
             new ServerInfo(
-                GroupId.of(future.getGroup()),
-                NodeId.of(future.getNode()),
-                StatusReportCodec.decode(future.getMembersList()),
+                GroupId.of(reply.getGroup()),
+                NodeId.of(reply.getNode()),
+                StatusReportCodec.decode(reply.getMembersList()),
                 new GroupHistory(
-                    new GroupIdentity(future.getGroupId()),
-                    future.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),
-                StatusReportCodec.decode(future.getAnnouncedList()),
-                new GroupPast(future.getAncestorsKnown(), future.getPastAddressesList())));
+                    new GroupIdentity(reply.getGroupId()),
+                    reply.getAncestorIdsList().stream().map(GroupIdentity::new).toList()),
+                StatusReportCodec.decode(reply.getAnnouncedList()),
+                new GroupPast(reply.getAncestorsKnown(), reply.getPastAddressesList())));
   }
 
   private <Q, R, T> CompletableFuture<T> call(
@@ -147,8 +146,9 @@ public final class GrpcStatusClient {
       @Nullable Channel open,
       Duration timeout,
       MethodDescriptor<Q, R> method,
-      Q request,
+      Q message,
       Function<R, T> decode) {
+    var request = new Request<>(endpoint, timeout, method, message, decode);
     CompletableFuture<T> future = new CompletableFuture<>();
     EventLoops loops = resources.call(EventLoops::get);
     if (loops.group().isShuttingDown()) {
@@ -161,7 +161,7 @@ public final class GrpcStatusClient {
     var _ = future.whenComplete((value, failure) -> end.cancel(false));
     Channel shared = open != null || gateway == null ? open : gateway.sharedConnection();
     if (shared != null) {
-      call(endpoint, shared, () -> {}, timeout, method, request, decode, future);
+      send(request, shared, () -> {}, future);
       return future;
     }
     resources.run(() ->
@@ -171,16 +171,7 @@ public final class GrpcStatusClient {
             tls,
             token,
             MESSAGE_BYTES_MAX,
-            channel ->
-                call(
-                    endpoint,
-                    channel,
-                    () -> release(channel),
-                    timeout,
-                    method,
-                    request,
-                    decode,
-                    future),
+            channel -> send(request, channel, () -> release(channel), future),
             status ->
                 future.completeExceptionally(
                     new ConnectionFailedException(
@@ -201,24 +192,19 @@ public final class GrpcStatusClient {
         Kind.UNREACHABLE, "timed out waiting for a response from " + endpoint);
   }
 
-  private <Q, R, T> void call(
-      Endpoint endpoint,
-      Channel channel,
-      Runnable release,
-      Duration timeout,
-      MethodDescriptor<Q, R> method,
-      Q request,
-      Function<R, T> decode,
-      CompletableFuture<T> future) {
+  private <Q, R, T> void send(
+      Request<Q, R, T> request, Channel channel, Runnable release, CompletableFuture<T> future) {
+    Endpoint endpoint = request.endpoint();
+    long timeoutNanos = request.timeout().toNanos();
     ClientCall<Q, R> call =
         ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(GroupHeader.of(group)))
             .newCall(
-                method,
-                CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+                request.method(),
+                CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
     ClientCalls.asyncUnaryCall(
         call,
-        request,
+        request.message(),
         new StreamObserver<>() {
           @Override
           public void onNext(R reply) {
@@ -226,7 +212,7 @@ public final class GrpcStatusClient {
               tls.recordPeerCertificate(endpoint, call.getAttributes());
             }
             try {
-              future.complete(decode.apply(reply));
+              future.complete(request.decode().apply(reply));
             } catch (IllegalArgumentException e) {
               future.completeExceptionally(
                   new ConnectionFailedException(

@@ -76,7 +76,7 @@ final class PeerAuthenticator {
   private synchronized List<CompletableFuture<Optional<ServerInfo>>> queryMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {
-      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null);
+      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null, null);
       List<CompletableFuture<Optional<ServerInfo>>> asked = new ArrayList<>();
       known.forEach((node, address) -> {
         if (!node.equals(config.self())) {

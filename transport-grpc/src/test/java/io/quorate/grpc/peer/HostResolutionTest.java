@@ -52,7 +52,7 @@ final class HostResolutionTest {
       try (GrpcGateway gateway = Fixtures.connect(CLIENT, named)) {
         assertThat(Await.value(gateway.handshake()).node()).isEqualTo(B);
       }
-      GrpcStatusClient statusClient = new GrpcStatusClient(null, null, null);
+      GrpcStatusClient statusClient = new GrpcStatusClient(null, null, null, null);
       assertThat(Await.value(statusClient.fetchMembers(named, Duration.ofSeconds(20))).node())
           .isEqualTo(B);
     }

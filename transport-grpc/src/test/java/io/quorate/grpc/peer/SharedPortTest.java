@@ -152,14 +152,15 @@ final class SharedPortTest {
     startAll();
     Endpoint port = replicas.get(0).server.endpoint();
     assertThat(
-            Await.value(new GrpcStatusClient(null, STOCK, null).fetchMembers(port, TIMEOUT))
+            Await.value(new GrpcStatusClient(null, STOCK, null, null).fetchMembers(port, TIMEOUT))
                 .group())
         .isEqualTo(STOCK);
     assertThat(
-            Await.value(new GrpcStatusClient(null, ORDERS, null).fetchMembers(port, TIMEOUT))
+            Await.value(new GrpcStatusClient(null, ORDERS, null, null).fetchMembers(port, TIMEOUT))
                 .group())
         .isEqualTo(ORDERS);
-    assertThatThrownBy(new GrpcStatusClient(null, null, null).fetchMembers(port, TIMEOUT)::join)
+    assertThatThrownBy(
+            new GrpcStatusClient(null, null, null, null).fetchMembers(port, TIMEOUT)::join)
         .hasMessageContaining("several groups share this port");
   }
 
@@ -186,7 +187,7 @@ final class SharedPortTest {
     assertThat(survivor.transport.peerProblems().get(B).isPersistent()).isFalse();
     assertThat(survivor.events).contains("lost, monitored: false");
     assertThat(
-            new GrpcStatusClient(null, ORDERS, null)
+            new GrpcStatusClient(null, ORDERS, null, null)
                 .fetchReport(replicas.get(3).server.endpoint(), TIMEOUT))
         .failsWithin(TIMEOUT)
         .withThrowableThat()

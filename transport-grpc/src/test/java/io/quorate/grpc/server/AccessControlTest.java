@@ -154,7 +154,7 @@ final class AccessControlTest {
       assertThat(outcome(gateway, BACKUP) == null).as("backups").isEqualTo(operates);
       assertThat(outcome(gateway, SWITCH_STATUS) == null).as("switch").isEqualTo(operates);
       boolean status =
-          new GrpcStatusClient(tls, ORDERS, token)
+          new GrpcStatusClient(tls, ORDERS, token, null)
               .fetchReport(server.endpoint(), TIMEOUT)
               .handle((report, failure) -> failure == null)
               .join();
@@ -309,7 +309,7 @@ final class AccessControlTest {
     try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
       assertThat(
               Await.failure(
-                  new GrpcStatusClient(expired, null, null)
+                  new GrpcStatusClient(expired, null, null, null)
                       .fetchReport(server.endpoint(), TIMEOUT)))
           .hasMessageContaining("late.crt expired at 20");
     }

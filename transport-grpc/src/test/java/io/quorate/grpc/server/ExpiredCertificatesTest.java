@@ -64,7 +64,8 @@ final class ExpiredCertificatesTest {
   }
 
   private static String failure(TlsFiles client, Endpoint endpoint) {
-    return Await.failure(new GrpcStatusClient(client, null, null).fetchReport(endpoint, TIMEOUT))
+    return Await.failure(
+            new GrpcStatusClient(client, null, null, null).fetchReport(endpoint, TIMEOUT))
         .getMessage();
   }
 
@@ -85,7 +86,8 @@ final class ExpiredCertificatesTest {
       Await.until("the client connects", gateway::connected);
       ReplicaReport report =
           Await.value(
-              new GrpcStatusClient(client, null, null).fetchReport(server.endpoint(), TIMEOUT));
+              new GrpcStatusClient(client, null, null, null)
+                  .fetchReport(server.endpoint(), TIMEOUT));
       assertThat(report.health()).contains("expired.crt expires in 10 days, at 20");
       assertThat(report.healthy()).isTrue();
       assertThat(client.expiryWarnings())
@@ -103,7 +105,8 @@ final class ExpiredCertificatesTest {
       TestCertificates.renew(client, valid);
       assertThat(
               Await.value(
-                  new GrpcStatusClient(client, null, null).fetchReport(server.endpoint(), TIMEOUT)))
+                  new GrpcStatusClient(client, null, null, null)
+                      .fetchReport(server.endpoint(), TIMEOUT)))
           .isNotNull();
     }
   }

@@ -115,7 +115,7 @@ final class GrpcServerTest {
   @Test
   void servesStatus() {
     EchoRequestHandler handler = new EchoRequestHandler();
-    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
       Throwable early = Await.failure(client.fetchReport(server.endpoint(), TIMEOUT));
       assertThat(early)
@@ -163,7 +163,7 @@ final class GrpcServerTest {
 
   @Test
   void servesMembersDuringStartup() {
-    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
       ServerInfo welcome = Await.value(client.fetchMembers(server.endpoint(), TIMEOUT));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
@@ -174,7 +174,7 @@ final class GrpcServerTest {
 
   @Test
   void statusRequestFailsIfUnreachable() throws IOException {
-    GrpcStatusClient client = new GrpcStatusClient(null, null, null);
+    GrpcStatusClient client = new GrpcStatusClient(null, null, null, null);
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
       Throwable late = Await.failure(client.fetchReport(endpoint, Duration.ofMillis(100)));

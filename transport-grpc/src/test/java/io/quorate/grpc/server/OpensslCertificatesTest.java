@@ -71,7 +71,8 @@ final class OpensslCertificatesTest {
   }
 
   private static CompletableFuture<ReplicaReport> status(TlsFiles client, Endpoint endpoint) {
-    return new GrpcStatusClient(client, null, null).fetchReport(endpoint, Duration.ofSeconds(20));
+    return new GrpcStatusClient(client, null, null, null)
+        .fetchReport(endpoint, Duration.ofSeconds(20));
   }
 
   @ParameterizedTest
