@@ -48,6 +48,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -381,21 +382,20 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public void reconnect() {
-      gateway.reconnect();
-      GrpcGateway checked = checkedGateway;
-      if (checked != null) {
-        checked.reconnect();
-      }
+      forEachGateway(GrpcGateway::reconnect);
     }
 
     @Override
     public void redialIf(Predicate<Location> misdirected) {
       // The handshake has checked the group. Status requests may borrow either connection.
-      Predicate<ServerInfo> test = info -> misdirected.test(location(info).join());
-      gateway.redialIf(test);
+      forEachGateway(each -> each.redialIf(info -> misdirected.test(location(info).join())));
+    }
+
+    private void forEachGateway(Consumer<GrpcGateway> action) {
+      action.accept(gateway);
       GrpcGateway checked = checkedGateway;
       if (checked != null) {
-        checked.redialIf(test);
+        action.accept(checked);
       }
     }
 
@@ -451,11 +451,7 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public void close() {
-      gateway.close();
-      GrpcGateway checked = checkedGateway;
-      if (checked != null) {
-        checked.close();
-      }
+      forEachGateway(GrpcGateway::close);
     }
   }
 }

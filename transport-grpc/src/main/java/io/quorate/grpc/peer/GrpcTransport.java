@@ -18,6 +18,7 @@ import io.quorate.node.config.Endpoint;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries messages between the replicas of a group over gRPC.
@@ -96,18 +97,25 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public void send(NodeId to, List<ProtocolMessage> messages) {
-    PeerLink link = peers.link(to);
-    if (link == null) {
+    PeerStream stream = activeStream(to);
+    if (stream == null) {
       stats.droppedUnconnected.add(messages.size());
       return;
     }
-    link.send(messages, codec);
+    for (ProtocolMessage message : messages) {
+      stream.offer(codec.encode(message), message.mayOvertake());
+    }
+    stream.flush();
+  }
+
+  private @Nullable PeerStream activeStream(NodeId peer) {
+    PeerLink link = peers.link(peer);
+    return link == null ? null : link.activeStream();
   }
 
   @Override
   public boolean isMonitored(NodeId peer) {
-    PeerLink link = peers.link(peer);
-    PeerStream stream = link == null ? null : link.activeStream();
+    PeerStream stream = activeStream(peer);
     return stream == null ? peer.equals(self) : stream.isMonitored();
   }
 
@@ -133,14 +141,12 @@ public final class GrpcTransport implements Transport {
 
   /** Returns true if the peer is connected. */
   public boolean isConnected(NodeId peer) {
-    PeerLink link = peers.link(peer);
-    return link != null && link.isConnected();
+    return activeStream(peer) != null;
   }
 
   /** Returns the number of bytes queued for a peer. */
   public long queuedBytes(NodeId peer) {
-    PeerLink link = peers.link(peer);
-    PeerStream stream = link == null ? null : link.activeStream();
+    PeerStream stream = activeStream(peer);
     return stream == null ? 0 : stream.queuedBytes();
   }
 

@@ -4,12 +4,9 @@ package io.quorate.grpc.peer;
 
 import io.grpc.Status;
 import io.quorate.api.NodeId;
-import io.quorate.core.port.MessageCodec;
-import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.runtime.ReplicaContext;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.grpc.ConnectionFailureReason;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,18 +49,6 @@ final class PeerLink {
 
   @Nullable PeerStream activeStream() {
     return activeStream;
-  }
-
-  void send(List<ProtocolMessage> messages, MessageCodec codec) {
-    PeerStream stream = activeStream;
-    if (stream == null) {
-      stats.droppedUnconnected.add(messages.size());
-      return;
-    }
-    for (ProtocolMessage message : messages) {
-      stream.offer(codec.encode(message), message.mayOvertake());
-    }
-    stream.flush();
   }
 
   /** Makes a stream the active one after its handshake, and closes the previous one. */
