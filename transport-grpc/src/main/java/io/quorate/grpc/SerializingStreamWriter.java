@@ -2,31 +2,45 @@
 
 package io.quorate.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serializes the writes to a gRPC stream without blocking. Any thread may call its methods. */
+/** Serializes the writes to a gRPC stream without blocking. Any thread may start a write. */
 public final class SerializingStreamWriter {
   private static final Logger log = LoggerFactory.getLogger(SerializingStreamWriter.class);
 
+  private final MessageStream<?> wire;
   private final Runnable write;
-  private final Consumer<Status> abort;
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicBoolean scheduled = new AtomicBoolean();
+  private boolean closed; // Accessed only by the thread that is writing.
 
   /**
-   * Creates a writer that calls {@code write} to send queued data, and calls {@code abort} if that
-   * throws.
+   * Creates a writer that calls {@code write} to send queued data. If that throws, the stream is
+   * closed, which fails its pending calls and triggers a reconnect.
    */
-  public SerializingStreamWriter(Runnable write, Consumer<Status> abort) {
+  public SerializingStreamWriter(MessageStream<?> wire, Runnable write) {
+    this.wire = wire;
     this.write = write;
-    this.abort = abort;
+  }
+
+  /** Closes the stream unless it is closed already. Only {@code write} may call this. */
+  public void close(Status status, Metadata trailers) {
+    if (!closed) {
+      closed = true;
+      wire.close(status, trailers);
+    }
+  }
+
+  /** Returns true if the stream has been closed. Only {@code write} may call this. */
+  public boolean isClosed() {
+    return closed;
   }
 
   /**
@@ -66,7 +80,9 @@ public final class SerializingStreamWriter {
   private void fail(Throwable thrown) {
     log.error("failed to write to a stream", thrown);
     try {
-      abort.accept(Status.INTERNAL.withDescription("failed to write to the stream: " + thrown));
+      close(
+          Status.INTERNAL.withDescription("failed to write to the stream: " + thrown),
+          new Metadata());
     } catch (RuntimeException e) {
       log.debug("failed to abort the stream after a write error", e);
     }

@@ -46,8 +46,7 @@ public final class RecordSender {
   private final LongConsumer onBuffered;
   private final int frameBytes;
   private final long bytesMax;
-  private final SerializingStreamWriter writer =
-      new SerializingStreamWriter(this::writePending, this::abort);
+  private final SerializingStreamWriter writer;
   private final ReentrantLock lock = new ReentrantLock();
 
   // The frame queue and its state, guarded by the lock.
@@ -65,7 +64,6 @@ public final class RecordSender {
   private volatile boolean ended;
 
   // Accessed only by the thread that is writing to the stream.
-  private boolean closed;
   private long writtenBytes; // Reported as buffered until the stream is ready again.
 
   /**
@@ -80,6 +78,7 @@ public final class RecordSender {
       MessageStream<CallFrame> wire, int frameBytes, long bytesMax, LongConsumer onBuffered) {
     this.onBuffered = onBuffered;
     this.wire = wire;
+    this.writer = new SerializingStreamWriter(wire, this::writePending);
     this.frameBytes = frameBytes;
     this.bytesMax = bytesMax;
   }
@@ -240,16 +239,8 @@ public final class RecordSender {
     writer.drain();
   }
 
-  /** Closes the stream after a write failure, which fails all of its pending calls. */
-  private void abort(Status status) {
-    if (!closed) {
-      closed = true;
-      wire.close(status, new Metadata());
-    }
-  }
-
   private void writePending() {
-    if (closed) {
+    if (writer.isClosed()) {
       return;
     }
     CloseStatus end = closeStatus;
@@ -257,8 +248,7 @@ public final class RecordSender {
       write(end != null);
     }
     if (end != null) {
-      closed = true;
-      wire.close(end.status(), end.trailers());
+      writer.close(end.status(), end.trailers());
     }
   }
 

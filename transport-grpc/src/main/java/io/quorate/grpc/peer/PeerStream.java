@@ -50,17 +50,16 @@ final class PeerStream {
   private final Queue<WireMessage> priorityQueue = new ConcurrentLinkedQueue<>();
   private final AtomicLong priorityBytes = new AtomicLong();
   private volatile @Nullable MessageStream<PeerFrame> priorityStream;
-  private final SerializingStreamWriter writer =
-      new SerializingStreamWriter(this::writePending, this::abort);
+  private final SerializingStreamWriter writer;
   private volatile @Nullable ProcessMonitor monitor;
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
   private volatile @Nullable Status closeStatus;
   private volatile boolean ended;
-  private boolean closed;
 
   PeerStream(MessageStream<PeerFrame> wire, PeerConfig.Limits limits, TransportStats stats) {
     this.wire = wire;
+    this.writer = new SerializingStreamWriter(wire, this::writePending);
     this.limits = limits;
     this.stats = stats;
   }
@@ -150,14 +149,6 @@ final class PeerStream {
     writer.drain();
   }
 
-  /** Closes the stream after a write failure, which triggers a reconnect. */
-  private void abort(Status status) {
-    if (!closed) {
-      closed = true;
-      wire.close(status, new Metadata());
-    }
-  }
-
   private void writePending() {
     try {
       writeFrames();
@@ -170,7 +161,7 @@ final class PeerStream {
   }
 
   private void writeFrames() {
-    if (closed || ended) {
+    if (writer.isClosed() || ended) {
       drop();
       return;
     }
@@ -181,8 +172,7 @@ final class PeerStream {
     }
     Status status = closeStatus;
     if (status != null) {
-      closed = true;
-      wire.close(status, new Metadata());
+      writer.close(status, new Metadata());
       drop();
       return;
     }
