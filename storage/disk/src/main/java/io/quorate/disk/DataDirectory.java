@@ -5,15 +5,13 @@ package io.quorate.disk;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.disk.files.DiskSpace;
+import io.quorate.disk.files.DirectoryLock;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.DirectoryLockedException;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import io.quorate.node.files.OwnerOnly;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -21,10 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +45,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Every error is a {@link StorageFault} whose message gives the path and the fix.
  */
 public final class DataDirectory implements AutoCloseable {
-  /**
-   * Directories open in this process. POSIX locks belong to the process, and closing any handle to
-   * the lock file releases them, so a second open must fail before it touches the file.
-   */
-  private static final Set<Path> OPEN_IN_PROCESS = new HashSet<>();
 
   private static final String RECOVERING = "recovering";
 
@@ -63,15 +54,13 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Path path;
   private volatile DirectoryIdentity identity;
-  private final Path realPath;
-  private final RandomAccessFile lockFile;
+  private final DirectoryLock lock;
 
-  private DataDirectory(
-      Path path, Path realPath, DirectoryIdentity identity, RandomAccessFile lockFile) {
+  private DataDirectory(Path path, DirectoryIdentity identity, DirectoryLock lock) {
     this.path = path;
-    this.realPath = realPath;
+
     this.identity = identity;
-    this.lockFile = lockFile;
+    this.lock = lock;
   }
 
   /**
@@ -332,11 +321,9 @@ public final class DataDirectory implements AutoCloseable {
   @Override
   public void close() {
     try {
-      lockFile.close();
+      lock.close();
     } catch (IOException e) {
       throw toStorageFault(path, "release its lock", e);
-    } finally {
-      release(realPath);
     }
   }
 
@@ -344,83 +331,26 @@ public final class DataDirectory implements AutoCloseable {
     DirectoryIdentity read() throws IOException;
   }
 
-  private static StorageFault lockedFault(String problem, String fix) {
-    return new StorageFault(problem + "; " + fix, new DirectoryLockedException(problem));
+  private static StorageFault lockedFault(Path path, String holder) {
+    String problem = path + " is in use by " + holder;
+    return new StorageFault(
+        problem + "; stop that replica, or use another directory",
+        new DirectoryLockedException(problem));
   }
 
   static DataDirectory lock(Path path, IdentityReader reader) {
-    Path realPath;
     try {
-      realPath = path.toRealPath();
-    } catch (IOException e) {
-      throw toStorageFault(path, "open it", e);
-    }
-    synchronized (OPEN_IN_PROCESS) {
-      if (!OPEN_IN_PROCESS.add(realPath)) {
-        throw lockedFault(path + " is already in use by this process", "stop the other node");
+      DirectoryLock lock = DirectoryLock.acquire(path, "lock", holder -> lockedFault(path, holder));
+      try {
+        return new DataDirectory(path, reader.read(), lock);
+      } catch (Throwable e) {
+        try (lock) {
+          throw e;
+        }
       }
-    }
-    @Nullable RandomAccessFile file = null;
-    boolean opened = false;
-    try {
-      file = new RandomAccessFile(OwnerOnly.ensureFile(path.resolve("lock")).toFile(), "rw");
-      @Nullable FileLock lock = file.getChannel().tryLock();
-      if (lock == null) {
-        throw lockedFault(
-            path + " is in use by another process" + readLockHolder(file),
-            "stop that process, or use another directory");
-      }
-      writePid(file);
-      DataDirectory directory = new DataDirectory(path, realPath, reader.read(), file);
-      opened = true;
-      return directory;
     } catch (IOException e) {
       throw toStorageFault(path, "lock it", e);
-    } finally {
-      if (!opened) {
-        closeQuietly(file);
-        release(realPath);
-      }
     }
-  }
-
-  /** Writes the process ID to the lock file. Ignores a failure caused by a full disk. */
-  private static void writePid(RandomAccessFile file) throws IOException {
-    byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
-    try {
-      file.seek(0);
-      // Overwrite the file in place, because truncating it first could make the write fail on a
-      // full disk.
-      file.write(pid);
-      file.setLength(pid.length);
-    } catch (IOException e) {
-      if (!DiskSpace.isFull(e)) {
-        throw e;
-      }
-    }
-  }
-
-  private static void release(Path realPath) {
-    synchronized (OPEN_IN_PROCESS) {
-      OPEN_IN_PROCESS.remove(realPath);
-    }
-  }
-
-  private static void closeQuietly(@Nullable RandomAccessFile file) {
-    try {
-      if (file != null) {
-        file.close();
-      }
-    } catch (IOException ignored) {
-      // Ignore this failure, so that it does not hide the exception that caused the open to fail.
-    }
-  }
-
-  private static String readLockHolder(RandomAccessFile file) throws IOException {
-    byte[] pid = new byte[20];
-    file.seek(0);
-    int read = file.read(pid);
-    return read <= 0 ? "" : " (pid " + new String(pid, 0, read, StandardCharsets.UTF_8) + ")";
   }
 
   private static DirectoryIdentity createIdentity(

@@ -102,7 +102,7 @@ final class DataDirectoryTest {
     DataDirectory first = open();
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("already in use by this process");
+        .hasMessageContaining("is in use by this process");
     // An equivalent path is rejected too, and the failed open has not released the lock.
     Path detour = path().resolve("..").resolve("n1");
     assertThatThrownBy(() -> DataDirectory.open(detour, DiskFixtures.GROUP, DiskFixtures.NODE))

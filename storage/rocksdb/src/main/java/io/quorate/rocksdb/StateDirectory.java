@@ -5,20 +5,18 @@ package io.quorate.rocksdb;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.disk.DataDirectory;
+import io.quorate.disk.files.DirectoryLock;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -42,17 +40,11 @@ final class StateDirectory implements AutoCloseable {
   private static final String INCOMPLETE_SUFFIX = ".making";
   private static final int CHECKPOINTS_RETAINED = 2;
 
-  /**
-   * The directories that are open in this process. A second open must fail before it touches the
-   * lock file, because closing any handle to that file releases the lock.
-   */
-  private static final Set<Path> OPEN = new HashSet<>();
-
   private final Path path;
   private final Path checkpointDirectory;
-  private final RandomAccessFile lock;
+  private final DirectoryLock lock;
 
-  private StateDirectory(Path path, RandomAccessFile lock) {
+  private StateDirectory(Path path, DirectoryLock lock) {
     this.path = path;
     this.checkpointDirectory = path.resolve("kept");
     this.lock = lock;
@@ -65,23 +57,15 @@ final class StateDirectory implements AutoCloseable {
       Path path = directory.toRealPath();
       rejectUnrelatedFiles(path);
       List.of(path, path.resolve("kept")).forEach(OwnerOnly::restrict);
-      synchronized (OPEN) {
-        if (!OPEN.add(path)) {
-          throw inUseFault(path, "this process");
-        }
-      }
-      boolean locked = false;
+      var opened =
+          new StateDirectory(
+              path, DirectoryLock.acquire(path, LOCK, holder -> inUseFault(path, holder)));
       try {
-        StateDirectory opened = lock(path);
-        locked = true;
         opened.deleteUnusable();
         return opened;
-      } finally {
-        if (!locked) {
-          synchronized (OPEN) {
-            OPEN.remove(path);
-          }
-        }
+      } catch (IOException e) {
+        opened.close();
+        throw e;
       }
     } catch (IOException e) {
       throw DataDirectory.toStorageFault(directory, "open it", e);
@@ -97,23 +81,6 @@ final class StateDirectory implements AutoCloseable {
         throw new StorageFault(
             "%s is not a state directory: it contains %s. Use an empty or new directory"
                 .formatted(path, other.getFileName()));
-      }
-    }
-  }
-
-  private static StateDirectory lock(Path path) throws IOException {
-    RandomAccessFile file =
-        new RandomAccessFile(OwnerOnly.ensureFile(path.resolve(LOCK)).toFile(), "rw");
-    boolean locked = false;
-    try {
-      locked = file.getChannel().tryLock() != null;
-      if (!locked) {
-        throw inUseFault(path, "another process");
-      }
-      return new StateDirectory(path, file);
-    } finally {
-      if (!locked) {
-        file.close();
       }
     }
   }
@@ -272,14 +239,10 @@ final class StateDirectory implements AutoCloseable {
   /** Releases the lock. */
   @Override
   public void close() {
-    synchronized (OPEN) {
-      if (OPEN.remove(path)) {
-        try {
-          lock.close();
-        } catch (IOException e) {
-          LOG.debug("failed to release the lock on {}", path, e);
-        }
-      }
+    try {
+      lock.close();
+    } catch (IOException e) {
+      LOG.debug("failed to release the lock on {}", path, e);
     }
   }
 }
