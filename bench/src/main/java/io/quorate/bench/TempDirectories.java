@@ -2,16 +2,15 @@
 
 package io.quorate.bench;
 
+import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /** Manages the temporary data directories of a benchmark run, including those of forked JVMs. */
 public final class TempDirectories {
@@ -55,23 +54,13 @@ public final class TempDirectories {
   public static void delete(Path directory) {
     for (int attempt = 1; Files.exists(directory); attempt++) {
       try {
-        deleteTree(directory);
-      } catch (UncheckedIOException e) {
+        DurableFiles.delete(directory);
+      } catch (IOException e) {
         if (attempt == DELETE_ATTEMPTS) {
-          throw e;
+          throw new UncheckedIOException("cannot delete " + directory, e);
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
-    }
-  }
-
-  private static void deleteTree(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot delete " + directory, e);
     }
   }
 }

@@ -4,6 +4,7 @@ package io.quorate.cli.kv;
 
 import io.quorate.bench.FileErrors;
 import io.quorate.cli.support.CommandException;
+import io.quorate.core.log.Checksums;
 import io.quorate.node.config.TextFiles;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.BufferedReader;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Set;
 import org.apache.commons.io.IOUtils;
@@ -74,7 +74,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
    */
   static FileSource check(Path file, ParseOptions options) {
     try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      MessageDigest sha256 = Checksums.sha256();
       long count = 0;
       LargestItem largest = LargestItem.NONE;
       boolean oneItemPerLine;
@@ -104,8 +104,6 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
               + (Files.exists(file)
                   ? " cannot be read: " + FileErrors.reason(e)
                   : " does not exist"));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
