@@ -40,11 +40,6 @@ public final class EntryHeader {
     return new EntryHeader(bytes, kind);
   }
 
-  /** Returns the type of the entry. */
-  public EntryKind kind() {
-    return kind;
-  }
-
   /** Returns the position in the log, starting at 1. */
   public long slot() {
     return Bytes.getLong(bytes, Entry.SLOT_AT);

@@ -327,7 +327,9 @@ public final class DurableLog implements LogStore {
     if (bytes < 0) {
       return false;
     }
-    metrics.recordWrite(bytes, next.appended(), options.sync());
+    if (options.sync()) {
+      metrics.recordSync();
+    }
     publish(next, writes);
     return true;
   }

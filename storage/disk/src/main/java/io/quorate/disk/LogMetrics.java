@@ -5,7 +5,10 @@ package io.quorate.disk;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counters of a log store. The writer thread updates them, and any thread may read them. */
+/**
+ * Counts the syncs of a log store. The writer thread updates the counters, and any thread may read
+ * them.
+ */
 public final class LogMetrics {
   /**
    * The minimum interval between periodic fsyncs of the sync marker. The marker is synced by the
@@ -13,19 +16,12 @@ public final class LogMetrics {
    */
   private static final long MARKER_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final AtomicLong groups = new AtomicLong();
   private final AtomicLong syncs = new AtomicLong();
   private final AtomicLong markerSyncs = new AtomicLong();
-  private final AtomicLong entries = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
+
   private long markerSyncedNanos = System.nanoTime();
 
   LogMetrics() {}
-
-  /** Returns the number of write groups (atomic batches of writes) stored so far. */
-  public long groups() {
-    return groups.get();
-  }
 
   /**
    * Returns the number of fsyncs of the log and the sync marker, excluding RocksDB's background
@@ -40,23 +36,8 @@ public final class LogMetrics {
     return markerSyncs.get();
   }
 
-  /** Returns the number of entries appended. */
-  public long entries() {
-    return entries.get();
-  }
-
-  /** Returns the bytes written to the log. RocksDB writes them again when it flushes a memtable. */
-  public long bytes() {
-    return bytes.get();
-  }
-
-  void recordWrite(long batchBytes, int appended, boolean synced) {
-    groups.incrementAndGet();
-    bytes.addAndGet(batchBytes);
-    entries.addAndGet(appended);
-    if (synced) {
-      syncs.incrementAndGet();
-    }
+  void recordSync() {
+    syncs.incrementAndGet();
   }
 
   boolean isMarkerSyncDue() {

@@ -26,7 +26,7 @@ final class WriteGroupBuilder {
   private long lastSlot;
   private ChainHash lastHash;
   private byte @Nullable [] hardState;
-  private int appended;
+
   private boolean empty = true;
 
   WriteGroupBuilder(LogFiles db, LogBase base, long lastSlot, ChainHash lastHash) {
@@ -123,7 +123,7 @@ final class WriteGroupBuilder {
     lastSlot = entry.slot();
     lastHash = entry.hash();
     newEntries.add(entry);
-    appended++;
+
     empty = false;
   }
 
@@ -166,9 +166,5 @@ final class WriteGroupBuilder {
   /** Returns the last hard state in the write group, or null if there is none. */
   byte @Nullable [] hardState() {
     return hardState;
-  }
-
-  int appended() {
-    return appended;
   }
 }

@@ -52,12 +52,9 @@ class DurableLogTest {
               log.append(log.random(1, 3, 100)),
               log.append(log.random(1, 3, 100))));
       assertThat(meter.syncs() - meter.markerSyncs()).isEqualTo(1);
-      assertThat(meter.groups()).isEqualTo(1);
-      assertThat(meter.entries()).isEqualTo(9);
-      assertThat(meter.bytes()).isBetween(9L * 320, 9L * 320 + 700);
 
       store.write(List.of(log.append(List.of())));
-      assertThat(meter.groups()).isEqualTo(1);
+      assertThat(meter.syncs() - meter.markerSyncs()).isEqualTo(1);
       // A hard state change, such as a vote, also causes an fsync of the sync marker.
       long markerSyncs = meter.markerSyncs();
       store.write(List.of(log.write(new byte[] {1}, 0, null, List.of())));
