@@ -164,7 +164,11 @@ public final class GroupRestorer {
     // A retry fails if the first attempt succeeded, and a replica may have taken over since then.
     try {
       StoredRoot stored = group.readRoot(keys.root());
-      return stored != null && stored.manifest().group().equals(log.id());
+      if (stored == null) {
+        throw new IOException(
+            keys.root() + " was reported both as existing and as missing. Run the command again");
+      }
+      return stored.manifest().group().equals(log.id());
     } catch (CorruptObjectException e) {
       throw new IOException(e.getMessage(), e);
     }

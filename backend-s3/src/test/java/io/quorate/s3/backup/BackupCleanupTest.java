@@ -28,6 +28,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -154,6 +155,32 @@ public final class BackupCleanupTest {
         };
 
     new GroupRestorer(retrying, "", GroupId.of("orders")).createGroup(NodeId.of("n1"), seed, 1024);
+
+    assertThat(keys()).as("root, manifest and part").hasSize(3);
+  }
+
+  @Test
+  void restoreKeepsItsSnapshotIfTheRootIsBrieflyMissingAfterARetry() throws IOException {
+    SnapshotRef draft =
+        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
+    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+    ObjectStore store = bucket.open();
+    var hidesRoot = new AtomicBoolean();
+    StubObjectStore retrying =
+        (request, timeoutNanos, listener) -> {
+          if (request instanceof ObjectRequest.Create) {
+            store.submit(request, timeoutNanos, _ -> hidesRoot.set(true));
+          }
+          if (request instanceof ObjectRequest.Get && hidesRoot.getAndSet(false)) {
+            store.submit(new ObjectRequest.Get("missing", null), timeoutNanos, listener);
+          } else {
+            store.submit(request, timeoutNanos, listener);
+          }
+        };
+    var restorer = new GroupRestorer(retrying, "", GroupId.of("orders"));
+
+    assertThatThrownBy(() -> restorer.createGroup(NodeId.of("n1"), seed, 1024))
+        .hasMessageContaining("Run the command again");
 
     assertThat(keys()).as("root, manifest and part").hasSize(3);
   }
