@@ -36,7 +36,7 @@ final class AdmissionHandler {
   private volatile String address = "";
   private volatile @Nullable Supplier<ReplicaStatus> status;
   private volatile long startSlot;
-  private volatile boolean recordsBlocked;
+  private volatile long blockingChange;
   private volatile @Nullable String waitReason;
   private volatile boolean logRetired;
 
@@ -173,8 +173,8 @@ final class AdmissionHandler {
    *
    * <p>A membership change that does not commit may need the vote of a replacement, which is then
    * admitted ahead of its record. That is safe: it votes only after it has recovered from a quorum,
-   * each member of which has then dropped the old directory. The change voids the pending records,
-   * and any later record replaces the admission.
+   * each member of which has then dropped the old directory. No record precedes the change, and the
+   * change is not committed, so any record that the log gets replaces the admission.
    *
    * @return the roster, with that admission if there is one
    */
@@ -189,13 +189,14 @@ final class AdmissionHandler {
       return roster;
     }
     candidates.put(name, new Candidate(theirs.directory(), now.epoch()));
-    return replaces && recordsBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
+    boolean isBlocked = replaces && blockingChange > now.commitSlot();
+    return isBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
         ? roster.with(name, theirs.directory().id(), now.commitSlot() + 1)
         : roster;
   }
 
-  void setRecordsBlocked(boolean blocked) {
-    recordsBlocked = blocked;
+  void setBlockingChange(long slot) {
+    blockingChange = slot;
   }
 
   /** Returns the directory that a leader should have recorded for a peer, or 0 if it knows none. */

@@ -109,10 +109,13 @@ record Claim(PeerState claimant, PeerState witness, Roster known) {
         false);
   }
 
-  /** Returns true if an operator has asked for a new directory to get its name. */
+  /**
+   * Returns true if an operator has asked for a new directory to get its name. A replacement may
+   * count itself as recorded, because a leader that was then deposed has admitted it early.
+   */
   static boolean mayBeRecorded(PeerState candidate, Roster known) {
-    return !candidate.directory().recorded()
-        && (replacesHolder(candidate, known) || known.isVacant(candidate.sender()));
+    return replacesHolder(candidate, known)
+        || (!candidate.directory().recorded() && known.isVacant(candidate.sender()));
   }
 
   /** Returns true if a directory was prepared to replace the one that still has its name. */

@@ -420,9 +420,9 @@ public final class Membership {
     return admissions.directoryToRecord(member, epoch);
   }
 
-  /** Sets whether all unapplied records of this leader wait behind a membership change. */
-  public void setRecordsBlocked(boolean blocked) {
-    admissions.setRecordsBlocked(blocked);
+  /** Sets the slot of the membership change that all records of this leader wait behind, or 0. */
+  public void setBlockingChange(long slot) {
+    admissions.setBlockingChange(slot);
   }
 
   /** Returns this replica's exclusion, or null if it is not excluded. */

@@ -207,7 +207,11 @@ final class AdmissionTest {
     for (int call = 0; call < 3; call++) {
       assertThat(next.dial(n1)).as("no membership change is pending").isFalse();
     }
-    n1.replica.setRecordsBlocked(true);
+    n1.replica.setBlockingChange(n1.commitSlot);
+    for (int call = 0; call < 3; call++) {
+      assertThat(next.dial(n1)).as("the change is committed, but not applied").isFalse();
+    }
+    n1.replica.setBlockingChange(n1.lastSlot);
 
     assertThat(next.dial(n2)).isFalse();
     var _ = next.dial(n1);
@@ -221,7 +225,7 @@ final class AdmissionTest {
   @Test
   void earlyAdmissionOfADeposedLeaderDoesNotDisplaceALaterReplacement() {
     n1.lastSlot = 40;
-    n1.replica.setRecordsBlocked(true);
+    n1.replica.setBlockingChange(n1.lastSlot);
     TestDirectory first = replacement(N3, n1);
     var _ = first.dial(n1);
     assertThat(first.dial(n1)).isTrue();

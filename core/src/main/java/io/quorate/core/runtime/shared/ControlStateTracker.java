@@ -136,7 +136,7 @@ public final class ControlStateTracker {
     leader = role.role() == Role.LEADER && !onObjectStore;
     Base base = applied;
     List<ControlRecord> records = leader && base != null ? missingRecords(base, epoch) : List.of();
-    membership.setRecordsBlocked(!records.isEmpty() && isChangeNext(log, appliedSlot));
+    membership.setBlockingChange(records.isEmpty() ? 0 : nextChange(log, appliedSlot));
     if (base == null || records.isEmpty()) {
       return Long.MAX_VALUE;
     }
@@ -176,22 +176,22 @@ public final class ControlStateTracker {
     return records;
   }
 
-  /** Returns true if the entries after a slot have a membership change before any record. */
-  private static boolean isChangeNext(LogView log, long appliedSlot) {
+  /** Returns the slot of the next membership change, or 0 if there is none before any record. */
+  private static long nextChange(LogView log, long appliedSlot) {
     var cursor = new Slab.Cursor();
     for (long slot = appliedSlot + 1; slot <= log.lastSlot(); slot++) {
       Entry entry = log.get(slot);
       if (entry == null || entry.kind() == EntryKind.CONFIGURATION) {
-        return entry != null;
+        return entry == null ? 0 : slot;
       }
       if (entry.kind() == EntryKind.COMMANDS) {
         for (cursor.reset(entry); cursor.advance(); ) {
           if (cursor.kind() == CommandKind.CONTROL) {
-            return false;
+            return 0;
           }
         }
       }
     }
-    return false;
+    return 0;
   }
 }
