@@ -68,9 +68,11 @@ record AddressBook(List<Address> listed, List<Address> retired, List<Address> fo
                         && (each.node.equals(self) || !hasAddressOf(each.node, known))));
     // If the other entries are unchanged, a new address for the replica itself moves only that.
     boolean ownCounts = !joins && file.stream().noneMatch(listed::contains);
+    // An address that another member has left shows only that the file is outdated.
     boolean replacesAny =
         file.stream()
-            .filter(each -> !listed.contains(each) && (ownCounts || !each.node.equals(self)))
+            .filter(each -> !listed.contains(each))
+            .filter(each -> each.node.equals(self) ? ownCounts : !former.contains(each))
             .anyMatch(each -> hasAddressOf(each.node, listed) || hasAddressOf(each.node, known));
     // A migrated directory may have no record of the file. One that omits the replica is only old.
     boolean mayBeEdited = !listed.isEmpty() || hasAddressOf(self, file);

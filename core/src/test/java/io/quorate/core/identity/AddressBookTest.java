@@ -8,6 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.identity.AddressBook.Address;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +43,16 @@ final class AddressBookTest {
     MembershipRecord stored =
         MembershipRecord.initial(List.of()).edit(next -> next.addresses = book);
     assertThat(MembersFileCodec.decode(self, stored.encode()).addresses()).isEqualTo(book);
+  }
+
+  @Test
+  void addressThatAnotherMemberHasLeftIsNoSignOfAMove() {
+    NodeId self = NodeId.of("n3");
+    var book = new AddressBook(parse("n1=a n3=c"), List.of(), parse("n1=a n2=b n3=e"));
+    List<Address> known = parse("n1=d n2=a");
+
+    assertThat(book.isMove(self, true, parse("n1=a n2=b n3=f"), known)).isFalse();
+    assertThat(book.isMove(self, false, parse("n2=b n3=e"), known)).as("a copy").isTrue();
   }
 
   private static List<Address> parse(String text) {
