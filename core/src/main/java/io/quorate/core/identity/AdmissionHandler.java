@@ -189,9 +189,11 @@ final class AdmissionHandler {
       return roster;
     }
     candidates.put(name, new Candidate(theirs.directory(), now.epoch()));
-    boolean isBlocked = replaces && blockingChange > now.commitSlot();
+    // After a restart, only the roster may show that the change was committed long ago.
+    long committed = Math.max(now.commitSlot(), roster.lastChange());
+    boolean isBlocked = replaces && blockingChange > committed;
     return isBlocked && roster.members().quorumHolds(voter -> !voter.equals(name))
-        ? roster.with(name, theirs.directory().id(), now.commitSlot() + 1)
+        ? roster.with(name, theirs.directory().id(), committed + 1)
         : roster;
   }
 

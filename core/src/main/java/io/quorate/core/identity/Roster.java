@@ -94,10 +94,10 @@ public record Roster(GroupView view, SortedMap<NodeId, MemberDirectory> holders)
     return new Roster(view, next);
   }
 
-  /** Returns this roster with a record at a slot, or else after all that it has. */
+  /** Returns this roster with a record, whose slot must follow {@link #lastChange}. */
   Roster with(NodeId name, long directory, long slot) {
     SortedMap<NodeId, MemberDirectory> next = new TreeMap<>(holders);
-    next.put(name, new MemberDirectory(directory, Math.max(slot, lastChange() + 1)));
+    next.put(name, new MemberDirectory(directory, slot));
     return new Roster(view, next);
   }
 

@@ -223,6 +223,17 @@ final class AdmissionTest {
   }
 
   @Test
+  void restartedLeaderDoesNotTakeAnOldChangeForAPendingOne() {
+    n1.commitSlot = 0;
+    n1.replica.setBlockingChange(1);
+    TestDirectory next = replacement(N3, n1);
+
+    for (int call = 0; call < 3; call++) {
+      assertThat(next.dial(n1)).isFalse();
+    }
+  }
+
+  @Test
   void earlyAdmissionOfADeposedLeaderDoesNotDisplaceALaterReplacement() {
     n1.lastSlot = 40;
     n1.replica.setBlockingChange(n1.lastSlot);
