@@ -449,7 +449,8 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
-    dispatch(handler -> handler.admin(command, ReplyUtils.IGNORED, 0));
+    // A replica takes a request with ReplyUtils.IGNORED for its own, not for an operator's.
+    dispatch(handler -> handler.admin(command, ReplyUtils.onReply(_ -> {}), 0));
   }
 
   void connect(ServerConnection connection) {

@@ -269,7 +269,12 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   /** Switches the backend. Members that are not checked are skipped, as with {@code --force}. */
   void switchBackend(BackendSpec target, List<SimNode> checked) {
     awaitCaughtUp(checked);
-    BackendSwitchStatus status = status(checked.getFirst());
+    // Like the real command, do not plan from a member that has yet to follow the last switch.
+    BackendSwitchStatus status =
+        checked.stream()
+            .map(Replicas::status)
+            .max(Comparator.comparingInt(BackendSwitchStatus::generation))
+            .orElseThrow();
     Configuration members =
         fleet.backends().usesObjectStore(status.backend())
             ? new Configuration(
