@@ -174,7 +174,9 @@ final class RandomOperator {
       if (usesObjectStore()
           || inventory.voters().size() >= 3
           || !inventory.voters().contains(member)) {
-        admin.awaitCaughtUp(List.of());
+        // A voter that a switch has skipped counts as failed until it is recorded.
+        admin.awaitCaughtUp(
+            inventory.intact().stream().filter(inventory.unrecorded::containsKey).toList());
         String address = addressFor(member.id());
         boolean early = random.chance(0.3);
         trace(early ? "moves and starts" : "moves", member + " to " + address);
@@ -283,6 +285,7 @@ final class RandomOperator {
       inventory.substitutes.clear();
       substitutes.forEach(substitute -> fleet.start(replaceDisk(substitute)));
     } else if (random.chance(0.3)) {
+      substitutes.forEach(this::keepIfItMayBeRecorded);
       trace("mounts the original disks of", inventory.substitutes.keySet().toString());
       inventory.substitutes.clear();
       reconnect();
@@ -324,6 +327,16 @@ final class RandomOperator {
     }
     inventory.substitutes.remove(substitute.id());
     inventory.members.put(substitute.id(), substitute);
+  }
+
+  /** A vacant name goes to the first directory that a leader meets, which may be a substitute. */
+  private void keepIfItMayBeRecorded(SimNode substitute) {
+    SimNode original = inventory.members.get(substitute.id());
+    if (inventory.unrecorded.containsKey(original)
+        && Replicas.stored(substitute).identity().equals(inventory.groupId)) {
+      inventory.unrecorded.put(substitute, inventory.unrecorded.remove(original));
+      inventory.members.put(substitute.id(), substitute);
+    }
   }
 
   private SimNode replaceDisk(SimNode old) {
