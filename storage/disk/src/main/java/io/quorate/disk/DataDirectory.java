@@ -68,15 +68,7 @@ public final class DataDirectory implements AutoCloseable {
    * on return.
    *
    * @param path a directory used only by this replica, usually {@code <data-dir>/<group>/<node>}
-   */
-  public static DataDirectory open(Path path, GroupId group, NodeId node) {
-    return open(path, group, node, null);
-  }
-
-  /**
-   * Opens and locks a replica's directory, rejecting one that a different backend created.
-   *
-   * @param backend the backend's name, or null to skip the check
+   * @param backend the backend that must own the directory, or null to accept any
    */
   public static DataDirectory open(
       Path path, GroupId group, NodeId node, @Nullable String backend) {

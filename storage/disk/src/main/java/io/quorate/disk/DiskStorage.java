@@ -52,17 +52,8 @@ public final class DiskStorage implements StorageEngine.Opened {
   /**
    * Opens a replica's files, creating them on first start. This method blocks.
    *
-   * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be used; the message
-   *     gives the cause and the fix
-   */
-  public static DiskStorage open(Path path, GroupId group, NodeId node, LogOptions options) {
-    return open(path, group, node, null, options);
-  }
-
-  /**
-   * Opens a replica's files, rejecting those that a different backend created.
-   *
-   * @param backend the backend's name, or null to skip the check
+   * @param backend the backend that must own the files, or null to accept any
+   * @throws StorageFault if the files cannot be used; the message gives the cause and the fix
    */
   public static DiskStorage open(
       Path path, GroupId group, NodeId node, @Nullable String backend, LogOptions options) {

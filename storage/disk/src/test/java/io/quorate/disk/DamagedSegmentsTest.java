@@ -332,7 +332,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     int mebibyte = 1 << 20;
     LogOptions options = LogOptions.DEFAULT.withSegmentBytes(4L * mebibyte);
     try (DiskStorage storage =
-        DiskStorage.open(path, DiskFixtures.GROUP, DiskFixtures.NODE, options)) {
+        DiskStorage.open(path, DiskFixtures.GROUP, DiskFixtures.NODE, null, options)) {
       storage.log().recover(null, 1);
       appendMany(storage, 1, 800);
       assertThat(segmentSizes()).containsExactly(first);

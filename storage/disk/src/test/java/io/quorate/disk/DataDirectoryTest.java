@@ -27,7 +27,7 @@ final class DataDirectoryTest {
   }
 
   private DataDirectory open() {
-    return DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE);
+    return DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, null);
   }
 
   @Test
@@ -44,7 +44,7 @@ final class DataDirectoryTest {
                   DiskFixtures.GROUP, DiskFixtures.NODE, incarnation, null, false));
     }
     try (DataDirectory elsewhere =
-        DataDirectory.open(tempDir.resolve("other"), DiskFixtures.GROUP, DiskFixtures.NODE)) {
+        DataDirectory.open(tempDir.resolve("other"), DiskFixtures.GROUP, DiskFixtures.NODE, null)) {
       assertThat(elsewhere.identity().incarnation()).isNotEqualTo(incarnation);
     }
   }
@@ -68,11 +68,12 @@ final class DataDirectoryTest {
   @Test
   void rejectsDirectoryOfAnotherNodeOrGroup() {
     open().close();
-    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2")))
+    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2"), null))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("belongs to node n1 of group orders, not to node n2 of group orders")
         .hasMessageContaining(path().toString());
-    assertThatThrownBy(() -> DataDirectory.open(path(), GroupId.of("stock"), DiskFixtures.NODE))
+    assertThatThrownBy(
+            () -> DataDirectory.open(path(), GroupId.of("stock"), DiskFixtures.NODE, null))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("not to node n1 of group stock");
     open().close();
@@ -105,7 +106,8 @@ final class DataDirectoryTest {
         .hasMessageContaining("is in use by this process");
     // An equivalent path is rejected too, and the failed open has not released the lock.
     Path detour = path().resolve("..").resolve("n1");
-    assertThatThrownBy(() -> DataDirectory.open(detour, DiskFixtures.GROUP, DiskFixtures.NODE))
+    assertThatThrownBy(
+            () -> DataDirectory.open(detour, DiskFixtures.GROUP, DiskFixtures.NODE, null))
         .isInstanceOf(StorageFault.class);
     first.close();
     open().close();
@@ -135,7 +137,8 @@ final class DataDirectoryTest {
   @Test
   void reportsDirectoryCreationFailure() {
     assertThatThrownBy(() ->
-            DataDirectory.open(Path.of("/proc/quorate/n1"), DiskFixtures.GROUP, DiskFixtures.NODE))
+            DataDirectory.open(
+                Path.of("/proc/quorate/n1"), DiskFixtures.GROUP, DiskFixtures.NODE, null))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("/proc/quorate");
   }
@@ -183,7 +186,7 @@ final class DataDirectoryTest {
     Files.createFile(path().resolve("backend"));
 
     DataDirectory.openExisting(path()).close();
-    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2")))
+    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2"), null))
         .isInstanceOf(StorageFault.class);
     assertThat(Files.readString(identity)).isEqualTo(old);
 
@@ -209,7 +212,7 @@ final class DataDirectoryTest {
   /** Opens a data directory and holds its lock. */
   static final class DirectoryLockHolder {
     public static void main(String[] arguments) throws IOException {
-      DataDirectory.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE);
+      DataDirectory.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE, null);
       System.out.println("open");
       while (System.in.read() >= 0) {
         // Block until killed.

@@ -53,7 +53,7 @@ final class DiskFixtures {
   }
 
   static DiskStorage open(Path path, LogStorageType kind) {
-    return DiskStorage.open(path, GROUP, NODE, SMALL.withKind(kind));
+    return DiskStorage.open(path, GROUP, NODE, null, SMALL.withKind(kind));
   }
 
   /**
@@ -284,7 +284,7 @@ final class DiskFixtures {
       if (directory != null) {
         directory.close();
       }
-      directory = DataDirectory.open(path, GROUP, NODE);
+      directory = DataDirectory.open(path, GROUP, NODE, null);
       return DiskSnapshotStore.open(directory);
     }
 

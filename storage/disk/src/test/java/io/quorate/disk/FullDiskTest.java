@@ -68,6 +68,7 @@ final class FullDiskTest {
         disk.resolve("n1"),
         DiskFixtures.GROUP,
         DiskFixtures.NODE,
+        null,
         LogOptions.DEFAULT.withKind(kind));
   }
 

@@ -111,7 +111,8 @@ class KilledProcessTest {
       LogOptions options = DiskFixtures.SMALL.withMemtableBytes(Long.parseLong(arguments[3]));
       options = options.withKind(LogStorageType.valueOf(arguments[4]));
       DiskStorage storage =
-          DiskStorage.open(Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE, options);
+          DiskStorage.open(
+              Path.of(arguments[0]), DiskFixtures.GROUP, DiskFixtures.NODE, null, options);
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       System.out.println("certain " + state.headCertain());
       LogWorkload log = new LogWorkload(state);

@@ -24,7 +24,8 @@ class LogReplacementTest extends LogRecoveryTestBase {
   private void replaceLog(Path directory) {
     var base = new LogBase(3, log.entry(3).epoch(), log.entry(3).hash());
     try (DiskStorage storage =
-        DiskStorage.open(directory, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL)) {
+        DiskStorage.open(
+            directory, DiskFixtures.GROUP, DiskFixtures.NODE, null, DiskFixtures.SMALL)) {
       storage.backendFile().replace(RECORD);
       storage.replaceLog(
           "vsr",

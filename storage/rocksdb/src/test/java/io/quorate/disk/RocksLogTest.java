@@ -130,13 +130,14 @@ final class RocksLogTest {
       for (LogStorageType kind : LogStorageType.values()) {
         Path existing = DiskFixtures.newDirectory();
         DiskFixtures.open(existing, kind).close();
-        DiskStorage.open(existing, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL)
+        DiskStorage.open(existing, DiskFixtures.GROUP, DiskFixtures.NODE, null, DiskFixtures.SMALL)
             .close();
         assertThat(LogDirectory.detectFormat(existing.resolve("log"))).isEqualTo(kind);
         DurableFiles.delete(existing);
       }
       Path fresh = DiskFixtures.newDirectory();
-      DiskStorage.open(fresh, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL).close();
+      DiskStorage.open(fresh, DiskFixtures.GROUP, DiskFixtures.NODE, null, DiskFixtures.SMALL)
+          .close();
       assertThat(LogDirectory.detectFormat(fresh.resolve("log")))
           .isEqualTo(LogStorageType.SEGMENTS);
       DurableFiles.delete(fresh);
