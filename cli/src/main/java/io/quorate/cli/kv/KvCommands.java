@@ -334,8 +334,7 @@ public final class KvCommands extends CommandGroup {
         paramLabel = "<time>",
         defaultValue = "200ms",
         description =
-            "Polling interval for groups that do not support watches, such as those of older"
-                + " releases; default ${DEFAULT-VALUE}.")
+            "Polling interval while the group delivers no events; default ${DEFAULT-VALUE}.")
     private Duration pollInterval;
 
     private long seen;
