@@ -76,6 +76,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
       } else if (waited > 0 && waited % (12 * ESCALATE_NANOS) == 0) {
         inventory.intact().forEach(this::nameStoreIfAdvised);
         inventory.intact().forEach(this::updateFileIfAdvised);
+        inventory.intact().forEach(this::recoverIfNameIsTaken);
       } else if (fleet.world().now() >= deadlineNanos) {
         fleet
             .machines(SimNode::isUp)
@@ -137,6 +138,18 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     if (!listsAPeer && HistoryChecker.hasMissedSwitch(member)) {
       fleet.stop(member);
       fleet.setFile(member, inventory.currentFile());
+      fleet.start(member);
+    }
+  }
+
+  /** A name that a switch left vacant goes to the first directory that a leader meets. */
+  private void recoverIfNameIsTaken(SimNode member) {
+    if (inventory.unrecorded.containsKey(member)
+        && member.isUp()
+        && report(member).health().contains("the name is in use")) {
+      fleet.trace(member, "has its directory moved aside");
+      fleet.stop(member);
+      member.loseDisk();
       fleet.start(member);
     }
   }

@@ -285,7 +285,6 @@ final class RandomOperator {
       inventory.substitutes.clear();
       substitutes.forEach(substitute -> fleet.start(replaceDisk(substitute)));
     } else if (random.chance(0.3)) {
-      substitutes.forEach(this::keepIfItMayBeRecorded);
       trace("mounts the original disks of", inventory.substitutes.keySet().toString());
       inventory.substitutes.clear();
       reconnect();
@@ -327,16 +326,6 @@ final class RandomOperator {
     }
     inventory.substitutes.remove(substitute.id());
     inventory.members.put(substitute.id(), substitute);
-  }
-
-  /** A vacant name goes to the first directory that a leader meets, which may be a substitute. */
-  private void keepIfItMayBeRecorded(SimNode substitute) {
-    SimNode original = inventory.members.get(substitute.id());
-    if (inventory.unrecorded.containsKey(original)
-        && Replicas.stored(substitute).identity().equals(inventory.groupId)) {
-      inventory.unrecorded.put(substitute, inventory.unrecorded.remove(original));
-      inventory.members.put(substitute.id(), substitute);
-    }
   }
 
   private SimNode replaceDisk(SimNode old) {
