@@ -310,23 +310,11 @@ public final class RootReader {
         new ObjectRequest.Get(context.keys().manifest(snapshot), null),
         failures + 1,
         (result, sentNanos, then, effects) -> {
-          LogSeal seal =
-              result instanceof ObjectResult.Found manifest
-                  ? sealOf(found, snapshot, manifest.bytes())
-                  : null;
-          if (seal != null && expected.equals(seal.predecessorLog())) {
+          if (result instanceof ObjectResult.Found manifest
+              && expected.equals(predecessorOf(found, snapshot, manifest.bytes()))) {
             effects.stop(
                 StopReason.SWITCH_MISSED,
                 "a backend switch has moved the log to " + context.keys().prefix() + REJOIN_HINT);
-          } else if (seal != null && seal.generation() > 1) {
-            // A seal names only the log before it, so only a peer can tell whose log this is.
-            effects.stop(
-                StopReason.SWITCH_MISSED,
-                "several backend switches have led to the log at "
-                    + context.keys().prefix()
-                    + ", which this replica does not know"
-                    + REJOIN_HINT
-                    + ", quorate.s3.prefix and the bucket");
           } else if (!result.isTransient()) {
             haltForOtherGroup(found, expected, effects);
           }
@@ -335,10 +323,12 @@ public final class RootReader {
         out);
   }
 
-  private @Nullable LogSeal sealOf(RootManifest root, SnapshotLocation at, byte[] manifest) {
+  private @Nullable UUID predecessorOf(RootManifest root, SnapshotLocation at, byte[] manifest) {
     try {
       String key = context.keys().manifest(at);
-      return LogSeal.of(SnapshotManifest.decode(key, root.group(), at, manifest).snapshot());
+      LogSeal seal =
+          LogSeal.of(SnapshotManifest.decode(key, root.group(), at, manifest).snapshot());
+      return seal == null ? null : seal.predecessorLog();
     } catch (CorruptObjectException e) {
       return null;
     }

@@ -34,11 +34,24 @@ final class MissedSwitchesTest extends OperatorFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({"s3 s3", "vsr s3"})
+  void s3ReplicaHaltsInTheNewBucketUntilItsSettingsAreRestored(String missed) {
+    SimNode late = missSwitches("s3", missed);
+    fleet.start(late);
+    admin.sleep(5 * Fleet.SECOND);
+    assertThat(Replicas.report(late).health()).contains("Correct quorate.s3.prefix or the bucket");
+
+    fleet.stop(late);
+    fleet.restoreFirstBackend(late);
+    fleet.start(late);
+
+    admin.awaitCaughtUp(inventory.intact());
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "s3, raft",
     "s3, s3",
-    "s3, s3 s3",
-    "s3, vsr s3",
     "s3, s3 vsr",
     "raft, s3 vsr",
     "raft, vsr s3",
@@ -56,11 +69,11 @@ final class MissedSwitchesTest extends OperatorFixture {
     assertThat(fleet.file(late)).isEqualTo(inventory.currentFile());
   }
 
+  /** Without a snapshot the replica knows no group id, so only the bucket's log can warn it. */
   @Test
   void s3ReplicaOfAnotherGroupDoesNotFollowIntoTheNewBucket() {
     SimNode former = create("s3");
     SimNode stranger = add("n2", "b");
-    admin.backUp(stranger);
     List.of(former, stranger).forEach(fleet::stop);
     switchThrough(List.of("raft", "s3"), List.of(create("s3")));
 
@@ -69,7 +82,7 @@ final class MissedSwitchesTest extends OperatorFixture {
     admin.sleep(10 * Fleet.SECOND);
 
     assertThat(Replicas.generation(stranger)).isZero();
-    assertThat(Replicas.report(stranger).health()).contains("quorate.s3.prefix and the bucket");
+    assertThat(Replicas.report(stranger).health()).contains("belongs to another group");
   }
 
   @Test

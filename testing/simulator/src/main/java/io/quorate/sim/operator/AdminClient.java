@@ -123,6 +123,12 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
       }
       return;
     }
+    if (fleet.hasHaltedInLaterBucket(member)) {
+      fleet.stop(member);
+      fleet.restoreFirstBackend(member);
+      fleet.start(member);
+      return;
+    }
     if (report(member).health().contains("set group-id to the id that the group last had")) {
       fleet.stop(member);
       fleet.setFile(member, fleet.file(member).withGroupId(inventory.groupId));

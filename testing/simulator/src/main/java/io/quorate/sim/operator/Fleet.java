@@ -119,6 +119,15 @@ final class Fleet implements AutoCloseable {
             /* loopback= */ false));
   }
 
+  /** Returns true if a replica has halted because its file no longer names its first bucket. */
+  boolean hasHaltedInLaterBucket(SimNode machine) {
+    String reason = machine.haltReason();
+    return reason != null
+        && reason.contains("Correct quorate.s3.prefix")
+        && Replicas.generation(machine) == 0
+        && !file(machine).backend().equals(firstBackends.get(machine));
+  }
+
   /** Puts the backend with which a directory was created back into its machine's file. */
   void restoreFirstBackend(SimNode machine) {
     BackendSpec first = Objects.requireNonNull(firstBackends.get(machine));

@@ -185,6 +185,7 @@ final class HistoryChecker {
       // progress.
       if (member.haltReason() != null
           && !hasMissedSwitch(member)
+          && !fleet.hasHaltedInLaterBucket(member)
           && !inventory.unconfirmed.contains(member)
           && !SimProvisioner.mayHalt(member)) {
         world.fail("the intact member " + member + " has stopped: " + member.haltReason());
