@@ -50,7 +50,7 @@ class DataDirectoryTest {
 
       assertThat(node.config().node()).isEqualTo(N1);
       assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).contains("is already in use").hasLineCount(1);
+      assertThat(run.err()).contains("is in use by this process").hasLineCount(1);
     }
   }
 
