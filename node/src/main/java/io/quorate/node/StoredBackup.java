@@ -64,7 +64,7 @@ record StoredBackup(
    * Parses the content, and checks it against the manifest if the parser reaches its end.
    *
    * @throws UncheckedIOException if the backup is damaged or cannot be read, so that a caller can
-   *     tell this from a failure of its own writes
+   *     distinguish this from a failure of its own writes
    */
   <T> T read(BackupProgress progress, Parser<T> parser) throws IOException {
     try (InputStream in = open()) {

@@ -73,16 +73,16 @@ final class MissedSwitchesTest extends OperatorFixture {
   @Test
   void s3ReplicaOfAnotherGroupDoesNotFollowIntoTheNewBucket() {
     SimNode former = create("s3");
-    SimNode stranger = add("n2", "b");
-    List.of(former, stranger).forEach(fleet::stop);
+    SimNode foreign = add("n2", "b");
+    List.of(former, foreign).forEach(fleet::stop);
     switchThrough(List.of("raft", "s3"), List.of(create("s3")));
 
-    fleet.setFile(stranger, inventory.currentFile().joining(stranger.id(), "b"));
-    fleet.start(stranger);
+    fleet.setFile(foreign, inventory.currentFile().joining(foreign.id(), "b"));
+    fleet.start(foreign);
     admin.sleep(10 * Fleet.SECOND);
 
-    assertThat(Replicas.generation(stranger)).isZero();
-    assertThat(Replicas.report(stranger).health()).contains("belongs to another group");
+    assertThat(Replicas.generation(foreign)).isZero();
+    assertThat(Replicas.report(foreign).health()).contains("belongs to another group");
   }
 
   @Test
