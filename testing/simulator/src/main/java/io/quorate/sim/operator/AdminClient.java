@@ -148,10 +148,13 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     }
   }
 
-  /** A name that a switch left vacant goes to the first directory that a leader meets. */
+  /**
+   * Follows the message of a member that has no record yet. Another directory may have taken a name
+   * that a switch left vacant, or have been recorded just after {@code recover --lost-disk} asked.
+   */
   private void recoverIfNameIsTaken(SimNode member) {
-    if (inventory.unrecorded.containsKey(member)
-        && member.isUp()
+    if (member.isUp()
+        && (inventory.unrecorded.containsKey(member) || member.membership().isReplacement())
         && report(member).health().contains("the name is in use")) {
       fleet.trace(member, "has its directory moved aside");
       fleet.stop(member);
