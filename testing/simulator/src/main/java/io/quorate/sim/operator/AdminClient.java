@@ -20,6 +20,7 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.Part;
+import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
@@ -153,8 +154,10 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
    * that a switch left vacant, or have been recorded just after {@code recover --lost-disk} asked.
    */
   private void recoverIfNameIsTaken(SimNode member) {
+    Membership membership = member.membership();
+    boolean isReplacement = membership != null && membership.isReplacement();
     if (member.isUp()
-        && (inventory.unrecorded.containsKey(member) || member.membership().isReplacement())
+        && (inventory.unrecorded.containsKey(member) || isReplacement)
         && report(member).health().contains("the name is in use")) {
       fleet.trace(member, "has its directory moved aside");
       fleet.stop(member);
