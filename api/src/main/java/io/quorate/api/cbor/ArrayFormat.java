@@ -25,7 +25,7 @@ final class ArrayFormat extends CborFormat {
 
   @Override
   Object read(CborReader in) {
-    int length = in.list(); // At most the number of remaining bytes.
+    int length = in.array();
     Object array = Array.newInstance(elementType, length);
     for (int i = 0; i < length; i++) {
       Array.set(array, i, element.read(in));

@@ -2,6 +2,10 @@
 
 package io.quorate.api.cbor;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +42,42 @@ public class CborMapper<T> {
   /** Encodes a value. Equal values in the same order produce identical bytes. */
   public byte[] encode(T value) {
     CborWriter out = new CborWriter();
+    write(out, value);
+    return out.toByteArray();
+  }
+
+  /** Writes the bytes of {@link #encode} to a stream. */
+  public void encodeTo(T value, OutputStream stream) throws IOException {
+    CborWriter out = new CborWriter(stream);
+    try {
+      write(out, value);
+      out.drain();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void write(CborWriter out, T value) {
     LayoutObserver observer = hasComponents ? LayoutObserver.current() : null;
     if (observer != null) {
       observer.onEncode(layout);
       out.keepsOrder = observer.writesSnapshot();
     }
     format.writeOrNull(out, value);
-    return out.toByteArray();
   }
 
   /** Decodes a value, or throws {@link IllegalArgumentException}. */
   public T decode(byte[] bytes) {
     return read(new CborReader(bytes, lenient));
+  }
+
+  /** Decodes the rest of a stream like {@link #decode}. */
+  public T decodeFrom(InputStream stream) throws IOException {
+    try {
+      return read(new CborReader(stream, lenient));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /**

@@ -2,6 +2,7 @@
 
 package io.quorate.api.cbor;
 
+import static io.quorate.api.cbor.CborWriter.BLOCK_BYTES;
 import static io.quorate.api.cbor.CborWriter.BYTES;
 import static io.quorate.api.cbor.CborWriter.DEPTH_MAX;
 import static io.quorate.api.cbor.CborWriter.DOUBLE;
@@ -18,6 +19,9 @@ import static io.quorate.api.cbor.CborWriter.TEXT;
 import static io.quorate.api.cbor.CborWriter.TRUE;
 import static io.quorate.api.cbor.CborWriter.UNSIGNED;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads untrusted CBOR (RFC 8949). Malformed input causes an {@link IllegalArgumentException}, and
- * every length is checked against the remaining input.
+ * no memory is allocated for a length before the input has that many bytes.
  *
  * <p>Do not accept additional encodings. A log may contain commands that failed because they could
  * not be decoded, and they must fail again on replay and on replicas of every release.
@@ -36,9 +40,16 @@ final class CborReader {
     "a number", "a negative number", "bytes", "text", "a list", "a map", "a tag", "a simple value"
   };
 
-  private final byte[] bytes;
   private final boolean lenient;
+
+  /** The input that follows the buffer, or null if there is none. */
+  private @Nullable InputStream stream;
+
+  /** The buffer, whose unread part is from {@code position} to {@code limit}. */
+  private byte[] bytes;
+
   private int position;
+  private int limit;
   private int depth;
   private @Nullable List<Object> messages;
 
@@ -57,6 +68,14 @@ final class CborReader {
    */
   CborReader(byte[] bytes, boolean lenient) {
     this.bytes = bytes;
+    this.limit = bytes.length;
+    this.lenient = lenient;
+  }
+
+  /** Creates a reader that reports failures of the stream as {@link UncheckedIOException}. */
+  CborReader(InputStream stream, boolean lenient) {
+    this.stream = stream;
+    this.bytes = new byte[BLOCK_BYTES];
     this.lenient = lenient;
   }
 
@@ -85,14 +104,15 @@ final class CborReader {
   }
 
   void end() {
-    if (position < bytes.length) {
-      throw new IllegalArgumentException("found " + (bytes.length - position) + " trailing bytes");
+    long trailing = skipRest();
+    if (trailing > 0) {
+      throw new IllegalArgumentException("found " + trailing + " trailing bytes");
     }
   }
 
   /** Consumes the next item if it is null, and returns whether it did. */
   boolean tryReadNull() {
-    boolean isNull = position < bytes.length && bytes[position] == (byte) (SIMPLE << 5 | NULL);
+    boolean isNull = has(1) && bytes[position] == (byte) (SIMPLE << 5 | NULL);
     position += isNull ? 1 : 0;
     return isNull;
   }
@@ -129,6 +149,13 @@ final class CborReader {
 
   int list() {
     return length(LIST);
+  }
+
+  /** Like {@link #list}, for a caller that allocates memory for all elements at once. */
+  int array() {
+    int length = list();
+    require(LIST, length);
+    return length;
   }
 
   int map() {
@@ -189,7 +216,10 @@ final class CborReader {
     enter();
     int major = head();
     switch (major) {
-      case BYTES, TEXT -> position += checkedLength(major);
+      case BYTES, TEXT -> {
+        int length = checkedLength(major); // This can change the position.
+        position += length;
+      }
       case LIST, MAP, TAG -> {
         long inside =
             major == TAG ? 1 : major == MAP ? 2L * checkedLength(major) : checkedLength(major);
@@ -212,20 +242,65 @@ final class CborReader {
 
   /**
    * Returns the length declared in the current CBOR item's header, after checking that it does not
-   * exceed the remaining input.
+   * exceed the remaining input. A list or map in a stream is not read ahead, so it fails when the
+   * stream ends.
    */
   private int checkedLength(int major) {
-    int left = bytes.length - position;
-    if (argument < 0 || argument > (major == MAP ? left / 2 : left)) {
+    if (argument < 0 || argument > Integer.MAX_VALUE) {
+      require(major, Long.MAX_VALUE);
+    } else if (major == BYTES || major == TEXT || stream == null) {
+      require(major, major == MAP ? 2 * argument : argument);
+    }
+    return (int) argument;
+  }
+
+  private void require(int major, long count) {
+    if (count > Integer.MAX_VALUE || !has((int) count)) {
       throw new IllegalArgumentException(
           KINDS[major]
               + " of length "
               + Long.toUnsignedString(argument)
               + " exceeds the remaining "
-              + left
+              + skipRest()
               + " bytes");
     }
-    return (int) argument;
+  }
+
+  /** Consumes the remaining input, and returns its length. */
+  private long skipRest() {
+    long skipped = 0;
+    for (; has(1); position = limit) {
+      skipped += limit - position;
+    }
+    return skipped;
+  }
+
+  /** Buffers the next {@code count} bytes, and returns false if the input ends before them. */
+  private boolean has(int count) {
+    while (limit - position < count && stream != null) {
+      fill(stream, count);
+    }
+    return limit - position >= count;
+  }
+
+  private void fill(InputStream source, int count) {
+    if (position > 0) {
+      System.arraycopy(bytes, position, bytes, 0, limit - position);
+      limit -= position;
+      position = 0;
+    } else if (limit == bytes.length) {
+      bytes = Arrays.copyOf(bytes, (int) Math.min(2L * limit, count));
+    }
+    try {
+      int read = source.read(bytes, limit, Math.min(BLOCK_BYTES, bytes.length - limit));
+      if (read < 0) {
+        stream = null;
+      } else {
+        limit += read;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private int head() {
@@ -246,7 +321,7 @@ final class CborReader {
   }
 
   private int next() {
-    if (position == bytes.length) {
+    if (!has(1)) {
       throw new IllegalArgumentException("unexpected end of input");
     }
     return bytes[position++] & 0xff;

@@ -2,9 +2,13 @@
 
 package io.quorate.api.cbor;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the subset of CBOR (RFC 8949) that the codecs use, with the shortest encoding for each
@@ -30,12 +34,34 @@ final class CborWriter {
   /** The maximum nesting depth, which protects readers from stack overflow. */
   static final int DEPTH_MAX = 200;
 
-  private byte[] buffer = new byte[64];
+  /** The size of the blocks in which streams are written and read. */
+  static final int BLOCK_BYTES = 8192;
+
+  private static final int ARRAY_BYTES_MAX = Integer.MAX_VALUE - 8;
+
+  private final @Nullable OutputStream stream;
+  private byte[] buffer;
   private int length;
   private int depth;
 
   /** See {@link LayoutObserver#writesSnapshot}. */
   boolean keepsOrder;
+
+  /** Creates a writer for {@link #toByteArray}. */
+  CborWriter() {
+    this.stream = null;
+    this.buffer = new byte[64];
+  }
+
+  /** Creates a writer that reports failures of the stream as {@link UncheckedIOException}. */
+  CborWriter(OutputStream stream) {
+    this.stream = stream;
+    this.buffer = new byte[BLOCK_BYTES];
+  }
+
+  boolean isStreaming() {
+    return stream != null;
+  }
 
   /** Returns a writer for a nested item that is later copied into this writer. */
   CborWriter nestedWriter() {
@@ -103,7 +129,24 @@ final class CborWriter {
   }
 
   void raw(byte[] encoded) {
-    reserve(encoded.length).put(encoded);
+    int step = stream == null ? encoded.length : BLOCK_BYTES;
+    for (int done = 0; done < encoded.length; ) {
+      int count = Math.min(step, encoded.length - done);
+      reserve(count).put(encoded, done, count);
+      done += count;
+    }
+  }
+
+  /** Passes the buffered bytes to the stream, if there is one. */
+  void drain() {
+    if (stream != null) {
+      try {
+        stream.write(buffer, 0, length);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      length = 0;
+    }
   }
 
   byte[] toByteArray() {
@@ -127,10 +170,15 @@ final class CborWriter {
 
   /** Reserves the next bytes of the buffer for the caller to fill. */
   private ByteBuffer reserve(int bytes) {
+    if (bytes > buffer.length - length) {
+      drain();
+    }
     int from = length;
     length = Math.addExact(length, bytes);
     if (length > buffer.length) {
-      buffer = Arrays.copyOf(buffer, Math.max(length, (int) Math.min(2L * buffer.length, 1 << 30)));
+      buffer =
+          Arrays.copyOf(
+              buffer, Math.max(length, (int) Math.min(2L * buffer.length, ARRAY_BYTES_MAX)));
     }
     return ByteBuffer.wrap(buffer, from, bytes);
   }

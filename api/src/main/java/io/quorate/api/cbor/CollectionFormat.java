@@ -51,9 +51,9 @@ final class CollectionFormat<C extends Collection<@Nullable Object>> extends Cbo
       out.leave();
       return;
     }
-    CanonicalItemSorter items = new CanonicalItemSorter(out, value);
+    CanonicalItemSorter items = new CanonicalItemSorter(out, value, element, null);
     for (Object each : collection) {
-      items.add(item -> element.writeOrNull(item, each), item -> {});
+      items.add(each, null);
     }
     out.list(items.size());
     items.write();

@@ -33,12 +33,8 @@ final class MapFormat extends CborFormat {
       writeInOrder(out, (Map<?, ?>) map);
       return;
     }
-    CanonicalItemSorter items = new CanonicalItemSorter(out, map);
-    ((Map<?, ?>) map)
-        .forEach((eachKey, eachValue) ->
-            items.add(
-                item -> key.writeOrNull(item, eachKey),
-                item -> value.writeOrNull(item, eachValue)));
+    CanonicalItemSorter items = new CanonicalItemSorter(out, map, key, value);
+    ((Map<?, ?>) map).forEach(items::add);
     out.map(items.size());
     items.write();
   }

@@ -2,6 +2,9 @@
 
 package io.quorate.api.statemachine;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -25,6 +28,25 @@ public interface Codec<T> {
    * @throws IllegalArgumentException if the bytes are not a valid encoding
    */
   T decode(byte[] bytes);
+
+  /**
+   * Writes the bytes of {@link #encode} to a stream, which is neither flushed nor closed. Use it
+   * for snapshots: the codecs of {@link #of(Class)} do not hold the encoding in memory, so its size
+   * is unlimited. The default implementation calls {@code encode}.
+   */
+  default void encodeTo(T value, OutputStream out) throws IOException {
+    out.write(encode(value));
+  }
+
+  /**
+   * Decodes all remaining bytes of a stream, which is not closed. The codecs of {@link #of(Class)}
+   * do not hold the encoding in memory. The default implementation calls {@link #decode}.
+   *
+   * @throws IllegalArgumentException if the bytes are not a valid encoding
+   */
+  default T decodeFrom(InputStream in) throws IOException {
+    return decode(in.readAllBytes());
+  }
 
   /**
    * Returns the codec for a record, or for a sealed interface whose subtypes are records.

@@ -218,6 +218,30 @@ class MachineGuardTest {
   }
 
   @Test
+  void streamedSnapshotRefusesAReaderThatWouldMisreadIt() throws IOException {
+    Snapshot snapshot = Snapshot.of(applier(streaming(new Pay("ann", 200), Pay.class)));
+
+    assertThatThrownBy(() -> snapshot.restore(streaming(new Pay("", 0), Inserted.Pay.class)))
+        .isInstanceOf(SnapshotMismatchException.class)
+        .hasMessageContaining("Pay.cents is component 2 in the stored state");
+    snapshot.restore(streaming(new Pay("", 0), Appended.Pay.class));
+  }
+
+  private static Machine<String> streaming(Pay written, Class<?> read) {
+    return new Machine<>(String.class) {
+      @Override
+      public SnapshotSource capture() {
+        return out -> Codec.of(Pay.class).encodeTo(written, out);
+      }
+
+      @Override
+      public void restore(InputStream in, int format) throws IOException {
+        Codec.of(read).decodeFrom(in);
+      }
+    };
+  }
+
+  @Test
   void newSnapshotVersionMayChangeTheLayout() throws IOException {
     var machine = new Machine<>(String.class);
     machine.writer = () -> Codec.of(Pay.class).encode(new Pay("ann", 200));

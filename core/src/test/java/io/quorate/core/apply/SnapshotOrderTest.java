@@ -49,13 +49,13 @@ class SnapshotOrderTest {
 
     @Override
     public SnapshotSource capture() {
-      byte[] bytes = codec.encode(state);
-      return out -> out.write(bytes);
+      State captured = state;
+      return out -> codec.encodeTo(captured, out);
     }
 
     @Override
     public void restore(InputStream in, int version) throws IOException {
-      state = codec.decode(in.readAllBytes());
+      state = codec.decodeFrom(in);
     }
   }
 

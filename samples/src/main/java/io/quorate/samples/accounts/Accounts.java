@@ -59,12 +59,12 @@ public final class Accounts
   @Override
   public SnapshotSource capture() {
     State captured = new State(new TreeMap<>(cents));
-    return out -> out.write(STATE.encode(captured));
+    return out -> STATE.encodeTo(captured, out);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
     cents.clear();
-    cents.putAll(STATE.decode(in.readAllBytes()).cents);
+    cents.putAll(STATE.decodeFrom(in).cents);
   }
 }

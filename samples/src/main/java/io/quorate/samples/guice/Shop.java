@@ -64,12 +64,12 @@ public class Shop implements TypedStateMachine<Shop.Command, Shop.Total, String>
   @Override
   public SnapshotSource capture() {
     State captured = new State(new TreeMap<>(paid));
-    return out -> out.write(Codec.of(State.class).encode(captured));
+    return out -> Codec.of(State.class).encodeTo(captured, out);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
     paid.clear();
-    paid.putAll(Codec.of(State.class).decode(in.readAllBytes()).paid());
+    paid.putAll(Codec.of(State.class).decodeFrom(in).paid());
   }
 }

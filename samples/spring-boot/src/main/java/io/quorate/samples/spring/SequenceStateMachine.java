@@ -35,12 +35,12 @@ final class SequenceStateMachine implements TypedStateMachine<String, Long, Stri
   @Override
   public SnapshotSource capture() {
     State captured = new State(Map.copyOf(values));
-    return out -> out.write(STATE.encode(captured));
+    return out -> STATE.encodeTo(captured, out);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
     values.clear();
-    values.putAll(STATE.decode(in.readAllBytes()).values());
+    values.putAll(STATE.decodeFrom(in).values());
   }
 }

@@ -95,20 +95,18 @@ public final class AccountsV2
 
   @Override
   public SnapshotSource capture() {
-    byte[] bytes =
-        format == 1
-            ? Codec.of(Format1.class).encode(new Format1(balances))
-            : Codec.of(Format2.class).encode(new Format2(balances, fees));
-    return out -> out.write(bytes);
+    Format2 state = new Format2(new TreeMap<>(balances), new TreeMap<>(fees));
+    return format == 1
+        ? out -> Codec.of(Format1.class).encodeTo(new Format1(state.balances()), out)
+        : out -> Codec.of(Format2.class).encodeTo(state, out);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
-    byte[] bytes = in.readAllBytes();
     Format2 state =
         version == 1
-            ? new Format2(Codec.of(Format1.class).decode(bytes).balances(), Map.of())
-            : Codec.of(Format2.class).decode(bytes);
+            ? new Format2(Codec.of(Format1.class).decodeFrom(in).balances(), Map.of())
+            : Codec.of(Format2.class).decodeFrom(in);
     balances = new TreeMap<>(state.balances());
     fees = new TreeMap<>(state.fees());
     format = version;
