@@ -29,6 +29,8 @@ import io.quorate.s3.message.S3Message.PushCredit;
 import io.quorate.s3.message.S3Message.ReadIndex;
 import io.quorate.s3.message.S3Message.ReadIndexReply;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Encodes S3 backend messages as a protobuf header with entries as attachments. Stateless and
@@ -49,13 +51,7 @@ public final class S3Codec implements MessageCodec {
         head.setPush(PushHead.newBuilder().setRootVersion(push.rootVersion()));
         attachments = List.of(push.entry().frame());
       }
-      case Heartbeat heartbeat ->
-          head.setHeartbeat(
-              HeartbeatHead.newBuilder()
-                  .setRootVersion(heartbeat.rootVersion())
-                  .setCommitted(heartbeat.committed())
-                  .setMembers(heartbeat.members())
-                  .setLog(heartbeat.log()));
+      case Heartbeat heartbeat -> head.setHeartbeat(encodeHeartbeat(heartbeat));
       case PushCredit credit ->
           head.setPushCredit(
               PushCreditHead.newBuilder().setSlot(credit.slot()).setBytes(credit.bytes()));
@@ -82,6 +78,17 @@ public final class S3Codec implements MessageCodec {
     return new WireMessage(head.build().toByteArray(), attachments);
   }
 
+  private static HeartbeatHead.Builder encodeHeartbeat(Heartbeat heartbeat) {
+    HeartbeatHead.Builder head =
+        HeartbeatHead.newBuilder()
+            .setRootVersion(heartbeat.rootVersion())
+            .setCommitted(heartbeat.committed())
+            .setMembers(heartbeat.members())
+            .setLog(heartbeat.log());
+    heartbeat.silentMillis().forEach((node, millis) -> head.putSilentMillis(node.value(), millis));
+    return head;
+  }
+
   @Override
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     S3Head head;
@@ -100,7 +107,8 @@ public final class S3Codec implements MessageCodec {
                   notNegative(head.getHeartbeat().getRootVersion(), "version"),
                   notNegative(head.getHeartbeat().getCommitted(), "slot"),
                   head.getHeartbeat().getMembers(),
-                  head.getHeartbeat().getLog());
+                  head.getHeartbeat().getLog(),
+                  decodeSilentMillis(head.getHeartbeat()));
           case PUSH_CREDIT ->
               new PushCredit(
                   epoch,
@@ -132,6 +140,14 @@ public final class S3Codec implements MessageCodec {
       throw new MalformedMessage(message.name() + " has unexpected attachments");
     }
     return message;
+  }
+
+  private static Map<NodeId, Long> decodeSilentMillis(HeartbeatHead head) throws MalformedMessage {
+    Map<NodeId, Long> silentMillis = new TreeMap<>();
+    for (var member : head.getSilentMillisMap().entrySet()) {
+      silentMillis.put(decodeNodeId(member.getKey()), notNegative(member.getValue(), "silence"));
+    }
+    return silentMillis;
   }
 
   private static Push decodePush(long epoch, PushHead head, List<byte[]> attachments)

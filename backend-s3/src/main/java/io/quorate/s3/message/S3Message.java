@@ -5,6 +5,7 @@ package io.quorate.s3.message;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.ProtocolMessage;
+import java.util.Map;
 
 /**
  * A message between S3 replicas. Messages may be lost, duplicated, delayed or reordered. The log is
@@ -36,8 +37,15 @@ public sealed interface S3Message extends ProtocolMessage {
    * @param committed the leader's last committed slot, which can be read from the bucket
    * @param members a fingerprint of the registrations known to the leader, or 0 if it has none
    * @param log the low 64 bits of the log id
+   * @param silentMillis the members that do not respond to heartbeats, and for how long
    */
-  record Heartbeat(long epoch, long rootVersion, long committed, long members, long log)
+  record Heartbeat(
+      long epoch,
+      long rootVersion,
+      long committed,
+      long members,
+      long log,
+      Map<NodeId, Long> silentMillis)
       implements S3Message {
     @Override
     public boolean isHeartbeat() {

@@ -486,6 +486,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
       return;
     }
     onLeaderMessage("received a message from the leader", now);
+    memberView.silence().adopt(heartbeat.silentMillis(), now);
     registry.onLeaderFingerprint(heartbeat.members(), now, out);
     receiver.onHeartbeat(heartbeat.committed(), now, out);
   }

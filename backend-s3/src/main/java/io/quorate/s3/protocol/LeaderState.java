@@ -126,7 +126,7 @@ final class LeaderState implements AppendPipeline.Listener {
     if (newest != null) {
       publisher.offer(newest);
     }
-    pusher.sendHeartbeat(out);
+    pusher.sendHeartbeat(now, out);
     bucketHeartbeats.start(now);
     long wait = context.config().leaseWaitNanos(leaseMillis);
     if (wait == 0) {
@@ -266,7 +266,7 @@ final class LeaderState implements AppendPipeline.Listener {
         boolean alive =
             state.phase() != ReplicaPhase.STALLED && state.phase() != ReplicaPhase.RESOLVING;
         if (ping.epoch() <= epoch && alive) {
-          pusher.sendHeartbeat(from, out);
+          pusher.sendHeartbeat(from, now, out);
         }
       }
       case S3Message.Push _ -> ignore(from, message, out);
@@ -352,7 +352,7 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   private void sendHeartbeats(Now now, Effects out) {
-    pusher.sendHeartbeat(out);
+    pusher.sendHeartbeat(now, out);
     bucketHeartbeats.tick(peers(now.monotonicNanos()), now, out);
   }
 

@@ -91,7 +91,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
     this.rootCache = new RootManifestCache(context.keys());
     RootReader reader = new RootReader(context, rootCache, requests, timers, this::onNewRoot);
     this.log = new S3Log(config.requests().getBytesInFlightMax());
-    this.memberView = new MembershipView(context, rootCache);
+    this.memberView = new MembershipView(context);
     this.registry = new MemberRegistry(context, rootCache, requests, memberView);
     this.state = new SoftState(context.self());
     this.store = new StoreContext(context, rootCache, reader, requests, timers);
@@ -420,7 +420,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
 
   @Override
   public void onPeerAlive(NodeId peer, long atNanos) {
-    memberView.onPeerAlive(peer, atNanos);
+    memberView.onPeerAlive(peer);
     if (leadership != null) {
       leadership.onPeerAlive(peer, atNanos);
     } else if (peer.equals(state.leader())) {

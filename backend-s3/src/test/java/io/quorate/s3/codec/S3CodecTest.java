@@ -19,6 +19,7 @@ import io.quorate.s3.message.S3Message.ReadIndex;
 import io.quorate.s3.message.S3Message.ReadIndexReply;
 import io.quorate.sim.contract.CodecContract;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests message round trips and their encodings. */
@@ -50,14 +51,15 @@ final class S3CodecTest implements CodecContract<S3Message> {
   public List<S3Message> messages() {
     return List.of(
         new Push(3, 17, entry()),
-        new Heartbeat(3, 17, 900, 0, 0),
+        new Heartbeat(3, 17, 900, 0, 0, Map.of()),
         new PushCredit(3, 899, 16 << 20),
         new ReadIndex(3, 4_611_686_018_427_387_903L),
         new ReadIndexReply(3, 1, 900),
         new HandOver(3, 901, NodeId.of("n2")),
         new Ping(3),
         new Pong(3, true, 0, 0),
-        new Heartbeat(3, 17, 900, 7, 0));
+        new Heartbeat(3, 17, 900, 7, 0, Map.of()),
+        new Heartbeat(3, 17, 900, 7, 0, Map.of(NodeId.of("n2"), 1500L)));
   }
 
   @Override

@@ -68,6 +68,21 @@ final class S3MutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         story(
+            SourceMutant.named("wait for silent members before a takeover")
+                .replace(PROTOCOL + "members.MembershipView", "&& !silence.isSilent(other)", ""),
+            S3MembersTest.class,
+            "crashedMembersDoNotDelayAFailover",
+            "the takeover begins"),
+        story(
+            SourceMutant.named("forget the silence of members with each leader")
+                .replace(
+                    FOLLOWING,
+                    "adopt(heartbeat.silentMillis(), now)",
+                    "adopt(java.util.Map.of(), now)"),
+            S3MembersTest.class,
+            "membersExpireWhileLeadersKeepCrashing",
+            "the members after the crash loop"),
+        story(
             RuntimeMutants.ownClockTrusted(),
             S3ScenariosTest.class,
             "aLeaderThatStartedTwoDaysAheadKeepsTheTime",

@@ -18,6 +18,7 @@ import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -114,7 +115,9 @@ class FollowerCatchUpTest {
     harness.bucket.put(
         harness.keys.slot(1, 3),
         new LogObject.Data(orphan, new UUID(1, 1)).encode(harness.root().group()));
-    b.step(new Event.Received(A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0, 0)));
+    b.step(
+        new Event.Received(
+            A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0, 0, Map.of())));
     while (b.hasPending(ObjectRequest.Get.class, "log/")) {
       b.execute(b.takeRequest(ObjectRequest.Get.class, "log/"));
     }

@@ -148,7 +148,9 @@ public final class LostObjectTest {
     long tag = harness.root().group().getLeastSignificantBits() + (sameLog ? 0 : 1);
     var codec = new S3Codec();
     for (S3Message message :
-        List.of(new S3Message.Pong(1, false, 99, tag), new S3Message.Heartbeat(9, 9, 0, 0, tag))) {
+        List.of(
+            new S3Message.Pong(1, false, 99, tag),
+            new S3Message.Heartbeat(9, 9, 0, 0, tag, Map.of()))) {
       TestReplica again = harness.start(A);
       again.step(new Event.Received(B, new S3Message.Ping(7)));
       again.execute(again.takeRequest(ObjectRequest.Get.class, "root"));

@@ -19,6 +19,7 @@ import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -138,7 +139,7 @@ public class TakeoverTest {
     harness.advance(Duration.ofSeconds(10));
     b.step(Event.Tick.INSTANCE);
     assertThat(b.phase()).isEqualTo("SUSPECT");
-    b.step(new Event.Received(A, new S3Message.Heartbeat(1, 1, 1, 0, 0)));
+    b.step(new Event.Received(A, new S3Message.Heartbeat(1, 1, 1, 0, 0, Map.of())));
     assertThat(b.phase()).isEqualTo("FOLLOWER");
     assertThat(b.out.storeRequests)
         .noneMatch(asked -> asked.request() instanceof ObjectRequest.Create);
@@ -304,7 +305,7 @@ public class TakeoverTest {
     b.runUntilIdle();
     b.step(new Event.Received(A, new S3Message.HandOver(1, 3, B)));
     b.runUntilIdle();
-    candidate.step(new Event.Received(B, new S3Message.Heartbeat(2, 2, 3, 0, 0)));
+    candidate.step(new Event.Received(B, new S3Message.Heartbeat(2, 2, 3, 0, 0, Map.of())));
     harness.runUntilIdle();
     assertThat(candidate.phase()).isEqualTo("FOLLOWER");
     harness.bucket.executed.clear();

@@ -5,6 +5,7 @@ package io.quorate.s3.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.Role;
 import io.quorate.core.group.Member;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
@@ -168,6 +169,49 @@ public final class S3MembersTest extends S3ScenarioTestBase {
       s.puts(1, 5, 10);
     }
     s.check();
+  }
+
+  @Test
+  public void crashedMembersDoNotDelayAFailover() {
+    SimNode leader = start(1, S3Config.defaults());
+    for (int i = 10; i < 20; i++) {
+      join("n" + i).retire();
+    }
+    SimNode survivor = join("n90");
+    S3Config.Timing timing = S3Config.defaults().timing();
+
+    leader.retire();
+
+    s.until(
+        () -> survivor.status().role() == Role.CANDIDATE,
+        timing.failureTimeout().plus(timing.heartbeatInterval().multipliedBy(2)),
+        "the takeover begins");
+    s.check();
+  }
+
+  /** No process runs for as long as the member timeout. */
+  @Test
+  public void membersExpireWhileLeadersKeepCrashing() {
+    SimNode leader =
+        start(
+            1,
+            config()
+                .with(new S3Config.Members(Duration.ofMinutes(1), MEMBER_TIMEOUT.multipliedBy(2))));
+    for (int i = 10; i < 30; i++) {
+      SimNode successor = join("n" + i);
+      leader.retire();
+      awaitNewLeader(leader);
+      leader = successor;
+    }
+
+    assertThat(membersKnownTo(leader)).as("the members after the crash loop").hasSizeLessThan(8);
+    s.check();
+  }
+
+  private SimNode join(String name) {
+    s.cluster().join(NodeId.of(name));
+    s.run(Duration.ofSeconds(2));
+    return s.cluster().node(NodeId.of(name));
   }
 
   private String[] membersExcept(SimNode excluded) {

@@ -96,6 +96,8 @@ public final class UnreachablePeersTest extends S3ScenarioTestBase {
   void failedLeaderIsReplacedWithinThreeSeconds(String fault) {
     SimNode leader = cutAllLinks();
     s.happens(fault + " " + leader.id() + " for 1000s");
+    // Some writes pass a cut, and would rightly count as heartbeats.
+    bucket().hold(request -> request.node().equals(leader.id()), Integer.MAX_VALUE);
     s.untilAnotherLeads(Duration.ofSeconds(3), leader);
     s.run(MINUTE);
     assertThat(root().epoch()).isEqualTo(3);

@@ -123,6 +123,7 @@ public final class MemberRegistry {
    */
   public void onHeartbeatTick(boolean leading, Now now, Effects out) {
     isLeader = leading;
+    memberView.silence().onHeartbeatTick(leading, memberView.others(), now);
     if (!started) {
       return;
     }
@@ -143,8 +144,8 @@ public final class MemberRegistry {
   }
 
   /**
-   * Removes the registrations that a stopped group left behind. Each one delays a takeover, and a
-   * group that scales to zero may never run for as long as {@code member-timeout}.
+   * Removes the registrations that a stopped group left behind. No replica knows how long they have
+   * been silent, and a group that scales to zero may never run for {@code member-timeout}.
    */
   private void expireLeftovers(Now now, Effects out) {
     long timeoutNanos = 2 * context.config().timing().failureTimeout().toNanos();
@@ -163,6 +164,7 @@ public final class MemberRegistry {
    * that is looking for the leader may be new or have a new address.
    */
   public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
+    boolean first = memberView.recordContact(from);
     if (started) {
       leftovers.remove(from);
       if (message instanceof S3Message.Heartbeat) {
@@ -170,7 +172,6 @@ public final class MemberRegistry {
         leftoversKnown = true;
       }
       boolean isPing = message instanceof S3Message.Ping;
-      boolean first = memberView.recordContact(from, now);
       if (isPing || memberView.entry(from) == null) {
         requestRefresh(first, now, out);
       }
@@ -330,7 +331,7 @@ public final class MemberRegistry {
       context.members().forEach(leftovers::remove);
     }
     refreshedFingerprint = requestedFingerprint;
-    boolean changed = memberView.replaceRegistrations(refreshResults, now);
+    boolean changed = memberView.replaceRegistrations(refreshResults);
     refreshBackoffNanos =
         changed ? refreshBackoffMinNanos : Math.min(2 * refreshBackoffNanos, intervalNanos);
     finishDiscovery(now);
@@ -365,7 +366,7 @@ public final class MemberRegistry {
             // Add the registration to the results of any refresh in progress, whose listing may
             // have missed this write.
             refreshResults.put(context.self(), written);
-            memberView.put(written, then);
+            memberView.put(written);
             memberView.update(then, effects);
           } else {
             writeFailures++;

@@ -9,10 +9,7 @@ import io.quorate.core.group.Part;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.s3.layout.MemberRegistration;
-import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.store.ReplicaContext;
-import io.quorate.s3.protocol.store.RootManifestCache;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,31 +23,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MembershipView {
 
+  /** Bounds the delay of a takeover if the members that rank higher have failed unnoticed. */
+  private static final int RANK_MAX = 3;
+
   /** A stored registration and its ETag. */
   record Entry(MemberRegistration registration, String etag) {}
 
   private final ReplicaContext context;
-  private final RootManifestCache rootCache;
   private final long expiryNanos;
   private final long failureTimeoutNanos;
-  private final long pauseThresholdNanos;
   private final TreeMap<NodeId, Entry> registered = new TreeMap<>();
-  private final TreeMap<NodeId, Long> lastContact = new TreeMap<>();
-  private final TreeSet<NodeId> deregistered = new TreeSet<>();
+  private final TreeSet<NodeId> contacted = new TreeSet<>();
+  private final SilenceTracker silence = new SilenceTracker();
+
+  /** The configured members that count although they have not registered yet. */
+  private final TreeSet<NodeId> awaited;
+
   private List<NodeId> others;
   private @Nullable Configuration reported;
-  private long epoch;
-  private long timeoutStartNanos;
-  private long updatedNanos;
+  private long startNanos;
   private long fingerprint;
 
   /** Creates a view that contains only the configured members. */
-  public MembershipView(ReplicaContext context, RootManifestCache rootCache) {
+  public MembershipView(ReplicaContext context) {
     this.context = context;
-    this.rootCache = rootCache;
     this.expiryNanos = context.config().members().forgetAfter().toNanos();
     this.failureTimeoutNanos = context.config().timing().failureTimeout().toNanos();
-    this.pauseThresholdNanos = 4 * context.config().timing().heartbeatInterval().toNanos();
+    this.awaited = new TreeSet<>(context.members());
     this.others = context.members().stream().filter(node -> !node.equals(context.self())).toList();
   }
 
@@ -66,16 +65,23 @@ public final class MembershipView {
 
   /**
    * Returns this replica's position in the order in which followers try to replace a failed leader,
-   * starting at 0.
+   * starting at 0. Members that did not respond to that leader are skipped.
    */
   public int rank(@Nullable NodeId leader) {
     int rank = 0;
     for (NodeId other : others) {
-      if (other.compareTo(context.self()) < 0 && !other.equals(leader)) {
+      if (other.compareTo(context.self()) < 0
+          && !other.equals(leader)
+          && !silence.isSilent(other)) {
         rank++;
       }
     }
-    return rank;
+    return Math.min(rank, RANK_MAX);
+  }
+
+  /** Returns the record of the members that do not respond. */
+  public SilenceTracker silence() {
+    return silence;
   }
 
   /** Returns a hash of all registrations for comparing member lists, or 0 if none has been seen. */
@@ -84,8 +90,9 @@ public final class MembershipView {
   }
 
   /** Records contact with a peer and returns true if this is the first contact. */
-  boolean recordContact(NodeId node, Now now) {
-    return lastContact.put(node, now.monotonicNanos()) == null;
+  boolean recordContact(NodeId node) {
+    silence.onContact(node);
+    return contacted.add(node);
   }
 
   @Nullable Entry entry(NodeId node) {
@@ -96,7 +103,7 @@ public final class MembershipView {
    * Replaces the known registrations with those just read from the bucket, and returns true if
    * anything changed.
    */
-  boolean replaceRegistrations(Map<NodeId, Entry> found, Now now) {
+  boolean replaceRegistrations(Map<NodeId, Entry> found) {
     if (found.equals(registered)) {
       return false;
     }
@@ -105,29 +112,25 @@ public final class MembershipView {
         .forEach(this::remove);
     found.forEach((node, entry) -> {
       if (!entry.equals(registered.get(node))) {
-        put(entry, now);
+        put(entry);
       }
     });
     return true;
   }
 
   /** Stores a new or changed registration, which also counts as contact with its node. */
-  void put(Entry entry, Now now) {
+  void put(Entry entry) {
     NodeId node = entry.registration().node();
     registered.put(node, entry);
-    lastContact.put(node, now.monotonicNanos());
-    deregistered.remove(node);
+    awaited.remove(node);
+    recordContact(node);
     updateFingerprint();
   }
 
-  /** Removes a registration that is no longer in the bucket. */
+  /** Removes a registration that is no longer in the bucket. A live replica registers again. */
   void remove(NodeId node) {
-    Entry before = registered.remove(node);
-    lastContact.remove(node);
-    if (before != null) {
-      // Treat the node as having left the group. If it is still running, it will register again.
-      deregistered.add(node);
-    }
+    registered.remove(node);
+    contacted.remove(node);
     updateFingerprint();
   }
 
@@ -143,20 +146,12 @@ public final class MembershipView {
     fingerprint = hash;
   }
 
-  /**
-   * Returns the registered members that have been unresponsive for longer than {@code
-   * member-timeout}. The timeout restarts when a new epoch begins and after a pause of this
-   * process.
-   */
+  /** Returns the registered members that have been silent for {@code member-timeout}. */
   List<NodeId> expiredMembers(Now now) {
-    List<NodeId> expired = new ArrayList<>();
-    for (NodeId node : registered.keySet()) {
-      long last = Math.max(timeoutStartNanos, lastContact.getOrDefault(node, timeoutStartNanos));
-      if (!node.equals(context.self()) && now.monotonicNanos() - last >= expiryNanos) {
-        expired.add(node);
-      }
-    }
-    return expired;
+    return others.stream()
+        .filter(registered::containsKey)
+        .filter(node -> silence.isSilentFor(node, expiryNanos, now.monotonicNanos()))
+        .toList();
   }
 
   /**
@@ -164,37 +159,21 @@ public final class MembershipView {
    * beforeNanos} and now.
    */
   boolean anyTimedOutSince(long beforeNanos, Now now) {
-    for (NodeId node : registered.keySet()) {
-      long timeoutAt =
-          Math.max(timeoutStartNanos, lastContact.getOrDefault(node, timeoutStartNanos))
-              + failureTimeoutNanos;
-      if (!node.equals(context.self())
-          && timeoutAt > beforeNanos
-          && timeoutAt <= now.monotonicNanos()) {
-        return true;
-      }
-    }
-    return false;
+    return registered.keySet().stream()
+        .filter(node -> silence.isSilentFor(node, failureTimeoutNanos, now.monotonicNanos()))
+        .anyMatch(node -> !silence.isSilentFor(node, failureTimeoutNanos, beforeNanos));
   }
 
   /** Recomputes the membership and notifies the runtime if it has changed. */
   void update(Now now, Effects out) {
-    RootManifest root = rootCache.root();
-    long nowNanos = now.monotonicNanos();
-    boolean newEpoch = reported == null || (root != null && root.epoch() != epoch);
-    if (newEpoch || nowNanos - updatedNanos > pauseThresholdNanos) {
-      timeoutStartNanos = nowNanos;
+    if (reported == null) {
+      startNanos = now.monotonicNanos();
     }
-    updatedNanos = nowNanos;
-    epoch = root == null ? 0 : root.epoch();
+    if (now.monotonicNanos() - startNanos >= expiryNanos) {
+      awaited.clear();
+    }
     TreeMap<NodeId, Member> members = new TreeMap<>();
-    if (nowNanos - timeoutStartNanos < expiryNanos) {
-      for (NodeId node : context.members()) {
-        if (!deregistered.contains(node)) {
-          members.put(node, new Member(node, Part.VOTER, ""));
-        }
-      }
-    }
+    awaited.forEach(node -> members.put(node, new Member(node, Part.VOTER, "")));
     registered.forEach((node, entry) ->
         members.put(node, new Member(node, Part.VOTER, entry.registration().address())));
     members.put(context.self(), new Member(context.self(), Part.VOTER, context.address()));
@@ -207,14 +186,8 @@ public final class MembershipView {
     }
   }
 
-  /**
-   * Records that a sleeping member was alive. A sleep is not a process pause, so the others still
-   * expire.
-   */
-  public void onPeerAlive(NodeId peer, long atNanos) {
-    updatedNanos = Math.max(updatedNanos, atNanos);
-    if (lastContact.getOrDefault(peer, atNanos) < atNanos) {
-      lastContact.put(peer, atNanos);
-    }
+  /** Records that a sleeping member is alive, although it does not respond to heartbeats. */
+  public void onPeerAlive(NodeId peer) {
+    silence.onContact(peer);
   }
 }

@@ -79,25 +79,24 @@ public final class EntryPusher {
   }
 
   /** Sends a heartbeat to all other members. */
-  public void sendHeartbeat(Effects out) {
+  public void sendHeartbeat(Now now, Effects out) {
     updateMembers();
-    for (FollowerProgress follower : followers) {
-      out.send(new Outgoing(follower.node, newHeartbeat()));
-    }
+    sendToAll(newHeartbeat(now), out);
   }
 
   /** Sends a heartbeat to one replica, which may not be a member yet. */
-  public void sendHeartbeat(NodeId to, Effects out) {
-    out.send(new Outgoing(to, newHeartbeat()));
+  public void sendHeartbeat(NodeId to, Now now, Effects out) {
+    out.send(new Outgoing(to, newHeartbeat(now)));
   }
 
-  private S3Message.Heartbeat newHeartbeat() {
+  private S3Message.Heartbeat newHeartbeat(Now now) {
     return new S3Message.Heartbeat(
         epoch,
         rootCache.requireRoot().version(),
         log.committed().slot(),
         memberView.fingerprint(),
-        rootCache.logTag());
+        rootCache.logTag(),
+        memberView.silence().silentMillis(now));
   }
 
   /** Sends a message to all other members. */
