@@ -60,6 +60,7 @@ final class FeatureExtensions implements SimulationExtension {
       case LEADER_TASKS -> new LeaderTaskExtension(run);
       case OPERATOR -> OperatorExtension.attach(run);
       case MINORITY -> new ProgressCheck(run);
+      case CRASH_LOOP -> CrashLoopExtension.attach(run);
       case PROXY -> ProxyExtension.attach(run);
       case ROLLBACK -> RollbackRun.attach(run);
       case SWITCH -> run.cluster().isOperated() ? NONE : BackendSwitchExtension.attach(run);

@@ -43,6 +43,9 @@ enum SimFeature {
   ROLLBACK("rollback", 0.1, Scope.OWN_STATE_MACHINE),
   /** The application's snapshot code throws, hangs, hides errors and reads too little. */
   SNAPSHOT_CODE("snapshot-code", 0.15, Scope.OWN_STATE_MACHINE),
+
+  /** Replicas that share a bucket keep crashing, and are replaced under new names. */
+  CRASH_LOOP("crash-loop", 0.15, Scope.OWN_STATE_MACHINE),
   ;
 
   /** The runs that select a feature at random. Other runs have it only if they name it. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that the simulator detects clients that stay with a broken replica or an old history. */
 class ProgressMutantsTest implements MutantSuite {
+  private static final String S3_MEMBERS = "io.quorate.s3.protocol.members.MembershipView";
   private static final String SILENT_WATCH = "the watch never received";
 
   /** Runs without other faults. Consecutive seeds use different backends. */
@@ -30,9 +31,29 @@ class ProgressMutantsTest implements MutantSuite {
     }
   }
 
+  /** Runs an S3 group whose replicas keep crashing, and are replaced under new names. */
+  public static final class CrashLoops implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return Simulation.of("s3")
+          .seed(seed)
+          .time(Duration.ofSeconds(3))
+          .features("crash-loop,defaults")
+          .faults("none")
+          .run()
+          .failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
+        new MutantCase(
+            SourceMutant.named("delay an S3 takeover for every former member")
+                .replace(S3_MEMBERS, "&& !silence.isSilent(other)", "")
+                .replace(S3_MEMBERS, "Math.min(rank, RANK_MAX)", "rank"),
+            new MutantCase.Worlds(CrashLoops.class, 1, 20),
+            "no replica begins a takeover"),
         detected(
             SourceMutant.named("keep watches on a follower that receives no entries")
                 .replace(WatchRequestQueue.class, "isStalled.getAsBoolean()", "false"),
