@@ -160,7 +160,10 @@ final class BackendSwitchPlanner {
     }
     if (report.role() == Role.RECOVERING) {
       addProblem(node, "the replica is recovering. Wait until it has caught up");
-    } else if (options.isDryRun() && report.isServed() && !report.healthy()) {
+    } else if (options.isDryRun()
+        && report.isServed()
+        && !report.healthy()
+        && !report.isCatchingUp()) {
       // A dry run takes no trial snapshot, so assume that the last reported problem persists.
       addProblem(node, report.health());
     }

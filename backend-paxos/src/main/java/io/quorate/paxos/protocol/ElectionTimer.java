@@ -73,15 +73,17 @@ final class ElectionTimer {
    */
   void restart(Now now) {
     long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
-    boolean unhealthy =
-        // An unhealthy replica waits longer, so that a healthy one is elected first.
-        state.diskFull() || !log.faulty().isEmpty();
-    long extraDelayNanos = unhealthy ? 2 * timeout.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(timedOutAttempts, attempts) - 1, 0, BACKOFF_DOUBLINGS_MAX);
     deadlineNanos =
         Math.max(now.monotonicNanos(), yieldUntilNanos)
-            + extraDelayNanos
+            + extraDelayNanos(now)
             + timeout.backOff(wait, doublings, now);
+  }
+
+  /** Returns how much longer an unhealthy replica waits, so that a healthy one is elected first. */
+  private long extraDelayNanos(Now now) {
+    boolean unhealthy = state.diskFull() || !log.faulty().isEmpty() || !state.canServe();
+    return unhealthy ? 2 * timeout.maxNanos(now) : 0;
   }
 
   /**
@@ -160,7 +162,7 @@ final class ElectionTimer {
         && !config.leases().reads()
         && nowNanos - followingSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
       state.clearLeaderContact();
-      deadlineNanos = nowNanos;
+      deadlineNanos = nowNanos + extraDelayNanos(now);
     }
   }
 

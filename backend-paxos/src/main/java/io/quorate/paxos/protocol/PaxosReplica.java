@@ -16,6 +16,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingView;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogErrorDetector;
@@ -561,5 +562,10 @@ public final class PaxosReplica implements ReplicaCore {
   public void onPeerAlive(NodeId peer, long atNanos) {
     router.onPeerAlive(peer, atNanos);
     timer.onPeerAlive(peer, atNanos);
+  }
+
+  @Override
+  public void onServingChanged(ServingView view) {
+    router.onServingChanged(view);
   }
 }

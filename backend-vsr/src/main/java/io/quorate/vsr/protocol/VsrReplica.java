@@ -17,6 +17,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingView;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogErrorDetector;
@@ -587,5 +588,10 @@ public final class VsrReplica implements ReplicaCore {
     if (primary == null && peer.equals(state.primary())) {
       viewChange.onPrimaryAlive(atNanos);
     }
+  }
+
+  @Override
+  public void onServingChanged(ServingView view) {
+    router.onServingChanged(view);
   }
 }

@@ -171,15 +171,11 @@ final class GroupHealthCheck {
     for (ReplicaStatus.Peer peer : sample.report().protocol().peers()) {
       long silentMillis = peer.silentNanos() / 1_000_000;
       if (silentMillis > electionTimeout.maxMillis()) {
-        Duration silent = Duration.ofMillis(silentMillis);
-        addFinding(
-            node,
-            "network",
-            false,
-            "no message received from "
-                + peer.node()
-                + " for "
-                + FormatUtils.formatDuration(silent));
+        String since =
+            peer.silentNanos() == Long.MAX_VALUE
+                ? "since the election"
+                : "for " + FormatUtils.formatDuration(Duration.ofMillis(silentMillis));
+        addFinding(node, "network", false, "no message received from " + peer.node() + " " + since);
         return;
       }
     }

@@ -11,6 +11,8 @@ import io.quorate.core.group.GroupView;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingReport;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a group as its leader sees them. */
@@ -30,10 +33,20 @@ record LeaderMembershipView(
   /** Fetches the leader's view, and fails the command if no leader is elected in time. */
   static LeaderMembershipView of(QuorateClient client, Duration timeout)
       throws InterruptedException {
-    return fetch(client, LeaderLookup.await(client, timeout));
+    ReplicaReport leader = LeaderLookup.await(client, timeout);
+    try {
+      return fetch(client, leader);
+    } catch (CompletionException e) {
+      String cause = ErrorHandler.unwrap(e).getMessage();
+      throw CommandException.failed("cannot get the members from " + leader.node() + ": " + cause);
+    }
   }
 
-  /** Fetches the leader's view, or returns null if there is no leader. */
+  /**
+   * Fetches the leader's view, or returns null if there is no leader.
+   *
+   * @throws CompletionException if the leader does not answer
+   */
   static @Nullable LeaderMembershipView tryFetch(QuorateClient client, Duration timeout) {
     return LeaderLookup.status(client, timeout)
         .leader()
@@ -42,12 +55,8 @@ record LeaderMembershipView(
   }
 
   private static LeaderMembershipView fetch(QuorateClient client, ReplicaReport leader) {
-    try {
-      GroupView view = client.group(leader.protocol().self()).join();
-      return new LeaderMembershipView(view, leader, client.members());
-    } catch (CompletionException e) {
-      throw CommandException.failed(ErrorHandler.describe(ErrorHandler.unwrap(e)));
-    }
+    GroupView view = client.group(leader.protocol().self()).join();
+    return new LeaderMembershipView(view, leader, client.members());
   }
 
   NodeId leader() {
@@ -82,6 +91,33 @@ record LeaderMembershipView(
     return node.equals(leader()) || (peer != null && peer.silentNanos() < LIVENESS_TIMEOUT_NANOS);
   }
 
+  /** Returns whether a live member can serve, as far as the leader knows. */
+  ServingState servingState(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    ServingReport serving = peer == null ? null : peer.serving();
+    return serving == null ? ServingState.SERVING : serving.state();
+  }
+
+  /** Describes how far a live member has caught up. The text changes whenever it makes progress. */
+  String describeCatchUp(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    if (peer == null) {
+      return "and leads the group";
+    }
+    if (peer.snapshotBytes() > 0) {
+      return "and has received " + peer.snapshotBytes() + " bytes of a snapshot";
+    }
+    ServingReport serving = peer.serving();
+    long behind =
+        report.protocol().lastSlot() - (serving == null ? peer.matchSlot() : serving.slot());
+    return switch (servingState(node)) {
+      case RESTORING -> "and is restoring a snapshot";
+      case SUSPENDED -> "but is suspended ('quorate status' shows why)";
+      case STALLED -> "but receives no log entries";
+      case SERVING -> Math.max(0, behind) + " log entries behind";
+    };
+  }
+
   /** Returns the number of log entries by which a member lags, or "?" if unknown. */
   String formatLag(NodeId node) {
     ReplicaStatus.Peer peer = peer(node);
@@ -114,11 +150,12 @@ record LeaderMembershipView(
       if (!isAlive(node)) {
         continue; // This voter is already down.
       }
-      boolean others =
-          hasDynamicMembership()
-              ? members().stream().anyMatch(m -> !m.node().equals(node) && isAlive(m.node()))
-              : configuration().quorumHolds(voter -> !voter.equals(node) && isAlive(voter));
-      if (others) {
+      Predicate<NodeId> remains = voter -> !voter.equals(node) && isAlive(voter);
+      boolean hasSuccessor =
+          configuration().voters().stream()
+              .anyMatch(
+                  voter -> remains.test(voter) && servingState(voter) == ServingState.SERVING);
+      if (hasSuccessor && (hasDynamicMembership() || configuration().quorumHolds(remains))) {
         tolerable.add(node);
       }
     }

@@ -13,6 +13,7 @@ import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
@@ -55,13 +56,21 @@ final class MemberCommands {
                 view.address(member),
                 member.part().word(),
                 view.formatLag(member.node()),
-                view.isAlive(member.node()) ? "yes" : "no");
+                describeLiveness(view, member.node()));
           }
           table.print(out);
           out.println(view.describeLastChange() + "; " + view.describeFaultTolerance());
         }
         return 0;
       }
+    }
+
+    private static String describeLiveness(LeaderMembershipView view, NodeId node) {
+      if (!view.isAlive(node)) {
+        return "no";
+      }
+      ServingState state = view.servingState(node);
+      return state == ServingState.SERVING ? "yes" : "yes, but " + state.word();
     }
 
     private static ObjectNode toJson(LeaderMembershipView view) {

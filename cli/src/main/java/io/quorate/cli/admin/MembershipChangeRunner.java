@@ -21,6 +21,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
 import java.io.PrintWriter;
@@ -33,13 +34,16 @@ import picocli.CommandLine;
 /** Requests a membership change and tracks it until it completes. */
 final class MembershipChangeRunner {
   private static final long POLL_MILLIS = 100;
+  private static final long PRINT_INTERVAL_NANOS = 1_000_000_000;
 
   private final QuorateClient client;
   private final MemberChange change;
   private final Duration timeout;
   private final PrintWriter out;
   private final PrintWriter err;
+  private boolean submitted;
   private boolean indeterminate;
+  private long previousChangeSlot;
   private @Nullable String rejection;
   private long lastSlotAtFirstRejection;
 
@@ -101,61 +105,111 @@ final class MembershipChangeRunner {
 
   /** Requests the change and waits until it completes or makes no progress within the timeout. */
   int run(boolean forced, boolean json) throws InterruptedException {
-    long timeoutNanos = timeout.toNanos();
     long lastProgressNanos = System.nanoTime();
-    boolean submitted = false;
-    long previousChangeSlot = 0;
+    long nextPrintNanos = lastProgressNanos;
+    LeaderMembershipView latest = null;
     String state = "";
-    while (System.nanoTime() - lastProgressNanos < timeoutNanos) {
-      LeaderMembershipView view = LeaderMembershipView.tryFetch(client, timeout);
-      if (view != null) {
-        // A new leader that has not applied the previous change can list the wanted members too.
-        if (submitted && view.report().appliedSlot() >= previousChangeSlot && isDone(view)) {
-          return printResult(view, json);
-        }
-        if (!submitted) {
-          requireFreeAddress(view);
-          previousChangeSlot = Math.max(previousChangeSlot, view.view().slot());
-          submitted = submit(view, forced);
-        }
-        String now =
-            submitted
-                ? describeProgress(view)
-                : view.leader() + " (leader) has not accepted the request yet";
-        if (!now.equals(state)) {
-          state = now;
-          lastProgressNanos = System.nanoTime();
-          if (!json) {
-            err.println(now);
-          }
-        }
+    String printed = "";
+    for (; System.nanoTime() - lastProgressNanos < timeout.toNanos(); Thread.sleep(POLL_MILLIS)) {
+      LeaderMembershipView view = poll();
+      if (view == null) {
+        continue;
       }
-      Thread.sleep(POLL_MILLIS);
+      boolean wasSubmitted = submitted;
+      if (!submitted) {
+        requireFreeAddress(view);
+        previousChangeSlot = Math.max(previousChangeSlot, view.view().slot());
+        submitted = submit(view, forced);
+      }
+      // The view of the first round is older than the request, so it cannot show the result.
+      if (wasSubmitted && isDone(view) && !isSilent(view)) {
+        return printResult(view, json);
+      }
+      latest = wasSubmitted ? view : null;
+      String now =
+          submitted
+              ? describeProgress(view)
+              : view.leader() + " (leader) has not accepted the request yet";
+      if (!now.equals(state) || (submitted && isRestoring(view))) {
+        state = now;
+        lastProgressNanos = System.nanoTime();
+      }
+      if (!json && !state.equals(printed) && System.nanoTime() - nextPrintNanos >= 0) {
+        printed = state;
+        nextPrintNanos = System.nanoTime() + PRINT_INTERVAL_NANOS;
+        err.println(state);
+      }
     }
-    if (submitted) {
-      throw CommandException.failed(
+    if (latest == null || !isDone(latest)) {
+      throw timedOut(latest);
+    }
+    err.println(
+        "warning: %s does not answer the leader. Check that it is running, and that its address is %s"
+            .formatted(change.node(), latest.addresses().get(change.node())));
+    return printResult(latest, json);
+  }
+
+  /** Returns the leader's view, or null if there is none at the moment. */
+  private @Nullable LeaderMembershipView poll() {
+    try {
+      return LeaderMembershipView.tryFetch(client, timeout);
+    } catch (CompletionException e) {
+      // A failed query says nothing about a change that has been requested.
+      Throwable cause = ErrorHandler.unwrap(e);
+      if (submitted || indeterminate || cause instanceof NotLeader || cause instanceof Overloaded) {
+        return null;
+      }
+      throw CommandException.failed(cause.getMessage() + "; nothing was changed");
+    }
+  }
+
+  /** Returns true if the member that was added or moved does not answer the leader. */
+  private boolean isSilent(LeaderMembershipView view) {
+    return view.configuration().has(change.node()) && !view.isAlive(change.node());
+  }
+
+  /** A restore counts as progress, because the replica is suspended if it hangs. */
+  private boolean isRestoring(LeaderMembershipView view) {
+    return view.isAlive(change.node())
+        && view.servingState(change.node()) == ServingState.RESTORING;
+  }
+
+  private CommandException timedOut(@Nullable LeaderMembershipView latest) {
+    if (latest != null) {
+      Member member = latest.configuration().member(change.node());
+      String outlook =
+          member != null && member.part() == Part.JOINING
+              ? ". The voters are unchanged. The group completes the change once %s can serve; to cancel it, run 'quorate admin remove %s'"
+                  .formatted(change.node(), change.node())
+              : ". The change may still complete. Run 'quorate admin members' to check";
+      return CommandException.failed(
           "no progress for "
               + FormatUtils.formatDuration(timeout)
               + ": "
-              + state
-              + ". The change continues in the background. Run 'quorate admin members' to check its"
-              + " progress");
+              + describeProgress(latest)
+              + outlook);
+    }
+    if (submitted) {
+      return CommandException.failed(
+          "the request was accepted, but no leader has reported its progress within "
+              + FormatUtils.formatDuration(timeout)
+              + ". Run 'quorate admin members' to check");
     }
     if (indeterminate) {
-      throw CommandException.failed(
+      return CommandException.failed(
           "no leader confirmed the request within "
               + FormatUtils.formatDuration(timeout)
               + ", so the change may still happen. Run 'quorate admin members' to check");
     }
     if (rejection != null) {
-      throw CommandException.failed(rejection);
+      return CommandException.failed(rejection);
     }
     GroupStatus status = LeaderLookup.status(client, timeout);
     ReplicaReport leader =
         status
             .leader()
             .orElseThrow(() -> CommandException.failed(LeaderLookup.noLeaderMessage(status)));
-    throw CommandException.failed(
+    return CommandException.failed(
         leader.node()
             + " did not accept the request within "
             + FormatUtils.formatDuration(timeout)
@@ -207,14 +261,13 @@ final class MembershipChangeRunner {
   private boolean isDone(LeaderMembershipView view) {
     Configuration now = view.configuration();
     Member member = now.member(change.node());
-    if (now.isJoint()) {
+    // A new leader that has not applied the previous change can list the wanted members too.
+    if (now.isJoint() || view.report().appliedSlot() < previousChangeSlot) {
       return false;
     }
     return switch (change) {
       case MemberChange.Add add ->
-          member != null
-              && member.part() == (add.learner() ? Part.LEARNER : Part.VOTER)
-              && view.isAlive(add.node());
+          member != null && member.part() == (add.learner() ? Part.LEARNER : Part.VOTER);
       case MemberChange.Replace replace ->
           member != null && member.part() == Part.VOTER && !now.has(replace.gone());
       case MemberChange.Remove remove -> member == null;
@@ -233,8 +286,10 @@ final class MembershipChangeRunner {
       return what;
     }
     return view.isAlive(node)
-        ? what + ", " + view.formatLag(node) + " log entries behind"
-        : what + ", but does not respond. Start it with 'quorate serve --join'";
+        ? what + ", " + view.describeCatchUp(node)
+        : what
+            + ", but does not respond. Check its address and its log, or start it with 'quorate"
+            + " serve --join'";
   }
 
   private int printResult(LeaderMembershipView view, boolean json) {

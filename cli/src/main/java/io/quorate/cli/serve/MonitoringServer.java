@@ -134,11 +134,10 @@ final class MonitoringServer implements AutoCloseable {
       ReplicaReport report = present.node.status();
       boolean stopping = present.stopping.getAsBoolean();
       if (readiness && !stopping && !present.node.isReady()) {
-        boolean catchingUp =
-            report.isServed() && !report.isStalled() && !report.hasLocalNetworkFault();
-        return healthResponse(false, catchingUp ? "is catching up" : report.health(), report);
+        return healthResponse(
+            false, report.canServe() ? "is catching up" : report.health(), report);
       }
-      boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);
+      boolean ok = readiness ? report.canServe() && !stopping : isHealthy(report);
       return healthResponse(ok, stopping ? "is ending" : report.health(), report);
     } catch (Closed e) {
       return healthResponse(false, "has ended", null);
@@ -149,6 +148,7 @@ final class MonitoringServer implements AutoCloseable {
     ReplicaStatus status = report.protocol();
     boolean stopped = status.role() == Role.HALTED || report.stopReason().isPresent();
     return report.healthy()
+        || report.isCatchingUp()
         || (status.leader() == null && !stopped && !report.hasLocalNetworkFault());
   }
 

@@ -290,7 +290,7 @@ public final class StatusCommand extends Subcommand {
 
   private static String summarizeHealth(ReplicaReport report) {
     if (!report.healthy()) {
-      return "unhealthy";
+      return report.isCatchingUp() ? "catching up" : "unhealthy";
     }
     return WaitingTimeLimiter.isOverloaded(report) ? "overloaded" : "ok";
   }

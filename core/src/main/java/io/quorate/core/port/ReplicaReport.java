@@ -10,6 +10,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.StopReason;
 import java.util.Arrays;
 import java.util.List;
@@ -50,8 +51,11 @@ public record ReplicaReport(
   /** The key of the status detail that explains why a running replica rejects clients. */
   public static final String SUSPENDED = "suspended";
 
-  /** The key of the status detail that is present if the replica {@link #isStalled}. */
-  public static final String STALLED = "replication_stalled";
+  /** The key of the status detail that has the {@link ServingState}, unless the replica serves. */
+  public static final String CANNOT_SERVE = "cannot_serve";
+
+  /** The key of the status detail that is present if the replica {@link #isCatchingUp}. */
+  public static final String CATCHING_UP = "catching_up";
 
   /** The name of the metric that reports the highest version that the state machine supports. */
   public static final String VERSION = "state_machine_version";
@@ -99,7 +103,12 @@ public record ReplicaReport(
 
   @Override
   public boolean isServed() {
-    return protocol.leader() != null && suspension().isEmpty();
+    return protocol.leader() != null && suspension().isEmpty() && !isIn(ServingState.RESTORING);
+  }
+
+  /** Returns true if clients should use this replica. Readiness also requires a read barrier. */
+  public boolean canServe() {
+    return isServed() && !isStalled() && role() != Role.RECOVERING && !hasLocalNetworkFault();
   }
 
   /**
@@ -131,7 +140,18 @@ public record ReplicaReport(
 
   /** Returns true if this follower is behind its group, and is not receiving entries. */
   public boolean isStalled() {
-    return protocol.details().containsKey(STALLED);
+    return isIn(ServingState.STALLED);
+  }
+
+  private boolean isIn(ServingState state) {
+    return state.word().equals(protocol.details().get(CANNOT_SERVE));
+  }
+
+  /**
+   * Returns true if the replica is unhealthy only until it has caught up. A restart would not help.
+   */
+  public boolean isCatchingUp() {
+    return protocol.details().containsKey(CATCHING_UP) && !hasLocalNetworkFault();
   }
 
   /** Returns true if this replica's own certificate or settings prevent connections. */

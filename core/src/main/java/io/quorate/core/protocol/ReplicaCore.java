@@ -107,4 +107,10 @@ public interface ReplicaCore {
    * entered a later epoch.
    */
   default void onPeerAlive(NodeId peer, long atNanos) {}
+
+  /**
+   * Reports which replicas can serve clients, including this one. A protocol should prefer them as
+   * leaders, and promote no other. The default implementation does nothing.
+   */
+  default void onServingChanged(ServingView view) {}
 }

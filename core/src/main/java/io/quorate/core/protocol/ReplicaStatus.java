@@ -81,7 +81,21 @@ public record ReplicaStatus(
    *
    * @param mode the protocol's name for the replication state
    * @param matchSlot the last slot known to be durable on the follower
-   * @param silentNanos the time since the follower's last message
+   * @param silentNanos the time since the follower's last message, or {@link Long#MAX_VALUE} if it
+   *     has sent none
+   * @param snapshotBytes how much the follower has received of a snapshot in transfer, or 0
+   * @param serving the follower's recent report, if any
    */
-  public record Peer(NodeId node, String mode, long matchSlot, long silentNanos) {}
+  public record Peer(
+      NodeId node,
+      String mode,
+      long matchSlot,
+      long silentNanos,
+      long snapshotBytes,
+      @Nullable ServingReport serving) {
+    /** Creates the view of a follower without a snapshot transfer or a report. */
+    public Peer(NodeId node, String mode, long matchSlot, long silentNanos) {
+      this(node, mode, matchSlot, silentNanos, 0, null);
+    }
+  }
 }

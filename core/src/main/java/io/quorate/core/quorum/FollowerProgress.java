@@ -17,6 +17,7 @@ public abstract class FollowerProgress {
   private final FollowerLagTracker lag = new FollowerLagTracker();
   private long round;
   private long contactNanos;
+  private boolean answered;
   private @Nullable SnapshotTransfer transfer;
 
   /** Creates the state for a follower, and sets its last contact time to now. */
@@ -54,6 +55,7 @@ public abstract class FollowerProgress {
   /** Records a message from the follower. */
   public final void recordContact(Now now) {
     contactNanos = now.monotonicNanos();
+    answered = true;
   }
 
   /** Records that the follower has acknowledged a heartbeat round. */
@@ -97,6 +99,15 @@ public abstract class FollowerProgress {
     if (transfer == null || !transfer.onAck(snapshotId, nextOffset, now, out)) {
       out.trace(new Trace.Ignored(node, messageName, "unexpected snapshot chunk acknowledgement"));
     }
+  }
+
+  /** Returns false until the first message. A new follower counts as alive before that. */
+  final boolean hasAnswered() {
+    return answered;
+  }
+
+  final long snapshotBytes() {
+    return transfer == null ? 0 : transfer.acknowledgedBytes();
   }
 
   final FollowerLagTracker lag() {

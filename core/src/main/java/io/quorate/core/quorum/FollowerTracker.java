@@ -9,6 +9,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -36,6 +37,7 @@ public final class FollowerTracker<F extends FollowerProgress>
   private final QuiescenceTracker quiescence;
   private final FullDiskTracker fullDisks;
   private final List<F> followers = new ArrayList<>();
+  private ServingView serving = ServingView.EMPTY;
 
   FollowerTracker(
       LeaderOperations protocol,
@@ -106,6 +108,19 @@ public final class FollowerTracker<F extends FollowerProgress>
   public boolean isAlive(NodeId node, Now now) {
     F follower = find(node);
     return follower == null ? node.equals(self) : isAlive(follower, now);
+  }
+
+  @Override
+  public boolean servesAt(NodeId node, long slot) {
+    return serving.servesAt(node, slot) && !fullDisks.isFull(node);
+  }
+
+  ServingView serving() {
+    return serving;
+  }
+
+  void serving(ServingView view) {
+    serving = view;
   }
 
   boolean isAlive(FollowerProgress follower, Now now) {
@@ -219,7 +234,8 @@ public final class FollowerTracker<F extends FollowerProgress>
 
   /**
    * Returns the best target for a leadership transfer, or null if no candidate is alive. Followers
-   * with free disk space are preferred, and then those with the longest log.
+   * that can serve are preferred, then those with free disk space, and then those with the longest
+   * log.
    */
   @Nullable NodeId bestSuccessor(Now now) {
     NodeId best = null;
@@ -231,7 +247,16 @@ public final class FollowerTracker<F extends FollowerProgress>
     return best;
   }
 
+  /** Returns the best successor if it can serve, otherwise null. Another would hand back. */
+  @Nullable NodeId servingSuccessor(Now now) {
+    NodeId best = bestSuccessor(now);
+    return best != null && serving.canServe(best) ? best : null;
+  }
+
   private boolean isBetterSuccessor(NodeId node, NodeId other) {
+    if (serving.canServe(node) != serving.canServe(other)) {
+      return serving.canServe(node);
+    }
     boolean full = fullDisks.isFull(node);
     return full == fullDisks.isFull(other) ? match(node) > match(other) : !full;
   }
@@ -292,9 +317,14 @@ public final class FollowerTracker<F extends FollowerProgress>
   List<ReplicaStatus.Peer> status(Now now) {
     List<ReplicaStatus.Peer> peers = new ArrayList<>();
     for (F each : followers) {
-      long silentNanos = now.monotonicNanos() - each.contactNanos();
       peers.add(
-          new ReplicaStatus.Peer(each.node(), each.status(log.last()), each.match(), silentNanos));
+          new ReplicaStatus.Peer(
+              each.node(),
+              each.status(log.last()),
+              each.match(),
+              each.hasAnswered() ? now.monotonicNanos() - each.contactNanos() : Long.MAX_VALUE,
+              each.snapshotBytes(),
+              serving.reports().get(each.node())));
     }
     return peers;
   }

@@ -178,10 +178,12 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     }
     if (MembershipChangeRules.leaveJoint(next).isVoter(self)) {
       protocol.configure(next, now, out);
-    } else {
-      // This leader is being removed, so transfer leadership and let the next leader finish the
-      // change.
-      transferToBest(LeadershipTransfer.LEAVING, now, out);
+      return;
+    }
+    // This leader is being removed, so the next leader must finish the change.
+    NodeId successor = followers.servingSuccessor(now);
+    if (successor != null) {
+      startTransfer(successor, LeadershipTransfer.LEAVING, now, out);
     }
   }
 
@@ -193,6 +195,8 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     NodeId target = requestedTarget == null ? followers.bestSuccessor(now) : requestedTarget;
     if (target == null || !protocol.successors().contains(target)) {
       LeadershipTransfer.reject(requestId, requestedTarget, out);
+    } else if (requestedTarget != null && !followers.serving().canServe(target)) {
+      out.adminDone(requestId, followers.serving().transferRefusal(target));
     } else {
       startTransfer(target, requestId, now, out);
     }
@@ -205,13 +209,6 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
   public void transferForRepair(NodeId successor, Now now, Effects out) {
     if (!transfer.isRunning() && followers.find(successor) != null) {
       startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);
-    }
-  }
-
-  private void transferToBest(long requestId, Now now, Effects out) {
-    NodeId successor = followers.bestSuccessor(now);
-    if (successor != null) {
-      startTransfer(successor, requestId, now, out);
     }
   }
 
@@ -256,8 +253,11 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
       probe.reset();
     }
     NodeId successor = blocked ? probe.poll(now, out) : null;
-    if (successor == null && (diskStalled || othersHaveSpace)) {
+    if (successor == null && diskStalled) {
       successor = followers.bestSuccessor(now);
+    } else if (successor == null && othersHaveSpace) {
+      NodeId best = followers.servingSuccessor(now);
+      successor = best == null || followers.fullDisks().isFull(best) ? null : best;
     }
     if (successor != null && !transfer.isRunning()) {
       startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);

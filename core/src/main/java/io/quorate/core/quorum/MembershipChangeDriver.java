@@ -40,6 +40,9 @@ final class MembershipChangeDriver {
 
     /** Returns true if the replica is the leader or has responded recently. */
     boolean isAlive(NodeId node, Now now);
+
+    /** Returns true if the replica has applied the slot, can serve, and has free disk space. */
+    boolean servesAt(NodeId node, long slot);
   }
 
   private final LeaderContext leader;
@@ -110,14 +113,16 @@ final class MembershipChangeDriver {
   }
 
   /**
-   * Returns true if the replica is alive, has the current configuration entry and is within the lag
-   * limit.
+   * Returns true if the replica is alive, has applied the current configuration and is within the
+   * lag limit. Rule: Promote only a member that can serve.
    */
   private boolean hasCaughtUp(NodeId node, Now now) {
+    long slot = leader.configurations().slot();
     long match = leader.match(node);
     return leader.isAlive(node, now)
-        && match >= leader.configurations().slot()
-        && leader.lastSlot() - match <= lagMax;
+        && match >= slot
+        && leader.lastSlot() - match <= lagMax
+        && leader.servesAt(node, slot);
   }
 
   /** Completes the pending admin request if its membership change has been committed. */

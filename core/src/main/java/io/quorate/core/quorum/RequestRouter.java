@@ -15,6 +15,7 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingView;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -63,6 +64,7 @@ public final class RequestRouter {
             RefusalCode.NOT_READY, "this replica has just become the leader; retry the read"),
         out);
     leader = coordinator;
+    coordinator.followers().serving(state.serving());
   }
 
   /**
@@ -271,6 +273,14 @@ public final class RequestRouter {
   public void onPeerAlive(NodeId peer, long atNanos) {
     if (leader != null) {
       leader.heartbeats().onPeerAlive(peer, atNanos);
+    }
+  }
+
+  /** Implements {@link io.quorate.core.protocol.ReplicaCore#onServingChanged}. */
+  public void onServingChanged(ServingView view) {
+    state.serving(view);
+    if (leader != null) {
+      leader.followers().serving(view);
     }
   }
 }

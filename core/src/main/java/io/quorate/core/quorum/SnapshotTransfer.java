@@ -45,6 +45,10 @@ public final class SnapshotTransfer {
     return snapshot;
   }
 
+  long acknowledgedBytes() {
+    return offset;
+  }
+
   private void read(Now now, Effects out) {
     sinceNanos = now.monotonicNanos();
     long window =

@@ -5,6 +5,7 @@ package io.quorate.core.quorum;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.check.Check;
+import io.quorate.core.protocol.ServingView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public abstract class VolatileState {
   private long leaderContactNanos = NEVER;
   private long freshNanos = NEVER;
   private boolean diskFull;
+  private ServingView serving = ServingView.EMPTY;
 
   /** Creates the state with no known leader. */
   protected VolatileState(NodeId self) {
@@ -112,5 +114,18 @@ public abstract class VolatileState {
   /** Sets whether the disk is full. */
   public final void diskFull(boolean full) {
     diskFull = full;
+  }
+
+  /** Returns true if this replica could serve clients as the leader. */
+  public final boolean canServe() {
+    return serving.canServe(self);
+  }
+
+  final ServingView serving() {
+    return serving;
+  }
+
+  final void serving(ServingView view) {
+    serving = view;
   }
 }

@@ -14,6 +14,8 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ServingReport;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage.Sleep;
 import io.quorate.core.sleep.SleepMessage.Wake;
@@ -49,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * the epoch (8), slot (8) and round-trip time (8) unless it is a wake-up.
  *
  * <p>An {@link IndirectPing} consists of a zero byte, "relays1", the hop (1) and the target's name.
- * A {@link ClockReading} consists of a zero byte, "clocks1" and its two times (8 each).
+ * A {@link ClockReading} consists of a zero byte, "clocks1" and its two times (8 each). A {@link
+ * ServingReport} consists of a zero byte, "serves1", the state (1) and the slot (8).
  */
 public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
@@ -57,6 +60,7 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   private static final long STATE_MAGIC = 0x31_73_65_74_61_74_73_00L;
   private static final long SLEEP_MAGIC = 0x31_70_65_65_6c_73_61_00L;
   private static final long CLOCK_MAGIC = 0x31_73_6b_63_6f_6c_63_00L;
+  private static final long SERVING_MAGIC = 0x31_73_65_76_72_65_73_00L;
   private static final long PING_MAGIC = 0x31_73_79_61_6c_65_72_00L;
 
   @Override
@@ -78,6 +82,8 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
               start(SLEEP_MAGIC).putLong(epoch).putLong(slot).putLong(roundTripNanos);
           case ClockReading clock ->
               start(CLOCK_MAGIC).putLong(clock.wallNanos()).putLong(clock.consensusNanos());
+          case ServingReport report ->
+              start(SERVING_MAGIC).putByte(report.state().ordinal()).putLong(report.slot());
           case IndirectPing ping ->
               start(PING_MAGIC)
                   .putByte(ping.hop().ordinal())
@@ -136,6 +142,9 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
     if (magic == CLOCK_MAGIC) {
       return new ClockReading(in.getLong(), in.getLong(), false);
     }
+    if (magic == SERVING_MAGIC) {
+      return new ServingReport(readEnum(in, ServingState.values()), in.getLong());
+    }
     if (magic == PING_MAGIC) {
       return readPing(in);
     }
@@ -143,12 +152,18 @@ public record PeerMessageCodec(MessageCodec backend) implements MessageCodec {
   }
 
   private static IndirectPing readPing(ByteReader<IllegalArgumentException> in) {
-    int hop = in.getByte();
-    if (hop >= IndirectPing.Hop.values().length) {
-      throw new IllegalArgumentException("an indirect ping has the unknown hop " + hop);
+    IndirectPing.Hop hop = readEnum(in, IndirectPing.Hop.values());
+    return new IndirectPing(hop, NodeId.of(new String(in.getRaw(in.remaining()), UTF_8)));
+  }
+
+  private static <E extends Enum<E>> E readEnum(
+      ByteReader<IllegalArgumentException> in, E[] values) {
+    int ordinal = in.getByte();
+    if (ordinal >= values.length) {
+      String type = values[0].getDeclaringClass().getSimpleName();
+      throw new IllegalArgumentException("the message has the unknown " + type + " " + ordinal);
     }
-    NodeId target = NodeId.of(new String(in.getRaw(in.remaining()), UTF_8));
-    return new IndirectPing(IndirectPing.Hop.values()[hop], target);
+    return values[ordinal];
   }
 
   private static VerificationMessage readVerification(ByteReader<IllegalArgumentException> in) {

@@ -42,6 +42,7 @@ class MembershipChangeDriverTest {
   private static final class FakeLeaderContext implements MembershipChangeDriver.LeaderContext {
     private final ConfigurationHistory configurations = new ConfigurationHistory(THREE);
     private final TreeMap<NodeId, Long> matches = new TreeMap<>();
+    private final TreeMap<NodeId, Long> applied = new TreeMap<>();
     private long last;
     private long commit;
 
@@ -50,6 +51,11 @@ class MembershipChangeDriverTest {
       byte[] body = next.encode();
       configurations.append(
           Entry.control(EntryKind.CONFIGURATION, last, 1, 1, 1, ChainHash.ROOT, body));
+    }
+
+    @Override
+    public boolean servesAt(NodeId node, long slot) {
+      return applied.getOrDefault(node, match(node)) >= slot;
     }
 
     @Override

@@ -3,7 +3,6 @@
 package io.quorate.node.replica;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.api.Role;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
@@ -51,10 +50,7 @@ public final class ReadinessCheck {
    * Returns true if the replica has caught up. Starts a read barrier if needed, but does not block.
    */
   public synchronized boolean isReady(ReplicaReport report) {
-    if (!report.isServed()
-        || report.isStalled()
-        || report.role() == Role.RECOVERING
-        || report.hasLocalNetworkFault()) {
+    if (!report.canServe()) {
       barrier = null;
       return false;
     }

@@ -12,6 +12,8 @@ import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.ServingReport;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.grpc.proto.CoreStatus;
 import io.quorate.grpc.proto.Member;
 import io.quorate.grpc.proto.Snapshot;
@@ -137,14 +139,29 @@ public final class StatusReportCodec {
             .setCommitSlot(status.commitSlot())
             .putAllDetails(status.details());
     for (ReplicaStatus.Peer peer : status.peers()) {
-      core.addPeers(
+      var encoded =
           CoreStatus.Peer.newBuilder()
               .setNode(peer.node().value())
               .setMode(peer.mode())
               .setMatchSlot(peer.matchSlot())
-              .setSilentNanos(peer.silentNanos()));
+              .setSilentNanos(peer.silentNanos())
+              .setSnapshotBytes(peer.snapshotBytes());
+      ServingReport serving = peer.serving();
+      if (serving != null) {
+        encoded.setServingState(serving.state().word()).setAppliedSlot(serving.slot());
+      }
+      core.addPeers(encoded);
     }
     return core.build();
+  }
+
+  private static @Nullable ServingReport decodeServing(CoreStatus.Peer peer) {
+    for (ServingState state : ServingState.values()) {
+      if (state.word().equals(peer.getServingState())) {
+        return new ServingReport(state, peer.getAppliedSlot());
+      }
+    }
+    return null;
   }
 
   private static ReplicaStatus decode(CoreStatus core) {
@@ -155,7 +172,9 @@ public final class StatusReportCodec {
               NodeId.of(peer.getNode()),
               peer.getMode(),
               peer.getMatchSlot(),
-              peer.getSilentNanos()));
+              peer.getSilentNanos(),
+              peer.getSnapshotBytes(),
+              decodeServing(peer)));
     }
     return new ReplicaStatus(
         NodeId.of(core.getSelf()),

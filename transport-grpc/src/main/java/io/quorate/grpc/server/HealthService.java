@@ -48,7 +48,7 @@ final class HealthService extends HealthGrpc.HealthImplBase {
     String service = request.getService();
     ReplicaDoor handler = clients.isOpen() ? clients.handler() : null;
     ReplicaReport report = handler == null ? null : handler.report();
-    boolean serves = report != null && report.isServed() && !report.isStalled();
+    boolean serves = report != null && report.canServe();
     if (ALWAYS_OFFERED.contains(service)) {
       respond(reply, serves);
     } else if (service.equals(LogGrpc.SERVICE_NAME)

@@ -101,17 +101,21 @@ public final class LeaderElection {
   }
 
   /**
-   * Resets the election timer to a random timeout, to avoid repeated split votes (§5.2). A replica
-   * with damaged entries or a full disk waits longer, so that a healthy one is elected first. The
-   * timeout also grows after unanswered campaigns, because replies may be slow.
+   * Resets the election timer to a random timeout, to avoid repeated split votes (§5.2). The
+   * timeout grows after unanswered campaigns, because replies may be slow.
    */
   public void restartTimer(Now now) {
-    boolean unhealthy = !log.faulty().isEmpty() || state.diskFull();
-    long extraDelayNanos = unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
+
     long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
     int doublings = Math.clamp(timedOutCampaigns - 1, 0, BACKOFF_DOUBLINGS_MAX);
-    waitNanos = extraDelayNanos + timeout.backOff(wait, doublings, now);
+    waitNanos = extraDelayNanos() + timeout.backOff(wait, doublings, now);
     deadlineNanos = now.monotonicNanos() + waitNanos;
+  }
+
+  /** Returns how much longer an unhealthy replica waits, so that a healthy one is elected first. */
+  private long extraDelayNanos() {
+    boolean unhealthy = !log.faulty().isEmpty() || state.diskFull() || !state.canServe();
+    return unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
   }
 
   /** Lets the others campaign first, although they may have backed off. */
@@ -237,7 +241,7 @@ public final class LeaderElection {
         && !config.safeguards().leaseReads()
         && nowNanos - followingSinceNanos >= timeoutMaxNanos) {
       state.clearLeaderContact();
-      deadlineNanos = nowNanos;
+      deadlineNanos = nowNanos + extraDelayNanos();
     }
   }
 

@@ -135,6 +135,7 @@ public final class CommittedEntryProcessor {
             stalled = false;
             snapshotDueNanos = Long.MAX_VALUE;
           }
+          queue.onInstalled();
         }
         case Task.Reads reads -> {
           requests.accept(reads, now);

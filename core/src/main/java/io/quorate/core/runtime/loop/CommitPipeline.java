@@ -17,7 +17,6 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -146,7 +145,7 @@ public final class CommitPipeline {
     lastQueuedSlot = Math.max(lastQueuedSlot, snapshot.slot());
     committed = Math.max(committed, lastQueuedSlot);
     metrics.snapshotsInstalled().increment();
-    apply.offer(new Task.Install(snapshot));
+    apply.offerSnapshot(snapshot);
   }
 
   /**

@@ -2,7 +2,6 @@
 
 package io.quorate.core.runtime.loop;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
@@ -11,7 +10,6 @@ import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
-import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.shared.ApplyProgress;
@@ -20,8 +18,6 @@ import io.quorate.core.runtime.shared.ControlStateTracker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.GroupIdentityTracker;
 import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
@@ -29,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  * to the replica loop.
  */
 public final class MaintenanceTasks {
-  /**
-   * The minimum interval between attempts by a suspended leader to transfer leadership. It prevents
-   * constant leader changes if all replicas are suspended.
-   */
+  /** The minimum interval between leadership transfers to correct consensus time. */
   private static final long TRANSFER_INTERVAL_NANOS = 10_000_000_000L;
 
   private static final long POLL_NANOS = 50_000_000;
@@ -48,7 +41,7 @@ public final class MaintenanceTasks {
   private final SessionExpirer sessions;
   private final IdleLogShrinker shrinker = new IdleLogShrinker();
   private long nextTransferNanos = Long.MIN_VALUE;
-  private int transfers;
+
   private long checkpointAtBytes;
 
   public MaintenanceTasks(
@@ -73,36 +66,21 @@ public final class MaintenanceTasks {
   }
 
   /**
-   * Checks whether the state machine is stuck, and transfers leadership if this replica cannot
-   * serve clients.
+   * Checks whether the state machine is stuck, and transfers leadership if consensus time lags.
    *
    * @param timeLags whether consensus time must jump ahead, which it can only do in a new epoch
    */
   long supervise(ReplicaCore core, boolean timeLags, Now now, OutputDispatcher out) {
     long sampleNanos = healthChecker.watchdog().turn(now.monotonicNanos());
-    if (healthChecker.suspensionReason() == null && !timeLags) {
-      transfers = 0;
-      return sampleNanos;
-    }
-    if (out.role().role() != Role.LEADER) {
+    if (!timeLags || out.role().role() != Role.LEADER) {
       return sampleNanos;
     }
     if (now.monotonicNanos() >= nextTransferNanos) {
       nextTransferNanos = now.monotonicNanos() + TRANSFER_INTERVAL_NANOS;
-      AdminCommand transfer = new AdminCommand.TransferLeadership(nextTarget(core));
+      AdminCommand transfer = new AdminCommand.TransferLeadership(null);
       core.step(requests.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
     }
     return Math.min(sampleNanos, nextTransferNanos);
-  }
-
-  /**
-   * Lets the protocol choose the first target, and then tries each peer in turn. Otherwise two
-   * suspended replicas could pass leadership back and forth while a third could serve.
-   */
-  private @Nullable NodeId nextTarget(ReplicaCore core) {
-    List<ReplicaStatus.Peer> peers = core.status().peers();
-    int attempt = transfers++;
-    return attempt == 0 || peers.isEmpty() ? null : peers.get(attempt % peers.size()).node();
   }
 
   long beforeProposals(Now now, RoleChange role, LogView log) {

@@ -16,6 +16,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.ServingReport;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
@@ -39,6 +40,7 @@ public final class ReplicaLoop implements Actor {
   private final CommitPipeline commits;
   private final MaintenanceTasks maintenance;
   private final LeaderBalancer balancer;
+  private final ServingMonitor serving;
   private final ApplyProgress progress;
   private final ReplicationStallDetector stall;
   private final DiskMonitor disk;
@@ -66,6 +68,7 @@ public final class ReplicaLoop implements Actor {
       CommitPipeline commits,
       MaintenanceTasks maintenance,
       LeaderBalancer balancer,
+      ServingMonitor serving,
       ApplyProgress progress,
       ReplicationStallDetector stall,
       DiskMonitor disk,
@@ -79,6 +82,7 @@ public final class ReplicaLoop implements Actor {
     this.commits = commits;
     this.maintenance = maintenance;
     this.balancer = balancer;
+    this.serving = serving;
     this.progress = progress;
     this.stall = stall;
     this.disk = disk;
@@ -124,11 +128,6 @@ public final class ReplicaLoop implements Actor {
   /** Returns the sleep state of the replica. Thread-safe. */
   public SleepingCore sleep() {
     return core;
-  }
-
-  /** Returns true if this follower cannot obtain the committed entries. Thread-safe. */
-  public boolean isStalled() {
-    return stall.isStalled();
   }
 
   /** Returns the latest role. Thread-safe. */
@@ -228,6 +227,7 @@ public final class ReplicaLoop implements Actor {
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
     stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
+    due = Math.min(due, serving.turn(core, out.role(), now.monotonicNanos()));
     if (core.isAsleep()) {
       due = Math.min(due, Math.min(core.wakeUpNanos(), maintenance.idleDeadlineNanos(now)));
     }
@@ -253,6 +253,11 @@ public final class ReplicaLoop implements Actor {
       if (message instanceof Event.Received received
           && received.message() instanceof LeaderBalanceMessage balance) {
         balancer.receive(received.from(), balance, core, now, out);
+        continue;
+      }
+      if (message instanceof Event.Received received
+          && received.message() instanceof ServingReport report) {
+        serving.receive(received.from(), report, core, now, out);
         continue;
       }
       if (message instanceof Event.Received received) {

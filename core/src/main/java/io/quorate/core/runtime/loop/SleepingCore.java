@@ -15,6 +15,7 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingView;
 import io.quorate.core.sleep.PeerSignal;
 import io.quorate.core.sleep.SleepMessage;
 import java.util.ArrayList;
@@ -165,7 +166,12 @@ public final class SleepingCore implements ReplicaCore {
     }
     long passedNanos = !asleep || transport.isMonitored(peer.node()) ? 0 : nowNanos - statusNanos;
     return new ReplicaStatus.Peer(
-        peer.node(), peer.mode(), peer.matchSlot(), Math.max(0, peer.silentNanos() + passedNanos));
+        peer.node(),
+        peer.mode(),
+        peer.matchSlot(),
+        Math.max(0, peer.silentNanos() + passedNanos),
+        peer.snapshotBytes(),
+        peer.serving());
   }
 
   /** Drops the queued signals of a replica that has halted, and stops counting it as load. */
@@ -537,5 +543,10 @@ public final class SleepingCore implements ReplicaCore {
   @Override
   public ReplicaStatus status() {
     return core.status();
+  }
+
+  @Override
+  public void onServingChanged(ServingView view) {
+    core.onServingChanged(view);
   }
 }

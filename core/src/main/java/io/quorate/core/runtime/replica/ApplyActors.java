@@ -12,6 +12,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.apply.ApplyLoop;
@@ -184,6 +185,20 @@ final class ApplyActors {
         replies,
         shared.queue,
         shared.halt);
+  }
+
+  /**
+   * Returns whether the replica can serve. Elections, handovers, promotions, readiness and the
+   * status all use this definition. Thread-safe.
+   */
+  ServingState servingState() {
+    if (health.suspensionReason() != null) {
+      return ServingState.SUSPENDED;
+    }
+    if (shared.tasks.isRestoring()) {
+      return ServingState.RESTORING;
+    }
+    return shared.stall.isStalled() ? ServingState.STALLED : ServingState.SERVING;
   }
 
   /** Starts the actors, and returns the handle of the apply loop. */

@@ -34,6 +34,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
@@ -46,6 +47,7 @@ import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
 import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
+import io.quorate.core.runtime.loop.ServingMonitor;
 import io.quorate.core.runtime.loop.SleepingCore;
 import io.quorate.core.runtime.loop.TickThrottle;
 import io.quorate.core.runtime.shared.HaltController;
@@ -263,7 +265,7 @@ public final class Replica implements AutoCloseable {
 
   private LeaderBalancer newBalancer(PendingRequests calls) {
     BooleanSupplier healthy =
-        () -> apply.health.suspensionReason() == null && shared.disk.health().isEmpty();
+        () -> apply.servingState() == ServingState.SERVING && shared.disk.health().isEmpty();
     return new LeaderBalancer(
         components.seat(),
         components.leaderPreference(),
@@ -304,6 +306,13 @@ public final class Replica implements AutoCloseable {
         commits,
         maintenance,
         balancer,
+        new ServingMonitor(
+            components.seat().self(),
+            apply::servingState,
+            components.transport(),
+            shared.group,
+            shared.progress,
+            calls),
         shared.progress,
         shared.stall,
         shared.disk,
@@ -321,6 +330,7 @@ public final class Replica implements AutoCloseable {
         halt,
         shared.applier.seal(),
         apply.health,
+        apply::servingState,
         shared.disk,
         shared.tasks.limiter(),
         components.storage(),

@@ -21,6 +21,7 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.loop.ReplicaLoop;
@@ -32,10 +33,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports whether a replica can serve clients, and builds its status report. Thread-safe. */
 final class ReplicaHealthReporter {
+  private static final String RESTORING = "restoring a snapshot from the group";
+
   private final GroupId group;
   private final String backend;
   private final ReplicaLoop loop;
@@ -43,6 +47,7 @@ final class ReplicaHealthReporter {
   private final HaltController halt;
   private final LogSealTracker seal;
   private final ApplyHealthChecker healthChecker;
+  private final Supplier<ServingState> serving;
   private final DiskMonitor disk;
   private final WaitingTimeLimiter limiter;
   private final ReplicaStorage storage;
@@ -59,6 +64,7 @@ final class ReplicaHealthReporter {
       HaltController halt,
       LogSealTracker seal,
       ApplyHealthChecker healthChecker,
+      Supplier<ServingState> serving,
       DiskMonitor disk,
       WaitingTimeLimiter limiter,
       ReplicaStorage storage,
@@ -72,6 +78,7 @@ final class ReplicaHealthReporter {
     this.halt = halt;
     this.seal = seal;
     this.healthChecker = healthChecker;
+    this.serving = serving;
     this.disk = disk;
     this.limiter = limiter;
     this.storage = storage;
@@ -93,8 +100,8 @@ final class ReplicaHealthReporter {
   }
 
   /**
-   * Returns the error to send to clients if the replica is halted or suspended, or null if it can
-   * serve them.
+   * Returns the error to send to clients if the replica is halted, suspended or restoring,
+   * otherwise null. A stalled replica can still answer reads that allow an old state.
    */
   @Nullable Refusal refusalIfUnavailable() {
     Refusal stopped = refusalIfHalted();
@@ -102,9 +109,12 @@ final class ReplicaHealthReporter {
       return stopped;
     }
     String suspension = healthChecker.suspensionReason();
-    return suspension == null
-        ? null
-        : Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+    if (suspension != null) {
+      return Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
+    }
+    return serving.get() == ServingState.RESTORING
+        ? Refusal.of(RefusalCode.NOT_READY, "the replica is " + RESTORING)
+        : null;
   }
 
   /** Ends a suspension for disputed results, on an operator's request. */
@@ -134,6 +144,8 @@ final class ReplicaHealthReporter {
     String halted = halt.reason();
     String suspension = halted == null ? healthChecker.suspensionReason() : null;
     boolean healthy = halted == null && suspension == null && status.leader() != null;
+    ServingState state = serving.get();
+    boolean catchingUp = false;
     String stateWarning = healthChecker.verifier().stateWarning();
     // An overloaded replica stays healthy, because taking it out of service would not help.
     String health = limiter.health();
@@ -141,6 +153,9 @@ final class ReplicaHealthReporter {
       health = (halt.excluded() ? "excluded from the group: " : "halted: ") + halted;
     } else if (suspension != null) {
       health = "suspended: " + suspension;
+    } else if (state == ServingState.RESTORING) {
+      catchingUp = true;
+      health = RESTORING;
     } else if (loop.sleep().isFailoverPending()) {
       healthy = false;
       health = "lost contact with a peer while asleep; the group will wake shortly";
@@ -154,23 +169,28 @@ final class ReplicaHealthReporter {
     } else if (status.details().containsKey(ReplicaStatus.LEADER_UNREACHABLE)) {
       healthy = false;
       health = status.details().getOrDefault(ReplicaStatus.LEADER_UNREACHABLE, "");
-    } else if (loop.isStalled()) {
-      // It stays healthy, because it may be receiving a snapshot, which a restart would abort.
+    } else if (state == ServingState.STALLED) {
+      catchingUp = true;
       health = "behind the leader, and waiting for entries or a snapshot";
+    } else if (status.role() == Role.RECOVERING) {
+      catchingUp = true;
+      health = "recovering: " + status.roleReason();
     } else if (stateWarning != null) {
       // It stays healthy, because the states may differ only in the order of their bytes.
       health = stateWarning;
     }
+    healthy &= !catchingUp;
     String diskProblem = halted == null ? disk.health() : "";
     if (!diskProblem.isEmpty() && !diskProblem.equals(suspension)) {
       health = healthy ? diskProblem : health + "; " + diskProblem;
       healthy = false;
+      catchingUp = false;
     }
     List<SnapshotRef> taken = storage.snapshots().list();
     return new ReplicaReport(
         group,
         backend,
-        withRuntimeState(status, halted, suspension),
+        withRuntimeState(status, halted, suspension, state, catchingUp),
         progress.appliedSlot(),
         progress.appliedIndex(),
         storage.log().sizeBytes(),
@@ -204,7 +224,11 @@ final class ReplicaHealthReporter {
   }
 
   private ReplicaStatus withRuntimeState(
-      ReplicaStatus status, @Nullable String halted, @Nullable String suspension) {
+      ReplicaStatus status,
+      @Nullable String halted,
+      @Nullable String suspension,
+      ServingState state,
+      boolean catchingUp) {
     SortedMap<String, String> details = new TreeMap<>(status.details());
     details.put(ControlState.LEVEL_DETAIL, Integer.toString(progress.featureLevel()));
     GroupIdentity identity = storage.members().identity();
@@ -235,8 +259,11 @@ final class ReplicaHealthReporter {
     if (running && loop.sleep().isAsleep()) {
       details.put("asleep", "true");
     }
-    if (running && loop.isStalled()) {
-      details.put(ReplicaReport.STALLED, "true");
+    if (running && state != ServingState.SERVING) {
+      details.put(ReplicaReport.CANNOT_SERVE, state.word());
+    }
+    if (catchingUp) {
+      details.put(ReplicaReport.CATCHING_UP, "true");
     }
     Role stoppedRole = halt.excluded() ? Role.RECOVERING : Role.HALTED;
     String stoppedPhase = halt.excluded() ? ReplicaStatus.ASIDE : "halted";

@@ -64,6 +64,7 @@ public final class ApplyQueue {
   private final AtomicLong backlogBytes = new AtomicLong();
   private final AtomicLong repairs = new AtomicLong();
   private final AtomicLong submissions = new AtomicLong();
+  private final AtomicLong installs = new AtomicLong();
   public final ActorWaker waker = new ActorWaker();
   private final WaitingTimeLimiter limiter;
   private volatile boolean unreadable;
@@ -98,8 +99,25 @@ public final class ApplyQueue {
     tasks.add(new Task.Range(fromSlot, batches));
   }
 
-  /** Queues a client request or a snapshot installation, and wakes the apply loop. */
-  public void offer(Task task) {
+  /** Queues a received snapshot, and wakes the apply loop. */
+  public void offerSnapshot(SnapshotRef snapshot) {
+    installs.incrementAndGet();
+    tasks.add(new Task.Install(snapshot));
+    wake();
+  }
+
+  /** Records that a snapshot was restored or skipped. Called by the apply loop. */
+  public void onInstalled() {
+    installs.decrementAndGet();
+  }
+
+  /** Returns true from the time a snapshot is queued until the state machine has restored it. */
+  public boolean isRestoring() {
+    return installs.get() != 0;
+  }
+
+  /** Queues a client request, and wakes the apply loop. */
+  public void offer(Task.Request task) {
     tasks.add(task instanceof Task.Reads reads ? admit(reads) : task);
     wake();
   }

@@ -10,6 +10,7 @@ import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ServingReport;
 import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.sleep.SleepMessage;
 import io.quorate.core.time.ClockReading;
@@ -143,6 +144,7 @@ public final class SimTransport implements Transport {
       // Skip shared messages, because invariants expect only the messages of their
       // own protocol.
       if (!(message instanceof LeaderBalanceMessage
+          || message instanceof ServingReport
           || message instanceof SleepMessage
           || message instanceof IndirectPing)) {
         watcher.onLeave(to, message);

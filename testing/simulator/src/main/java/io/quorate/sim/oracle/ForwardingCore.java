@@ -8,6 +8,7 @@ import io.quorate.core.log.LogView;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.protocol.ServingView;
 import java.util.function.Predicate;
 
 /** A wrapper that intercepts {@code restore} and {@code step}, and forwards all other calls. */
@@ -81,5 +82,10 @@ public abstract class ForwardingCore implements ReplicaCore {
   @Override
   public long idleDeadlineNanos() {
     return core.idleDeadlineNanos();
+  }
+
+  @Override
+  public void onServingChanged(ServingView view) {
+    core.onServingChanged(view);
   }
 }
