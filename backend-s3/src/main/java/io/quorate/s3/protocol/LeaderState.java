@@ -460,6 +460,10 @@ final class LeaderState implements AppendPipeline.Listener {
                       + ": the target must be a member other than the current leader"));
       return;
     }
+    if (requestedTarget != null && !memberView.serving().canServe(target)) {
+      out.adminDone(requestId, memberView.serving().transferRefusal(target));
+      return;
+    }
     transfer.begin(target, requestId, now);
     reads.rejectAll(Refusal.notLeader(target), out);
     state.setPhase(ReplicaPhase.DRAINING, "transferring leadership to " + target);
@@ -527,11 +531,13 @@ final class LeaderState implements AppendPipeline.Listener {
   /**
    * Steps down once all entries committed in this epoch have been applied. Clients receive their
    * results when their entries are applied, so stepping down earlier would fail commands that have
-   * succeeded.
+   * succeeded. A leader that cannot serve does not wait.
    */
   private void stepDownWhenApplied(Now now, Effects out) {
     boolean answered =
-        log.applied() >= epochEndResolver.endSlot() - 1 || state.role() != Role.LEADER;
+        log.applied() >= epochEndResolver.endSlot() - 1
+            || state.role() != Role.LEADER
+            || !memberView.serving().canServe(context.self());
     if (!ended && answered) {
       stepDown(now, out);
     }

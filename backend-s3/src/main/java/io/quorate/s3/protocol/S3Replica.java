@@ -19,6 +19,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.protocol.ServingView;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
@@ -416,6 +417,11 @@ public final class S3Replica implements ReplicaCore, RoleTransitionHandler {
         && leader != null
         && reachable.test(leader)
         && followerState.isIdle();
+  }
+
+  @Override
+  public void onServingChanged(ServingView view) {
+    memberView.serving(view);
   }
 
   @Override

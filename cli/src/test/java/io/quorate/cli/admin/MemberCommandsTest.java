@@ -14,6 +14,7 @@ import io.quorate.cli.CommandResult;
 import io.quorate.cli.Main;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.QuorateNode.Belonging;
 import io.quorate.node.config.Endpoint;
@@ -24,10 +25,13 @@ import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -218,6 +222,74 @@ class MemberCommandsTest {
       } finally {
         released.complete(null);
       }
+    }
+  }
+
+  @Test
+  void replacementKeepsTheOldVoterIfTheNewOneCannotRestore() {
+    CompletableFuture<Void> reported = new CompletableFuture<>();
+    StateMachine tooSmall =
+        new EchoStateMachine() {
+          @Override
+          public void restore(InputStream in, int version) {
+            reported.join();
+            throw new OutOfMemoryError("Java heap space");
+          }
+        };
+    StringWriter err =
+        new StringWriter() {
+          @Override
+          public void flush() {
+            if (toString().contains("n4 is joining, and is restoring a snapshot")) {
+              reported.complete(null);
+            }
+          }
+        };
+    try (LocalCluster group =
+        new LocalCluster(tempDir, "raft", 3).set("raft.retain-slots", 1).startAll()) {
+      for (int round = 0; round < 2; round++) {
+        for (int i = 0; i < 10; i++) {
+          Await.value(group.node("n1").log().submitIdempotent(new byte[1]));
+        }
+        group.nodes().forEach(node -> Await.value(node.takeSnapshot()));
+      }
+      String address = FreePorts.address();
+      QuorateConfig config =
+          QuorateConfig.joining(
+              group.configFile(), NodeId.of("n4"), Optional.of(Endpoint.parse(address)), Map.of());
+      try (QuorateNode joiner = QuorateNode.start(config, tooSmall)) {
+        int code =
+            Main.commandLine()
+                .setErr(new PrintWriter(err, true))
+                .execute(
+                    "admin",
+                    "replace",
+                    "n3",
+                    "n4=" + address,
+                    "--config",
+                    group.config(),
+                    "--timeout",
+                    "4s");
+        reported.complete(null);
+
+        assertThat(code).as("%s", err).isEqualTo(1);
+        assertThat(err.toString())
+            .contains("restoring", "The voters are unchanged", "admin remove n4");
+        assertThat(joiner.failure()).isPresent();
+      }
+      assertThat(admin(group, "remove", "n4").out()).contains("the members are now n1, n2, n3");
+    }
+  }
+
+  @Test
+  void warnsAboutALearnerThatNeverAnswers() {
+    try (LocalCluster group = new LocalCluster(tempDir, "raft", 1).startAll()) {
+      String address = FreePorts.address();
+
+      CommandResult added = admin(group, "add", "n2=" + address, "--learner", "--timeout", "2s");
+
+      assertThat(added.out()).as(added.err()).contains("the members are now");
+      assertThat(added.err()).contains("warning: n2 does not answer the leader", address);
     }
   }
 

@@ -109,6 +109,9 @@ class MembershipChangeDriverTest {
     log.last = 2 + LAG_MAX;
     assertThat(driver.next(NOW)).as("n4 lags").isNull();
     log.matches.put(N4, 2L);
+    log.applied.put(N4, 0L);
+    assertThat(driver.next(NOW)).as("n4 has not applied the entry that adds it").isNull();
+    log.applied.put(N4, 1L);
 
     log.append(next());
     assertThat(log.configurations.current().isJoint()).isTrue();

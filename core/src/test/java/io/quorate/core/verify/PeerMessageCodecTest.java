@@ -10,6 +10,8 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ServingReport;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.quorum.IndirectPing;
 import io.quorate.core.verify.VerificationMessage.Request;
 import io.quorate.core.verify.VerificationMessage.Response;
@@ -55,6 +57,7 @@ final class PeerMessageCodecTest {
             new VerificationMessage.StateResponse(6, -7),
             new VerificationMessage.NewestSnapshot(8, -9, 2),
             PING,
+            new ServingReport(ServingState.RESTORING, 7),
             new Heartbeat(0),
             new Heartbeat(40))) {
       assertThat(codec.decode(codec.encode(message))).isEqualTo(message);

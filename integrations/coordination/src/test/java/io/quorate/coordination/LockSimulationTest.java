@@ -55,7 +55,7 @@ final class LockSimulationTest {
   /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
   static SimResult run(String backend, long seed) {
     String features =
-        "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code,-crash-loop"
+        "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code,-crash-loop,-restores"
             + (seed % 3 == 0 ? ",operator" : ",-operator")
             + (seed % 5 == 0 ? ",switch" : "");
     return ApplicationRun.run(

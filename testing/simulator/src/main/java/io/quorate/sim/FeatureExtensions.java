@@ -51,6 +51,7 @@ final class FeatureExtensions implements SimulationExtension {
       case BURSTS -> new BurstExtension(run);
       case REWORDED -> new RewordedResultsExtension(run);
       case SNAPSHOT_CODE -> SnapshotCodeExtension.attach(run);
+      case RESTORES -> new RestoreExtension(run);
       case PREFERRED -> new PreferredLeaderExtension(run);
       case SUBMIT -> new SubmitExtension(run);
       case WATCH -> {

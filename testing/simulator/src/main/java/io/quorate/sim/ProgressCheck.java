@@ -61,13 +61,7 @@ final class ProgressCheck implements SimulationExtension {
       }
     }
     world.runUntil(world.now() + LOAD_NANOS);
-    workload.stop();
-    boolean served = true;
-    for (int i = 0; i < WRITES && served; i++) {
-      workload.startLivenessCheck();
-      served =
-          await(outage, () -> workload.hasRecovered() ? null : "a client cannot commit a command");
-    }
+    boolean served = awaitWrites(outage);
     readers.forEach(reader -> reader.catchUp(cluster.oracle().lastIndex()));
     for (ReadProbe reader : readers) {
       served = served && await(outage, reader::describePendingWork);
@@ -79,6 +73,18 @@ final class ProgressCheck implements SimulationExtension {
       world.coverage().hit(served ? "minority.tolerated" : "minority.became necessary");
       outage.end();
     }
+  }
+
+  /** Stops the load, and lets each client write. Returns false as {@link #await} does. */
+  boolean awaitWrites(MinorityOutage outage) {
+    workload.stop();
+    boolean served = true;
+    for (int i = 0; i < WRITES && served; i++) {
+      workload.startLivenessCheck();
+      served =
+          await(outage, () -> workload.hasRecovered() ? null : "a client cannot commit a command");
+    }
+    return served;
   }
 
   /** Runs until nothing is pending. Returns false if the run fails, or no quorum remains. */

@@ -43,6 +43,8 @@ enum SimFeature {
   ROLLBACK("rollback", 0.1, Scope.OWN_STATE_MACHINE),
   /** The application's snapshot code throws, hangs, hides errors and reads too little. */
   SNAPSHOT_CODE("snapshot-code", 0.15, Scope.OWN_STATE_MACHINE),
+  /** Restores of received snapshots are slow or fail, and such replicas must not stop the group. */
+  RESTORES("restores", 0.2, Scope.OWN_STATE_MACHINE),
 
   /** Replicas that share a bucket keep crashing, and are replaced under new names. */
   CRASH_LOOP("crash-loop", 0.15, Scope.OWN_STATE_MACHINE),

@@ -8,6 +8,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ServingView;
 import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class MembershipView {
   private final TreeSet<NodeId> awaited;
 
   private List<NodeId> others;
+  private ServingView serving = ServingView.EMPTY;
   private @Nullable Configuration reported;
   private long startNanos;
   private long fingerprint;
@@ -65,9 +67,13 @@ public final class MembershipView {
 
   /**
    * Returns this replica's position in the order in which followers try to replace a failed leader,
-   * starting at 0. Members that did not respond to that leader are skipped.
+   * starting at 0. Members that did not respond to that leader are skipped. A replica that cannot
+   * serve comes last.
    */
   public int rank(@Nullable NodeId leader) {
+    if (!serving.canServe(context.self())) {
+      return RANK_MAX + 1;
+    }
     int rank = 0;
     for (NodeId other : others) {
       if (other.compareTo(context.self()) < 0
@@ -77,6 +83,16 @@ public final class MembershipView {
       }
     }
     return Math.min(rank, RANK_MAX);
+  }
+
+  /** Returns which members can serve clients. */
+  public ServingView serving() {
+    return serving;
+  }
+
+  /** Records which members can serve clients. */
+  public void serving(ServingView view) {
+    serving = view;
   }
 
   /** Returns the record of the members that do not respond. */

@@ -167,17 +167,25 @@ public final class EntryPusher {
   }
 
   /**
-   * Returns the most up-to-date follower heard from within {@code timeoutNanos}, or null if none.
+   * Returns the best follower heard from within {@code timeoutNanos}, or null if there is none.
+   * Followers that can serve are preferred, and then those with the longest log.
    */
   public @Nullable NodeId bestSuccessor(long timeoutNanos, Now now) {
     FollowerProgress best = null;
     for (FollowerProgress follower : followers) {
       boolean alive = now.monotonicNanos() - follower.lastContactNanos < timeoutNanos;
-      if (alive && (best == null || follower.matchSlot > best.matchSlot)) {
+      if (alive && (best == null || isBetterSuccessor(follower, best))) {
         best = follower;
       }
     }
     return best == null ? null : best.node;
+  }
+
+  private boolean isBetterSuccessor(FollowerProgress follower, FollowerProgress other) {
+    boolean serves = memberView.serving().canServe(follower.node);
+    return serves == memberView.serving().canServe(other.node)
+        ? follower.matchSlot > other.matchSlot
+        : serves;
   }
 
   /**
@@ -206,7 +214,9 @@ public final class EntryPusher {
               follower.matchSlot,
               follower.lastContactNanos == NEVER
                   ? Long.MAX_VALUE
-                  : nowNanos - follower.lastContactNanos));
+                  : nowNanos - follower.lastContactNanos,
+              0,
+              memberView.serving().reports().get(follower.node)));
     }
     return peers;
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A follower reports to the leader while it cannot serve or is joining. A leader that cannot
  * serve reports to the voters, and hands over to one that replies that it can. Leadership therefore
  * stays where it is if no replica can serve. Reports are repeated and expire, so a lost one does no
- * lasting harm.
+ * lasting harm. Rule: Prefer a leader that can serve.
  *
  * <p>Confined to the replica loop.
  */

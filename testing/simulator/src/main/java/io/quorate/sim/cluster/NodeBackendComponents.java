@@ -83,7 +83,13 @@ final class NodeBackendComponents {
         new InstrumentedBackend(
             next.backend(),
             new CoreObserver(
-                world, next.oracle(), cluster.timeChecker(), node.clock(), node.machine(), rules),
+                world,
+                next.oracle(),
+                cluster.timeChecker(),
+                node.clock(),
+                node.machine(),
+                rules,
+                () -> cluster.settings().beforeRestore(node)),
             made -> core = made);
     members = initial.membership();
     SimTransport ownTransport =

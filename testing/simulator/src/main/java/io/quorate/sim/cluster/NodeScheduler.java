@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the actors of a {@link SimNode} run, and simulates pauses of its process. */
 final class NodeScheduler {
+  /** How often a held state machine checks for an early release. */
+  private static final long HOLD_STEP_NANOS = 100_000_000;
+
   private final SimCluster cluster;
   private final World world;
   private final SimNode node;
@@ -20,6 +23,7 @@ final class NodeScheduler {
   private @Nullable SimActorHost host;
   private boolean paused;
   private boolean ioContinues;
+  private long applyHeldUntilNanos;
 
   NodeScheduler(SimCluster cluster, SimNode node, SimRandom random) {
     this.cluster = cluster;
@@ -54,6 +58,7 @@ final class NodeScheduler {
   void reset() {
     host = null;
     paused = false;
+    applyHeldUntilNanos = 0;
     deferred.clear();
   }
 
@@ -117,7 +122,18 @@ final class NodeScheduler {
     return 1_000 + random.exponential(options.turnMeanNanos());
   }
 
+  void holdApply(long untilNanos) {
+    applyHeldUntilNanos = untilNanos;
+  }
+
+  boolean isApplyHeld() {
+    return applyHeldUntilNanos > world.now();
+  }
+
   long heldUntilNanos(String actor) {
+    if (isApplyHeld() && actor.endsWith("-apply")) {
+      return Math.min(applyHeldUntilNanos, world.now() + HOLD_STEP_NANOS);
+    }
     boolean writes =
         actor.endsWith("-log") || actor.endsWith("-switch") || actor.endsWith("-snapshot");
     return writes ? node.disk().stalledUntilNanos() : 0;

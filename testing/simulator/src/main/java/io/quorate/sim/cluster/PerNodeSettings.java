@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ public final class PerNodeSettings {
   private BiFunction<SimNode, ReplicaObserver, ReplicaObserver> decorator =
       (node, observer) -> observer;
   private BiFunction<SimNode, Application, Application> applications = (node, plain) -> plain;
+
+  private Consumer<SimNode> restoreObserver = node -> {};
 
   PerNodeSettings() {}
 
@@ -115,6 +118,15 @@ public final class PerNodeSettings {
 
   Application decorate(SimNode node, Application plain) {
     return applications.apply(node, plain);
+  }
+
+  /** Sets the callback that runs before a replica restores a snapshot that it has received. */
+  public void observeRestores(Consumer<SimNode> observer) {
+    restoreObserver = observer;
+  }
+
+  void beforeRestore(SimNode node) {
+    restoreObserver.accept(node);
   }
 
   void useShippedSettings() {

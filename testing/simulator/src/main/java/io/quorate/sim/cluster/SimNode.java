@@ -367,6 +367,16 @@ public final class SimNode implements SimActorHost.HostMachine {
     disk.losePower();
   }
 
+  /** Keeps the state machine of this process busy until the given time, as a long restore does. */
+  public void holdStateMachine(long untilNanos) {
+    scheduler.holdApply(untilNanos);
+  }
+
+  /** Returns true while {@link #holdStateMachine} is in effect. */
+  public boolean isStateMachineHeld() {
+    return scheduler.isApplyHeld();
+  }
+
   /** Shuts the machine down permanently. */
   public void retire() {
     decommissioned = true;

@@ -84,11 +84,15 @@ public final class MinorityOutage {
     cluster.heal();
   }
 
-  private void inject(SimNode node, Defect defect) {
-    String name = defect.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    defects.add(node.machine() + " " + name);
-    world.coverage().hit("minority." + name);
+  /** Records a defect for the trace and for the report of a failure. */
+  public void note(SimNode node, String defect) {
+    defects.add(node.machine() + " " + defect);
+    world.coverage().hit("minority." + defect);
     world.tell(TraceKind.FAULT, "world", null, "minority: " + defects.getLast(), 0);
+  }
+
+  private void inject(SimNode node, Defect defect) {
+    note(node, defect.name().toLowerCase(Locale.ROOT).replace('_', ' '));
     switch (defect) {
       case DOWN -> keep(node::crash);
       case PAUSED -> keep(() -> node.pause(false));

@@ -43,6 +43,7 @@ public final class CoreObserver {
   private final NodeId node;
   private final NodeId name;
   private final List<ProtocolInvariant> invariants;
+  private final Runnable beforeRestore;
   private final List<RoleChange> roles = new ArrayList<>();
   private final List<Long> truncationTokens = new ArrayList<>();
   private final TreeMap<Long, Entry> proposed = new TreeMap<>();
@@ -65,7 +66,8 @@ public final class CoreObserver {
       ConsensusTimeChecker time,
       Clock clock,
       NodeId node,
-      List<ProtocolInvariant> invariants) {
+      List<ProtocolInvariant> invariants,
+      Runnable beforeRestore) {
     this.world = world;
     this.oracle = oracle;
     this.time = time;
@@ -73,6 +75,7 @@ public final class CoreObserver {
     this.node = node;
     this.name = oracle.nameOf(node);
     this.invariants = invariants;
+    this.beforeRestore = beforeRestore;
   }
 
   void onRestore(DurableState state) {
@@ -184,6 +187,7 @@ public final class CoreObserver {
   void onSnapshotInstall(SnapshotRef snapshot) {
     world.coverage().hit("snapshot.installed");
     world.tell(TraceKind.SNAPSHOT, node.value(), null, "installs " + snapshot, snapshot.slot());
+    beforeRestore.run();
     oracle.onSnapshot(node, snapshot);
     committed = Math.max(committed, snapshot.slot());
     committedBefore = Math.max(committedBefore, snapshot.slot());
