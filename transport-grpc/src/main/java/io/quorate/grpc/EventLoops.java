@@ -59,6 +59,7 @@ public final class EventLoops {
       new ProcessResource<>(EventLoops::create, EventLoops::shutDown);
 
   private final CongestionDetector congestion = new CongestionDetector();
+  private final boolean usesHeap = HeapAllocator.isNeeded();
   private final EventLoopGroup group;
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
@@ -69,7 +70,7 @@ public final class EventLoops {
   private EventLoops(int threads) {
     ThreadFactory factory =
         ProcessResources.current().own(new DefaultThreadFactory("quorate-grpc", true));
-    if (Epoll.isAvailable()) {
+    if (!usesHeap && Epoll.isAvailable()) {
       group = new EpollEventLoopGroup(threads, factory);
       channelType = EpollSocketChannel.class;
       serverChannelType = EpollServerSocketChannel.class;
@@ -86,13 +87,21 @@ public final class EventLoops {
   }
 
   /**
-   * Returns socket options that limit the amount of unsent data in the kernel's send buffer,
-   * because priority messages have to wait behind that data. Only Linux supports these options.
+   * Returns the options for a connection. With epoll, they limit the amount of unsent data in the
+   * kernel's send buffer, because priority messages have to wait behind that data.
    */
-  public Map<ChannelOption<Long>, Long> options() {
+  public Map<ChannelOption<Object>, Object> options() {
+    if (usesHeap) {
+      return option(ChannelOption.ALLOCATOR, HeapAllocator.INSTANCE);
+    }
     return channelType == EpollSocketChannel.class
-        ? Map.of(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
+        ? option(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
         : Map.of();
+  }
+
+  @SuppressWarnings("unchecked") // The value has the type of its option.
+  private static <T> Map<ChannelOption<Object>, Object> option(ChannelOption<T> option, T value) {
+    return Map.of((ChannelOption<Object>) option, value);
   }
 
   /** Returns the detector for the connections that share these threads. */

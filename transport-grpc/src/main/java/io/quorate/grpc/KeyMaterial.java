@@ -56,7 +56,7 @@ record KeyMaterial(
     boolean usesEdDsa =
         Stream.concat(chain.stream(), trusted.stream())
             .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
-    return usesEdDsa
+    return usesEdDsa || HeapAllocator.isNeeded()
         ? GrpcSslContexts.configure(builder, SslProvider.JDK).build()
         : GrpcSslContexts.configure(builder).build();
   }

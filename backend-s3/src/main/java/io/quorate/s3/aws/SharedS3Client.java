@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.netty.channel.ChannelOption;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.ThreadPools;
 import java.net.URI;
@@ -36,6 +37,7 @@ final class SharedS3Client {
   private static final int PENDING_ACQUIRES_MAX = 10_000;
   private static final int NETWORK_THREADS = 2;
   private static final int SENDER_THREADS = 8;
+  private static final HeapAllocator ALLOCATOR = new HeapAllocator();
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -122,6 +124,7 @@ final class SharedS3Client {
     var netty =
         NettyNioAsyncHttpClient.builder()
             .eventLoopGroup(eventLoopGroup)
+            .putChannelOption(ChannelOption.ALLOCATOR, ALLOCATOR)
             .maxConcurrency(CONNECTIONS_MAX)
             .maxPendingConnectionAcquires(PENDING_ACQUIRES_MAX)
             .connectionTimeout(CONNECT_TIMEOUT)

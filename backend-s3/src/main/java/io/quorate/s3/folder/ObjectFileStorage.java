@@ -7,8 +7,10 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.files.FileDescriptors;
 import io.quorate.node.files.OperatingSystem;
 import io.quorate.node.files.OwnerOnly;
+import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -81,8 +83,9 @@ public final class ObjectFileStorage {
 
   /** Returns the object, or null if it does not exist. */
   ObjectResult.@Nullable Found read(List<String> names) throws IOException {
-    try {
-      byte[] bytes = Files.readAllBytes(path(names));
+    // Files.readAllBytes would need as much direct memory as the object has bytes.
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(path(names)))) {
+      byte[] bytes = in.readAllBytes();
       return new ObjectResult.Found(bytes, Checksums.etag(bytes));
     } catch (NoSuchFileException e) {
       return null;

@@ -9,13 +9,17 @@ import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.ReopenableFile;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +51,28 @@ class ReopenableFileTest {
       assertThat(file.read(0, new byte[2])).isEqualTo(1);
       assertThat(channels).hasSize(2).noneMatch(FileChannel::isOpen);
     }
+  }
+
+  @Test
+  void largeTransfersNeedLittleDirectMemory() throws IOException {
+    BufferPoolMXBean direct =
+        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .findFirst()
+            .orElseThrow();
+    byte[] bytes = new byte[16 << 20];
+    new Random(1).nextBytes(bytes);
+    byte[] read = new byte[bytes.length + 1];
+    long before = direct.getMemoryUsed();
+
+    try (ReopenableFile file = openIdle()) {
+      ByteBuffer all = ByteBuffer.wrap(bytes);
+      file.write(List.of(all.slice(0, 9), all.slice(9, 0), all.position(9)), 100);
+      assertThat(file.read(100, read)).isEqualTo(bytes.length);
+    }
+
+    assertThat(Arrays.mismatch(read, bytes)).isEqualTo(bytes.length);
+    assertThat(direct.getMemoryUsed() - before).isLessThan(4 << 20);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.quorate.disk.DataDirectory;
 import io.quorate.disk.files.DirectoryLock;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.node.files.OwnerOnly;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -207,7 +208,7 @@ final class StateDirectory implements AutoCloseable {
   }
 
   private static void copy(Path from, long bytes, Path to) throws IOException {
-    try (InputStream in = Files.newInputStream(from);
+    try (InputStream in = new FileInputStream(from.toFile());
         FileOutputStream out = new FileOutputStream(to.toFile())) {
       out.write(in.readNBytes(Math.toIntExact(bytes)));
       out.getFD().sync();

@@ -86,6 +86,7 @@ public final class HttpListener implements AutoCloseable {
                   @Override
                   protected void initChannel(SocketChannel channel) {
                     channels.add(channel);
+                    EventLoops.get().options().forEach(channel.config()::setOption);
                     channel
                         .pipeline()
                         .addLast(

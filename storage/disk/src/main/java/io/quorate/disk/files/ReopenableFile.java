@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class ReopenableFile implements AutoCloseable {
     long run(FileChannel channel) throws IOException;
   }
 
+  private static final int PAGE_BYTES = 4096;
   private static final int OPEN_FILES_BUDGET = 2048;
   private static final AtomicInteger OPEN_FILES = new AtomicInteger();
 
@@ -72,27 +74,71 @@ public final class ReopenableFile implements AutoCloseable {
 
   /** Reads until the array is full or the file ends. Returns the number of bytes read. */
   public int read(long position, byte[] into) throws IOException {
-    return (int)
-        use(open -> {
-          ByteBuffer buffer = ByteBuffer.wrap(into);
-          while (buffer.hasRemaining()) {
-            if (open.read(buffer, position + buffer.position()) < 0) {
-              break;
-            }
-          }
-          return buffer.position();
-        });
+    ByteBuffer buffer = TransferBuffers.take();
+    try {
+      return (int) use(open -> read(open, position, into, buffer));
+    } finally {
+      TransferBuffers.release(buffer);
+    }
+  }
+
+  private static int read(FileChannel open, long position, byte[] into, ByteBuffer buffer)
+      throws IOException {
+    int done = 0;
+    while (done < into.length) {
+      buffer.clear().limit(Math.min(buffer.capacity(), into.length - done));
+      int bytes = open.read(buffer, position + done);
+      if (bytes < 0) {
+        break;
+      }
+      buffer.get(0, into, done, bytes);
+      done += bytes;
+    }
+    return done;
   }
 
   /** Writes all remaining bytes of the buffer. */
-  public void write(ByteBuffer buffer, long position) throws IOException {
-    use(open -> {
-      long at = position;
-      while (buffer.hasRemaining()) {
-        at += open.write(buffer, at);
+  public void write(ByteBuffer bytes, long position) throws IOException {
+    write(List.of(bytes), position);
+  }
+
+  /** Writes the remaining bytes of all parts, with one system call if they are small. */
+  public void write(List<ByteBuffer> parts, long position) throws IOException {
+    ByteBuffer buffer = TransferBuffers.take();
+    try {
+      use(open -> write(open, position, parts, buffer));
+    } finally {
+      TransferBuffers.release(buffer);
+    }
+  }
+
+  private static long write(
+      FileChannel open, long position, List<ByteBuffer> parts, ByteBuffer buffer)
+      throws IOException {
+    // Split at page boundaries, because the kernel must read a page that is written only in part.
+    buffer.limit(buffer.capacity() - (int) (position % PAGE_BYTES));
+    long at = position;
+    for (ByteBuffer part : parts) {
+      while (part.remaining() > buffer.remaining()) {
+        int bytes = buffer.remaining();
+        buffer.put(part.slice(part.position(), bytes));
+        part.position(part.position() + bytes);
+        at = drain(buffer, open, at);
       }
-      return at;
-    });
+      buffer.put(part);
+    }
+    return drain(buffer, open, at);
+  }
+
+  /** Writes and clears a buffer, and returns the position after its bytes. */
+  private static long drain(ByteBuffer buffer, FileChannel open, long position) throws IOException {
+    long at = position;
+    buffer.flip();
+    while (buffer.hasRemaining()) {
+      at += open.write(buffer, at);
+    }
+    buffer.clear();
+    return at;
   }
 
   /** Syncs the data of the file. */

@@ -20,16 +20,13 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log stored in segment files. Each write group is appended to the last file with one write and
- * one sync.
+ * A log stored in segment files. Each write group is appended to the last file with one sync.
  *
  * <p>After a failed write, all further writes are rejected because the state on disk is unknown.
  *
@@ -40,12 +37,7 @@ public final class SegmentFiles implements LogFiles {
   private static final int READ_BATCH_SLOTS = 1024;
   private static final long READ_BATCH_BYTES = 1 << 20;
   private static final int SPAN_BYTES = 256 << 10;
-  private static final int BUFFER_BYTES = 64 << 10;
-  private static final int BUFFER_BYTES_KEPT = 8 << 20;
   private static final String MISSING = "the entry is missing";
-
-  /** Write buffers that all logs of the process share, so that an idle log holds none. */
-  private static final Queue<ByteBuffer> BUFFERS = new ArrayBlockingQueue<>(16);
 
   /** An I/O operation. */
   private interface IoOperation<T extends @Nullable Object> {
@@ -401,11 +393,7 @@ public final class SegmentFiles implements LogFiles {
         new WriteGroupHeader(
             segment.incarnation(), number + 1, (int) position, group, recordsOf(group));
 
-    ByteBuffer buffer = takeBuffer(block.groupBytes);
-    segment.write(encode(block, group, buffer), position);
-    if (buffer.capacity() <= BUFFER_BYTES_KEPT) {
-      var _ = BUFFERS.offer(buffer);
-    }
+    segment.file().write(encode(block, group), position);
     if (options.sync()) {
       segment.force();
     }
@@ -439,31 +427,17 @@ public final class SegmentFiles implements LogFiles {
     return next;
   }
 
-  private static ByteBuffer takeBuffer(int bytes) {
-    @Nullable ByteBuffer free = BUFFERS.poll();
-    if (free != null && free.capacity() >= bytes) {
-      return free;
-    }
-    int grown = free == null ? BUFFER_BYTES : Math.min(BUFFER_BYTES_KEPT, 2 * free.capacity());
-    return ByteBuffer.allocateDirect(Math.max(bytes, grown));
+  private static List<ByteBuffer> encode(WriteGroupHeader block, SegmentWriteBatch group) {
+    List<ByteBuffer> parts = new ArrayList<>();
+    parts.add(padded(block.encode(/* leading= */ true), block.bodyOffset() - block.offset));
+    group.forEachBody(body -> parts.add(ByteBuffer.wrap(body)));
+    parts.add(padded(new byte[0], block.trailerOffset() - block.bodyOffset() - group.bodyBytes()));
+    parts.add(padded(block.encode(/* leading= */ false), block.end() - block.trailerOffset()));
+    return parts;
   }
 
-  private static ByteBuffer encode(
-      WriteGroupHeader block, SegmentWriteBatch group, ByteBuffer bytes) {
-    bytes.clear();
-    bytes.put(block.encode(/* leading= */ true));
-    pad(bytes, block.bodyOffset() - block.offset);
-    group.forEachBody(bytes::put);
-    pad(bytes, block.trailerOffset() - block.offset);
-    bytes.put(block.encode(/* leading= */ false));
-    pad(bytes, block.groupBytes);
-    return bytes.flip();
-  }
-
-  private static void pad(ByteBuffer bytes, long to) {
-    while (bytes.position() < to) {
-      bytes.put((byte) 0);
-    }
+  private static ByteBuffer padded(byte[] bytes, long length) {
+    return ByteBuffer.wrap(Arrays.copyOf(bytes, Math.toIntExact(length)));
   }
 
   @Override

@@ -1,0 +1,42 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.files;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The 2 MiB of direct memory through which all logs of the process are read and written. A channel
+ * would otherwise copy each array into a direct buffer of the same size, and keep one per thread.
+ */
+final class TransferBuffers {
+  private static final int DIRECT_BYTES = 128 << 10;
+  private static final int DIRECT_BUFFERS_MAX = 16;
+  private static final int HEAP_BYTES = 16 << 10;
+
+  /** A stack, so that the next buffer is likely to be in the processor's cache. */
+  private static final Deque<ByteBuffer> FREE = new ArrayDeque<>();
+
+  private static int allocated;
+
+  private TransferBuffers() {}
+
+  /**
+   * Returns an empty buffer whose capacity is a multiple of the page size. If all are in use, it
+   * returns a small heap buffer instead of waiting, because their disk may hang.
+   */
+  static synchronized ByteBuffer take() {
+    if (FREE.isEmpty() && allocated < DIRECT_BUFFERS_MAX) {
+      FREE.push(ByteBuffer.allocateDirect(DIRECT_BYTES));
+      allocated++;
+    }
+    return FREE.isEmpty() ? ByteBuffer.allocate(HEAP_BYTES) : FREE.pop().clear();
+  }
+
+  static synchronized void release(ByteBuffer buffer) {
+    if (buffer.isDirect()) {
+      FREE.push(buffer);
+    }
+  }
+}
