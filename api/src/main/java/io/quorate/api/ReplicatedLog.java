@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * immediate exception. Every future eventually completes, with either a value or a {@link
  * io.quorate.api.error.ConsensusException}.
  *
- * <p>Callbacks on the futures may block. Unless the client is configured otherwise, they run on
- * virtual threads, in no particular order. As with any {@link CompletableFuture}, a thread that
- * waits for a future may run that future's callbacks.
+ * <p>Callbacks on the futures may block. Unless the client is configured otherwise, they run on a
+ * shared pool, in no particular order. As with any {@link CompletableFuture}, a thread that waits
+ * for a future may run that future's callbacks.
  *
  * <p>{@link CompletableFuture#cancel} does not undo a command. If the command has not been sent
  * yet, it never will be; otherwise it may still be applied.

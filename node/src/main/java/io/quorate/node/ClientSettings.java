@@ -76,7 +76,7 @@ public final class ClientSettings {
 
   /**
    * Returns a copy that runs the callbacks of futures on the given executor. By default they run on
-   * virtual threads, so they may block and run in no particular order. A single-threaded executor
+   * a shared pool, where they may block and run in no particular order. A single-threaded executor
    * runs them in response order. {@link #DIRECT} is the fastest.
    */
   public ClientSettings withCallbacks(Executor executor) {

@@ -111,7 +111,7 @@ public final class QuorateClient implements AutoCloseable {
             directory,
             clock,
             resources.call(() -> new ThreadHost(clock)),
-            options,
+            options.ownedBy(resources),
             new SecureRandom(),
             new JvmClientPlatform(resources));
     runtime.register(log);

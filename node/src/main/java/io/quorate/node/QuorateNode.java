@@ -315,7 +315,7 @@ public final class QuorateNode implements AutoCloseable {
             replica.gateway()),
         clock,
         host,
-        options,
+        options.ownedBy(runtime.resources()),
         new SecureRandom(),
         new JvmClientPlatform(runtime.resources()));
   }
@@ -489,14 +489,14 @@ public final class QuorateNode implements AutoCloseable {
    * Registers a listener that receives the reason if this replica halts, or has already halted. A
    * halt does not end the process, and {@link #log} keeps working through the other replicas.
    *
-   * <p>The listener runs at most once, on a virtual thread. It may block, close this node or exit
+   * <p>The listener runs at most once, on a callback thread. It may block, close this node or exit
    * the JVM. It is not called for a shutdown, a suspension or an exclusion from the group.
    */
   public void onHalt(Consumer<String> listener) {
     Objects.requireNonNull(listener, "listener");
     var _ =
         halted
-            .thenAcceptAsync(listener, CallbackExecutor.INSTANCE)
+            .thenAcceptAsync(listener, CallbackExecutor.of(runtime.resources()))
             .exceptionally(failure -> {
               logger.warn("a halt listener threw an exception", failure);
               return null;

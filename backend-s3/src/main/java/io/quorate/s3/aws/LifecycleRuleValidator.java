@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.quorate.core.runtime.SharedTimer;
 import io.quorate.s3.layout.ObjectKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
@@ -107,14 +109,22 @@ final class LifecycleRuleValidator {
   }
 
   private static <T> Optional<T> await(CompletableFuture<T> response, int seconds) {
+    // Avoid orTimeout, whose one thread the application can block.
+    var timeout =
+        SharedTimer.get()
+            .schedule(
+                TimeUnit.SECONDS.toNanos(seconds),
+                () -> response.completeExceptionally(new TimeoutException()));
     try {
-      return Optional.of(response.orTimeout(seconds, TimeUnit.SECONDS).join());
+      return Optional.of(response.join());
     } catch (CompletionException e) {
       if (e.getCause() instanceof S3Exception error
           && NOT_CONFIGURED_STATUSES.contains(error.statusCode())) {
         return Optional.empty();
       }
       throw e;
+    } finally {
+      timeout.cancel(false);
     }
   }
 

@@ -163,10 +163,10 @@ public class RuntimeBenchmark {
   private Executor executor() {
     return switch (callbacks) {
       case "direct" -> ClientOptions.DIRECT;
-      case "virtual" -> ClientOptions.DEFAULT.callbacks();
+      case "default" -> ClientOptions.DEFAULT.callbacks();
       default ->
           throw new IllegalArgumentException(
-              "the 'callbacks' parameter must be 'direct' or 'virtual', was " + callbacks);
+              "the 'callbacks' parameter must be 'direct' or 'default', was " + callbacks);
     };
   }
 

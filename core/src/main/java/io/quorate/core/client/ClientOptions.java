@@ -4,6 +4,7 @@ package io.quorate.core.client;
 
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.runtime.CallbackExecutor;
+import io.quorate.core.runtime.ProcessResources;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     leader is known, it stays short for the first 12 retries.
  * @param retryMax the maximum backoff
  * @param windowMax the maximum number of unanswered commands per session
- * @param callbacks runs the dependent actions of futures. By default they run on virtual threads,
- *     so they may block and are unordered. A single-threaded executor runs them in response order.
+ * @param callbacks runs the dependent actions of futures. By default they run on a shared pool, so
+ *     they may block and are unordered. A single-threaded executor runs them in response order.
  *     {@link #DIRECT} is the fastest.
  * @param tracer traces session commands, or null to disable tracing
  */
@@ -51,14 +52,14 @@ public record ClientOptions(
           Duration.ofMillis(200),
           1024);
 
-  /** Creates options that run callbacks on virtual threads. */
+  /** Creates options that run callbacks on the default pool. */
   public ClientOptions(
       Duration timeout,
       Duration attemptTimeout,
       Duration retryMin,
       Duration retryMax,
       int windowMax) {
-    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.INSTANCE, null);
+    this(timeout, attemptTimeout, retryMin, retryMax, windowMax, CallbackExecutor.CURRENT, null);
   }
 
   /**
@@ -75,6 +76,13 @@ public record ClientOptions(
   public ClientOptions withCallbacks(Executor executor) {
     return new ClientOptions(
         timeout, attemptTimeout, retryMin, retryMax, windowMax, executor, tracer);
+  }
+
+  /** Returns a copy that uses the given owner's threads, unless it has its own executor. */
+  public ClientOptions ownedBy(ProcessResources owner) {
+    return callbacks.equals(CallbackExecutor.CURRENT)
+        ? withCallbacks(CallbackExecutor.of(owner))
+        : this;
   }
 
   /** Returns a copy with the given tracer. */

@@ -116,7 +116,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
       callbacks.execute(this::deliver);
     } catch (RuntimeException | OutOfMemoryError refused) {
       // The configured executor rejected the task, so fall back to the default executor.
-      CallbackExecutor.INSTANCE.execute(this::deliver);
+      CallbackExecutor.CURRENT.execute(this::deliver);
     }
   }
 

@@ -3,49 +3,72 @@
 package io.quorate.core.runtime;
 
 import io.quorate.core.apply.ThreadState;
+import java.time.Duration;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default executor for callbacks. One virtual thread runs a whole batch of tasks, but a
- * blocking task does not delay the other tasks.
+ * The default executor for callbacks. One thread runs a whole batch of tasks, but a task that
+ * blocks delays the others by only about a millisecond.
  *
- * <p>Invariant: whenever a task is queued, except during {@link #collect}, a standby thread has
- * been started that has not taken a task yet. If the running task blocks, its carrier thread
- * becomes free and runs the standby thread, so no timer is needed to detect blocking. As with any
- * virtual threads, queued tasks must still wait if all carrier threads are busy or pinned.
+ * <p>One runner is <em>on duty</em>. If it leaves tasks in the queue, it adds a probe behind them.
+ * If the probe is overdue, each runner passes the duty to a new one before it runs a task, until
+ * the probe has run.
+ *
+ * <p>Runners are platform threads, because the application may occupy all carriers of virtual
+ * threads. Only runners beyond {@link #THREADS_MAX} are virtual. They cannot wait for a free
+ * thread, because the blocked callbacks may be waiting for the queued ones.
  */
 public final class CallbackExecutor implements Executor {
-  /** The shared instance. */
-  public static final CallbackExecutor INSTANCE = new CallbackExecutor();
+  static final int THREADS_MAX = 256;
 
   private static final String THREAD_NAME = "quorate-callback";
+  private static final long PROBE_NANOS = 1_000_000;
 
-  /**
-   * The maximum number of tasks per batch. Virtual threads are not preempted, so this limit keeps
-   * them from starving the application's threads.
-   */
-  private static final int BATCH_TASKS_MAX = 256;
+  /** The number of tasks after which a runner shares its batch with another processor. */
+  private static final int BATCH_TASKS = 256;
+
+  private static final ProcessResource<CallbackExecutor> INSTANCE =
+      new ProcessResource<>(CallbackExecutor::new, CallbackExecutor::close);
+
+  /** Passes each task to the executor of the submitting thread's {@link ProcessResources}. */
+  public static final Executor CURRENT = task -> INSTANCE.get().execute(task);
+
+  private static final ScopedValue<CallbackExecutor> RUNNING = ScopedValue.newInstance();
 
   /** Marks the current thread as running {@link #collect}. The value is null at all other times. */
-  private static final ThreadLocal<@Nullable Object> COLLECTING = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable CallbackExecutor> COLLECTING = new ThreadLocal<>();
 
-  private final ThreadFactory threads = Thread.ofVirtual().name(THREAD_NAME).factory();
+  private final int processors = ProcessResources.current().processors();
+  private final SharedTimer timer = SharedTimer.get();
+  private final WorkerPool threads =
+      new WorkerPool(THREAD_NAME, THREADS_MAX, Duration.ofSeconds(1));
+  private final ThreadFactory virtualThreads =
+      ProcessResources.current().own(Thread.ofVirtual().name(THREAD_NAME).factory());
+
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean standby = new AtomicBoolean();
+  private final AtomicInteger platformRunners = new AtomicInteger();
+  private final AtomicBoolean dutyTaken = new AtomicBoolean();
+  private final AtomicBoolean probing = new AtomicBoolean();
+  private volatile CompletableFuture<?> overdueProbe = CompletableFuture.allOf();
+  private volatile boolean closed;
 
   private CallbackExecutor() {}
 
-  @Override
-  public void execute(Runnable task) {
-    tasks.add(task);
-    if (!standby.get() && COLLECTING.get() == null) {
-      ensureStandby();
-    }
+  /** Returns the executor of an owner. */
+  public static CallbackExecutor of(ProcessResources owner) {
+    return owner.get(INSTANCE);
+  }
+
+  /** Returns the executor that is running the caller if more tasks are queued, or else null. */
+  public static @Nullable Executor currentBatch() {
+    return RUNNING.isBound() && !RUNNING.get().tasks.isEmpty() ? RUNNING.get() : null;
   }
 
   /**
@@ -55,41 +78,99 @@ public final class CallbackExecutor implements Executor {
    * @param starter starts the batch. An event loop first reads its other connections, whose tasks
    *     then join the batch
    */
-  public void collect(Runnable producer, Executor starter) {
-    COLLECTING.set(this);
+  public static void collect(Runnable producer, Executor starter) {
+    CallbackExecutor executor = INSTANCE.get();
+    COLLECTING.set(executor);
     try {
       producer.run();
     } finally {
       COLLECTING.set(null);
-      starter.execute(this::ensureStandby);
+      starter.execute(executor::fillDuty);
     }
   }
 
-  /** Returns true if the caller is a task of this executor, and more tasks are queued. */
-  public boolean isInBatch() {
-    return Thread.currentThread().getName().equals(THREAD_NAME) && !tasks.isEmpty();
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+    if (!dutyTaken.get() && COLLECTING.get() != this) {
+      fillDuty();
+    }
   }
 
-  private void ensureStandby() {
-    if (!standby.get() && !tasks.isEmpty() && standby.compareAndSet(false, true)) {
+  private void fillDuty() {
+    if (!tasks.isEmpty() && dutyTaken.compareAndSet(false, true)) {
+      startRunner();
+    }
+  }
+
+  private void startRunner() {
+    if (platformRunners.incrementAndGet() > THREADS_MAX) {
+      platformRunners.decrementAndGet();
+      virtualThreads.newThread(this::run).start();
+      return;
+    }
+    threads.execute(() -> {
       try {
-        threads.newThread(this::runBatch).start();
-      } catch (OutOfMemoryError e) {
-        // Clear the flag, so that the next submitted task tries to start a thread again.
-        standby.set(false);
-        throw e;
+        run();
+      } finally {
+        platformRunners.decrementAndGet();
       }
-    }
+    });
   }
 
-  private void runBatch() {
-    standby.set(false);
+  private void run() {
+    ScopedValue.where(RUNNING, this).run(this::runTasks);
+  }
+
+  private void runTasks() {
     ThreadState thread = new ThreadState().save();
-    Runnable task;
-    for (int i = 0; i < BATCH_TASKS_MAX && (task = tasks.poll()) != null; i++) {
-      ensureStandby();
+    boolean onDuty = true;
+    for (long count = 1; ; count++) {
+      Runnable task = tasks.poll();
+      if (task == null || tasks.isEmpty() || (onDuty && needsHelp(count))) {
+        onDuty = false;
+        dutyTaken.set(false);
+        fillDuty();
+      } else {
+        probe();
+      }
+      if (task == null) {
+        return;
+      }
       task.run();
       thread.restore();
+    }
+  }
+
+  private boolean needsHelp(long count) {
+    return !overdueProbe.isDone()
+        || closed
+        || (count >= BATCH_TASKS && platformRunners.get() < processors);
+  }
+
+  private void probe() {
+    if (!probing.get() && overdueProbe.isDone() && probing.compareAndSet(false, true)) {
+      CompletableFuture<?> probe = CompletableFuture.runAsync(() -> {}, tasks::add);
+      var _ = timer.schedule(PROBE_NANOS, () -> check(probe));
+    }
+  }
+
+  private void check(CompletableFuture<?> probe) {
+    overdueProbe = probe;
+    probing.set(false);
+    if (!probe.isDone()) {
+      startRunner();
+    } else if (!tasks.isEmpty()) {
+      probe();
+    }
+  }
+
+  /** The timer stops too, so from now on every probe counts as overdue. */
+  private void close() {
+    closed = true;
+    threads.releaseThreads();
+    if (!tasks.isEmpty()) {
+      startRunner();
     }
   }
 }

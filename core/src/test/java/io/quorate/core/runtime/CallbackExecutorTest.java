@@ -9,18 +9,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class CallbackExecutorTest {
-  private static final CallbackExecutor EXECUTOR = CallbackExecutor.INSTANCE;
+  private static final Executor EXECUTOR = CallbackExecutor.CURRENT;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int TASKS = 2_000;
 
   private static <T> List<T> runBatch(Supplier<T> task) {
     List<CompletableFuture<T>> results = new ArrayList<>();
-    EXECUTOR.collect(
+    CallbackExecutor.collect(
         () -> {
           for (int i = 0; i < TASKS; i++) {
             results.add(CompletableFuture.supplyAsync(task, EXECUTOR));
@@ -35,7 +36,33 @@ final class CallbackExecutorTest {
   @Test
   void allTasksOfABatchCanBlockAtOnce() {
     Phaser barrier = new Phaser(TASKS);
-    assertThat(runBatch(barrier::arriveAndAwaitAdvance)).containsOnly(1);
+    List<Thread> threads =
+        runBatch(() -> {
+          barrier.arriveAndAwaitAdvance();
+          return Thread.currentThread();
+        });
+
+    assertThat(threads)
+        .filteredOn(thread -> !thread.isVirtual())
+        .hasSizeBetween(1, CallbackExecutor.THREADS_MAX);
+  }
+
+  @Test
+  void tasksThatWaitForLaterOnesEndAlsoAfterClose() throws InterruptedException {
+    var owner = new ProcessResources(1, 64 << 20);
+    Executor executor = CallbackExecutor.of(owner);
+
+    for (int round = 0; round < 100; round++) {
+      var last = new CompletableFuture<Boolean>();
+      for (int i = 0; i < round % 7; i++) {
+        executor.execute(last::join);
+      }
+      executor.execute(() -> last.complete(Thread.currentThread().isVirtual()));
+      if (round >= 80) {
+        assertThat(owner.close(TIMEOUT)).as("remaining threads").isEmpty();
+      }
+      assertThat(last).succeedsWithin(TIMEOUT).isEqualTo(false);
+    }
   }
 
   @Test
@@ -62,7 +89,8 @@ final class CallbackExecutorTest {
           EXECUTOR.execute(() -> result.complete("done"));
           throw new IllegalStateException();
         };
-    assertThatIllegalStateException().isThrownBy(() -> EXECUTOR.collect(producer, Runnable::run));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> CallbackExecutor.collect(producer, Runnable::run));
     assertThat(result).succeedsWithin(TIMEOUT);
   }
 }

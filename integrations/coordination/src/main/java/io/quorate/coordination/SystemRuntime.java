@@ -27,6 +27,10 @@ import java.util.function.Consumer;
 final class SystemRuntime implements ClientRuntime {
   private static final long FIRST_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /** Replaces {@code completeOnTimeout}, whose one thread the application can block. */
+  private static final ScheduledThreadPoolExecutor TIMEOUTS =
+      newLoop(Thread.ofPlatform().daemon().name("quorate-coordination-timeout").factory());
+
   private final ScheduledThreadPoolExecutor loop;
   private final Executor workers;
 
@@ -35,11 +39,16 @@ final class SystemRuntime implements ClientRuntime {
     workers =
         new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-    loop = new ScheduledThreadPoolExecutor(1, threads);
+    loop = newLoop(threads);
+  }
+
+  private static ScheduledThreadPoolExecutor newLoop(ThreadFactory threads) {
+    var loop = new ScheduledThreadPoolExecutor(1, threads);
     loop.setMaximumPoolSize(1); // Otherwise, a thread that times out can get two successors.
     loop.setKeepAliveTime(1, TimeUnit.SECONDS);
     loop.allowCoreThreadTimeOut(true);
     loop.setRemoveOnCancelPolicy(true);
+    return loop;
   }
 
   @Override
@@ -96,7 +105,8 @@ final class SystemRuntime implements ClientRuntime {
 
   /** Limits the wait for cleanup work, which continues after the timeout. */
   static CompletableFuture<?> atMost(CompletableFuture<?> work, Duration timeout) {
-    return work.handle((result, failure) -> true)
-        .completeOnTimeout(false, timeout.toNanos(), NANOSECONDS);
+    var ended = work.handle((result, failure) -> true);
+    var timer = TIMEOUTS.schedule(() -> ended.complete(false), timeout.toNanos(), NANOSECONDS);
+    return ended.thenRun(() -> timer.cancel(false));
   }
 }

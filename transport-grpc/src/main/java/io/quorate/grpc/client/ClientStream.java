@@ -46,6 +46,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -296,10 +297,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    * until a whole batch of callbacks has run. The new calls can then share a frame and a log entry.
    */
   void flush() {
-    if (!CallbackExecutor.INSTANCE.isInBatch()) {
+    Executor batch = CallbackExecutor.currentBatch();
+    if (batch == null) {
       sender.flush();
     } else if (!flushQueued.get() && flushQueued.compareAndSet(false, true)) {
-      CallbackExecutor.INSTANCE.execute(() -> {
+      batch.execute(() -> {
         flushQueued.set(false);
         sender.flush();
       });
@@ -366,8 +368,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           fail("responses before the handshake");
           return;
         }
-        CallbackExecutor.INSTANCE.collect(
-            () -> deliver(traffic.records()), EventLoops.get().serial());
+        CallbackExecutor.collect(() -> deliver(traffic.records()), EventLoops.get().serial());
         wire.request();
       }
       case CallFrame.Malformed malformed -> fail(malformed.reason());

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 /** An executor that runs tasks on the calling thread, because the browser has only one thread. */
 public final class CallbackExecutor implements Executor {
   /** The shared, stateless instance. */
-  public static final CallbackExecutor INSTANCE = new CallbackExecutor();
+  public static final Executor CURRENT = new CallbackExecutor();
 
   private CallbackExecutor() {}
 

@@ -185,6 +185,24 @@ final class ArchitectureRules {
         .as("A5: replicas use no virtual threads");
   }
 
+  /** A5: The library must not need the common pool or its timer, which others may block. */
+  ArchRule libraryAvoidsTheCommonPool() {
+    return classes()
+        .that()
+        .resideOutsideOfPackages(
+            root + ".bench..", root + ".cli..", root + ".samples..", root + ".sim..")
+        .should(haveNoAccess("not use the common pool", ArchitectureRules::usesCommonPool))
+        .as("A5: the library does not use the common pool");
+  }
+
+  private static boolean usesCommonPool(AccessTarget target) {
+    String name = target.getName();
+    boolean future = target.getOwner().getName().matches(".*(Future|CompletionStage)");
+    return name.matches("commonPool|parallel(Stream)?")
+        || (future && name.matches("orTimeout|completeOnTimeout|delayedExecutor"))
+        || (future && name.endsWith("Async") && !target.getFullName().endsWith("Executor)"));
+  }
+
   /**
    * A6: File names, file contents and messages do not depend on the default locale. This rule
    * cannot distinguish {@code "%d".formatted(…)} from the safe {@code "%s".formatted(…)}, so Error

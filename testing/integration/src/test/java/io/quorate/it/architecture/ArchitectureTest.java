@@ -72,6 +72,7 @@ final class ArchitectureTest {
     @Test
     void a5ReplicasUseNoVirtualThreads() {
       rules.replicasUseNoVirtualThreads().check(CLASSES);
+      rules.libraryAvoidsTheCommonPool().check(CLASSES);
     }
 
     @Test
@@ -194,6 +195,14 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("Executors.newSingleThreadExecutor"))
           .anyMatch(line -> line.contains("CompletableFuture.runAsync"))
           .allMatch(line -> line.contains(".core.apply.ForbiddenThreadCreation"));
+    }
+
+    @Test
+    void a5CommonPoolIsCaught() {
+      assertThat(violations("a5", ArchitectureRules::libraryAvoidsTheCommonPool))
+          .singleElement()
+          .asString()
+          .contains("runAsync(java.lang.Runnable)");
     }
 
     @Test
