@@ -29,6 +29,11 @@ final class IncrementLoad {
 
   void stopAndVerify() {
     load.stop();
+    verify();
+  }
+
+  /** Checks the sum of a load that has stopped. */
+  void verify() {
     assertThat(sums).hasSize(Math.toIntExact(load.acknowledged()));
     assertThat(KvTestUtils.valueOf(client, key)).isEqualTo(Long.toString(load.acknowledged()));
   }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A group of key-value replicas in child processes. They share a configuration like those in {@code
@@ -47,15 +48,21 @@ final class MultiProcessCluster implements AutoCloseable {
   private final Path directory;
   private final List<String> nodes;
   private final String backend;
+  private final UnaryOperator<TestProcess.Builder> machine;
   private final Path config;
   private final SortedMap<String, Integer> ports = new TreeMap<>();
   private final SortedMap<String, TestProcess> processes = new TreeMap<>();
 
-  private MultiProcessCluster(Path directory, List<String> nodes, String backend)
+  private MultiProcessCluster(
+      Path directory,
+      List<String> nodes,
+      String backend,
+      UnaryOperator<TestProcess.Builder> machine)
       throws IOException {
     this.directory = directory;
     this.nodes = new ArrayList<>(nodes);
     this.backend = backend;
+    this.machine = machine;
     List<Integer> free = FreePorts.nextPorts(nodes.size());
     for (int i = 0; i < nodes.size(); i++) {
       ports.put(nodes.get(i), free.get(i));
@@ -80,7 +87,17 @@ final class MultiProcessCluster implements AutoCloseable {
    */
   static MultiProcessCluster start(Path directory, List<String> nodes, String backend)
       throws IOException {
-    MultiProcessCluster group = new MultiProcessCluster(directory, nodes, backend);
+    return start(directory, nodes, backend, UnaryOperator.identity());
+  }
+
+  /** Starts all replicas with command lines that {@code machine} has changed. */
+  static MultiProcessCluster start(
+      Path directory,
+      List<String> nodes,
+      String backend,
+      UnaryOperator<TestProcess.Builder> machine)
+      throws IOException {
+    MultiProcessCluster group = new MultiProcessCluster(directory, nodes, backend, machine);
     try {
       group.startMissing();
       return group;
@@ -100,14 +117,14 @@ final class MultiProcessCluster implements AutoCloseable {
         """
         quorate {
           group = orders
+          limits { command = %d B }
           %s
           members {
         %s  }
           data-dir = "%s"
-          limits { command = %d B }
         }
         """
-            .formatted(backend, list, data(), COMMAND_BYTES_MAX));
+            .formatted(COMMAND_BYTES_MAX, backend, list, data()));
   }
 
   private Path data() {
@@ -149,7 +166,8 @@ final class MultiProcessCluster implements AutoCloseable {
     Path members = write(node + ".conf", nodes); // It asks these for the group id.
     ports.put(node, FreePorts.nextPort());
     nodes.add(node);
-    processes.put(node, QuorateJvm.serve(members, node, "--join", address(node)).start());
+    processes.put(
+        node, machine.apply(QuorateJvm.serve(members, node, "--join", address(node))).start());
     return address(node);
   }
 
@@ -185,7 +203,7 @@ final class MultiProcessCluster implements AutoCloseable {
 
   /** Starts a replica without waiting until it is ready. */
   TestProcess startOnly(String node) {
-    TestProcess process = QuorateJvm.serve(config, node).start();
+    TestProcess process = machine.apply(QuorateJvm.serve(config, node)).start();
     processes.put(node, process);
     return process;
   }
