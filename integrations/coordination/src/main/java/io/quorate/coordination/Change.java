@@ -4,8 +4,18 @@ package io.quorate.coordination;
 
 import io.quorate.api.statemachine.Codec;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
-/** The event for a written or removed entry. */
-record Change(Table table, String key, Optional<Value> value) {
+/**
+ * The event for a written or removed entry.
+ *
+ * @param woken the parked waiters that must renew, because the lock of this table is free
+ */
+record Change(Table table, String key, Optional<Value> value, Set<UUID> woken) {
   static final Codec<Change> CODEC = Codec.of(Change.class);
+
+  Change(Table table, String key, Optional<Value> value) {
+    this(table, key, value, Set.of());
+  }
 }

@@ -7,6 +7,7 @@ import static io.quorate.coordination.LeaseTiming.RETRY_DELAY;
 
 import io.quorate.api.error.ConsensusException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class ClaimState {
   private enum Step {
     ACQUIRE,
     PARK,
-    /** Renews after a handover. The group waits briefly, and an Acquire may need a session. */
+    /** Renews after being woken. The group waits briefly, and an Acquire may need a session. */
     RENEW
   }
 
@@ -169,7 +170,7 @@ final class ClaimState {
         onReleased(); // The claim will expire.
       }
     } else if (call.equals(parking)) {
-      sendAfter(Duration.ZERO); // A group at version 1 refuses to park.
+      sendAfter(Duration.ZERO); // A group below version 3 refuses to park.
     } else if (isRenewal(call) && call.number() == calls) {
       // No failure proves that the lease has ended, so retry for as long as it lasts.
       failure = cause;
@@ -177,11 +178,11 @@ final class ClaimState {
     }
   }
 
-  /** Handles a change of the holder. This is only a hint, because a response starts the lease. */
-  void onHandover(@Nullable UUID holder) {
+  /** Handles an event of the lock. This is only a hint, because a response starts the lease. */
+  void onHandover(@Nullable UUID holder, Set<UUID> woken) {
     if (id.equals(holder)) {
       onEventsMissed();
-    } else if (parking != null) {
+    } else if (phase == Phase.WAITING && woken.contains(id)) {
       sendAfter(Duration.ZERO);
       step = Step.RENEW;
     }

@@ -18,6 +18,8 @@ sealed interface Command {
 
   sealed interface SinceVersion2 extends Command {}
 
+  sealed interface SinceVersion3 extends Command {}
+
   /**
    * Adds a claim to a lock's queue, or renews it. Returns the token, or 0 if it is not the holder.
    *
@@ -76,8 +78,11 @@ sealed interface Command {
   /** Returns 1 if the counter had the expected value, or none was expected. */
   record SetCounter(String counter, Optional<Long> expected, long value) implements Write {}
 
-  /** Lets a waiter stop renewing until the holder changes. Returns 1 if it may do so. */
-  record Park(String lock, UUID claim) implements SinceVersion2 {}
+  /**
+   * Lets a waiter stop renewing until an event wakes it. Returns 1 if it may do so. Logs of version
+   * 2 contain it too, but the events of that version do not name the woken waiters.
+   */
+  record Park(String lock, UUID claim) implements SinceVersion3 {}
 
   /** Refuses all further renewals of a holder. Returns 1 if that token holds the lock. */
   record Revoke(String lock, long token) implements SinceVersion2 {}
@@ -86,10 +91,32 @@ sealed interface Command {
   record Guarded(String lock, UUID claim, long token, Write write) implements SinceVersion2 {}
 
   /**
-   * Writes or renews an ephemeral entry.
+   * Writes an ephemeral entry and renews its owner. Returns the owner's generation.
    *
-   * @param replaces whether to overwrite a value that is not the owner's
+   * @param replaces whether to overwrite another writer's value
    */
+  record PutEphemeral(EphemeralKey entry, byte[] value, boolean replaces) implements SinceVersion3 {
+    public PutEphemeral {
+      requireNonNull(entry, "entry");
+      requireNonNull(value, "value");
+    }
+  }
+
+  record RemoveEphemeral(EphemeralKey entry) implements SinceVersion3 {}
+
+  /**
+   * Renews all entries of an owner, and restores those that other writers have removed. Returns the
+   * owner's generation, or 0 if it has no entries. A late duplicate is harmless.
+   */
+  record RenewOwner(UUID owner) implements SinceVersion3 {}
+
+  /** Removes all entries of an owner. */
+  record RemoveOwner(UUID owner) implements SinceVersion3 {}
+
+  /** The timer of an owner. See {@link LeaseClock#countDown} for the deadline. */
+  record CheckOwner(UUID owner, long deadlineNanos) implements SinceVersion3 {}
+
+  /** This and the next two commands occur only in stored data. See {@link OwnedEntries}. */
   record KeepEntry(OwnedKey entry, byte[] value, boolean replaces) implements SinceVersion2 {
     public KeepEntry {
       requireNonNull(value, "value");
@@ -98,7 +125,6 @@ sealed interface Command {
 
   record DropEntry(OwnedKey entry) implements SinceVersion2 {}
 
-  /** The timer of an ephemeral entry. See {@link LeaseClock#countDown} for the deadline. */
   record CheckEntry(OwnedKey entry, long deadlineNanos) implements SinceVersion2 {}
 
   static void checkTtl(Duration ttl) {

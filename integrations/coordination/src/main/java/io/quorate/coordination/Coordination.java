@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.api.ReplicatedLog;
-import io.quorate.api.error.CommandFailed;
 import io.quorate.api.statemachine.Codec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,11 +49,7 @@ public final class Coordination implements AutoCloseable {
 
   /** Returns all locks and elections that have a holder or a waiter, sorted by name. */
   public List<LockStatus> locks() {
-    try {
-      return client.read(Query.LOCKS).locks();
-    } catch (CommandFailed e) {
-      throw GroupClient.oldGroupError();
-    }
+    return client.read(Query.LOCKS).locks();
   }
 
   /**

@@ -27,10 +27,14 @@ public final class CoordinationStateMachine implements StateMachine {
   static final Codec<Result> RESULTS = Codec.lenient(Result.class);
   private static final Codec<State> SNAPSHOTS = Codec.of(State.class);
 
-  record State(SortedMap<Table, SortedMap<String, Tables.Row>> tables, LockQueues.State locks) {}
+  record State(
+      SortedMap<Table, SortedMap<String, Tables.Row>> tables,
+      LockQueues.State locks,
+      SortedMap<UUID, EphemeralOwners.Owner> owners) {}
 
   private Tables tables = new Tables(new TreeMap<>());
   private LockQueues locks = new LockQueues(tables);
+  private EphemeralOwners owners = new EphemeralOwners(tables, new TreeMap<>());
   private int activeVersion = 1;
 
   /** Creates an empty state machine. */
@@ -59,7 +63,11 @@ public final class CoordinationStateMachine implements StateMachine {
 
   @Override
   public int requiredVersion(byte[] command) {
-    return requireNonNull(Command.CODEC.decode(command)) instanceof Command.SinceVersion2 ? 2 : 1;
+    return switch (requireNonNull(Command.CODEC.decode(command))) {
+      case Command.SinceVersion3 _ -> 3;
+      case Command.SinceVersion2 _ -> 2;
+      default -> 1;
+    };
   }
 
   @Override
@@ -78,8 +86,7 @@ public final class CoordinationStateMachine implements StateMachine {
 
   private static boolean shrinksState(Command command) {
     return switch (command) {
-      case Command.Release release -> true;
-      case Command.DropEntry drop -> true;
+      case Command.Release _, Command.RemoveEphemeral _, Command.RemoveOwner _ -> true;
       case Command.Put put -> put.value().isEmpty();
       case Command.PutIf putIf -> shrinksState(putIf.put());
       case Command.Guarded guarded -> shrinksState(guarded.write());
@@ -89,6 +96,9 @@ public final class CoordinationStateMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
+    if (locks.clock().followsRecovery(context)) {
+      owners.onRecovery();
+    }
     locks.advance(context);
     long result = execute(Command.CODEC.decode(command), context);
     locks.continuePause(context);
@@ -112,6 +122,11 @@ public final class CoordinationStateMachine implements StateMachine {
       case Command.Park(String lock, UUID claim) ->
           result = locks.park(lock, claim, context) ? 1 : 0;
       case Command.Revoke(String lock, long token) -> result = locks.revoke(lock, token) ? 1 : 0;
+      case Command.PutEphemeral put -> result = owners.put(put, locks.clock(), context);
+      case Command.RemoveEphemeral(EphemeralKey entry) -> owners.remove(entry, context);
+      case Command.RenewOwner(UUID owner) -> result = owners.renew(owner, locks.clock(), context);
+      case Command.RemoveOwner(UUID owner) -> owners.removeOwner(owner, context);
+      case Command.CheckOwner check -> owners.check(check, locks.clock(), context);
       case Command.KeepEntry keep -> owned.keep(keep.entry(), keep.value(), keep.replaces());
       case Command.DropEntry drop -> owned.drop(drop.entry());
       case Command.CheckEntry check -> owned.check(check.entry(), check.deadlineNanos());
@@ -140,7 +155,7 @@ public final class CoordinationStateMachine implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
-    State state = new State(tables.capture(), locks.capture());
+    State state = new State(tables.capture(), locks.capture(), owners.capture());
     return out -> out.write(SNAPSHOTS.encode(state));
   }
 
@@ -149,6 +164,7 @@ public final class CoordinationStateMachine implements StateMachine {
     State state = SNAPSHOTS.decode(in.readAllBytes());
     tables = new Tables(state.tables());
     locks = new LockQueues(tables, state.locks());
+    owners = new EphemeralOwners(tables, state.owners());
     activeVersion = version;
   }
 }

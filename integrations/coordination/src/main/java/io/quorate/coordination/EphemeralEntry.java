@@ -7,8 +7,9 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.api.statemachine.Codec;
 
 /**
- * A map entry that is renewed in the background. The group removes it 15 seconds after the last
- * renewal, not counting its own outages.
+ * A map entry that lasts as long as its client. One renewal in the background covers all entries of
+ * a {@link Coordination}. The group removes them 15 seconds after the last one, not counting its
+ * own outages.
  *
  * <p>A renewal restores a missing entry, for example after a partition or a call to {@code remove}.
  * It does not overwrite a value that another writer has set.
@@ -18,37 +19,38 @@ import io.quorate.api.statemachine.Codec;
 public final class EphemeralEntry<V> implements AutoCloseable {
   private final GroupClient client;
   private final Codec<V> codec;
-  private final EntryRenewer renewer;
+  private final EntryRenewer.Entry entry;
 
-  private EphemeralEntry(GroupClient client, OwnedKey key, Codec<V> codec) {
+  private EphemeralEntry(GroupClient client, Table map, String key, Codec<V> codec) {
     this.client = client;
     this.codec = codec;
-    renewer = new EntryRenewer(client, key);
+    entry = client.renewer().newEntry(map.name(), key);
   }
 
-  static <V> EphemeralEntry<V> start(GroupClient client, OwnedKey key, Codec<V> codec, V value) {
-    var entry = new EphemeralEntry<>(client, key, codec);
-    client.register(entry.renewer);
+  static <V> EphemeralEntry<V> start(
+      GroupClient client, Table map, String key, Codec<V> codec, V value) {
+    var started = new EphemeralEntry<>(client, map, key, codec);
+    client.register(client.renewer());
     try {
-      entry.set(value);
+      started.set(value);
     } catch (RuntimeException e) {
-      entry.renewer.stop();
+      var _ = client.renewer().close(started.entry);
       throw e;
     }
-    entry.renewer.scheduleRenewal();
-    return entry;
+    return started;
   }
 
   /** Replaces the value. */
   public void set(V value) {
     client.checkCallable();
-    renewer.set(codec.encode(requireNonNull(value, "value")));
+    client.resultOf(client.renewer().set(entry, codec.encode(requireNonNull(value, "value"))));
   }
 
-  /** Removes the entry. If the group does not respond within five seconds, it expires instead. */
+  /**
+   * Removes the entry. Waits up to five seconds for the group, and then retries in the background.
+   */
   @Override
   public void close() {
-    renewer.stop();
-    renewer.stopped().join();
+    client.renewer().close(entry).join();
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * A fair, exclusive lock with a lease and a fencing token. It is not reentrant: a second attempt
  * waits even on the holder's thread. A waiter that does not respond within 30% of its lease when
- * the lock becomes free is skipped, and keeps its place if it responds within 1.5 leases.
+ * its turn comes is skipped, and keeps its place if it responds within 1.5 leases.
  *
  * <pre>{@code
  * try (Lease lease = coordination.lock("report").acquire()) {

@@ -45,6 +45,7 @@ final class GroupClient {
   private final ClientRuntime runtime;
   private final Supplier<UUID> ids;
   private final LocalLocks locks = new LocalLocks(this);
+  private final EntryRenewer renewer;
   private final Set<Resource> resources = new LinkedHashSet<>();
   private CompletableFuture<Void> warnings = CompletableFuture.allOf();
   private boolean closing;
@@ -56,6 +57,7 @@ final class GroupClient {
     this.log =
         TypedLog.of(
             log, Command.CODEC, CoordinationStateMachine.RESULTS, CoordinationStateMachine.QUERIES);
+    renewer = new EntryRenewer(this, ids.get());
   }
 
   TypedLog<Command, Result, Query> log() {
@@ -70,25 +72,26 @@ final class GroupClient {
     return locks;
   }
 
+  EntryRenewer renewer() {
+    return renewer;
+  }
+
   UUID newId() {
     return ids.get();
   }
 
   long submit(Command command) {
     checkCallable();
-    return resultOf(command, log.submit(command));
+    return resultOf(log.submit(command));
   }
 
-  long resultOf(Command command, CompletableFuture<TypedReceipt<Result>> response) {
+  long resultOf(CompletableFuture<TypedReceipt<Result>> response) {
     try {
       return await(response).result().number();
     } catch (InterruptedException e) {
       response.cancel(false);
       Thread.currentThread().interrupt();
       throw new Indeterminate("the thread was interrupted, and the write may still be applied");
-    } catch (ReadRefused e) {
-      boolean unknown = e.reason() == ReadRefused.Reason.MALFORMED_COMMAND;
-      throw unknown && command instanceof Command.SinceVersion2 ? oldGroupError() : e;
     }
   }
 
@@ -176,12 +179,6 @@ final class GroupClient {
 
   static Closed closedError() {
     return new Closed("the coordination client is closed");
-  }
-
-  static ReadRefused oldGroupError() {
-    return new ReadRefused(
-        ReadRefused.Reason.VERSION_NOT_ACTIVE,
-        "this call needs version 2 of the coordination state machine. Upgrade all replicas");
   }
 
   /** Callers do not retry after this type, so they do not spin while the flag is set. */

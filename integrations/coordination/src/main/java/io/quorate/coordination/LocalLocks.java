@@ -79,7 +79,8 @@ final class LocalLocks {
           .runtime()
           .execute(() ->
               requestsFor(change.table().name())
-                  .forEach(request -> request.update(claim -> claim.onHandover(holder))));
+                  .forEach(request ->
+                      request.update(claim -> claim.onHandover(holder, change.woken()))));
     }
   }
 

@@ -2,14 +2,16 @@
 
 package io.quorate.coordination;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -23,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * recovery. Waiters have leases too, so dead waiters expire together instead of one after the
  * other.
  *
- * <p>To save writes, a waiter may park while the lock is held. When the holder leaves, all parked
- * waiters must renew. The lock waits for them until they are overdue.
+ * <p>To save writes, a waiter may park while the lock is held. When its turn comes, an event wakes
+ * it, and it must renew. The lock waits for it until it is overdue, and then skips it.
  */
 final class LockQueues {
   private static final long NONE = LeaseClock.NONE;
+
+  /**
+   * How many more waiters are woken for each one that was skipped, so that dead waiters are found
+   * together instead of one after the other. A change needs a new state machine version.
+   */
+  private static final long WOKEN_PER_SKIPPED = 100;
 
   enum Mark {
     PARKED,
@@ -59,10 +67,6 @@ final class LockQueues {
 
   private final Tables tables;
   private final SortedMap<String, SequencedMap<UUID, Claim>> queues;
-
-  /** The locks that may have parked waiters, so that other handovers need not scan their queue. */
-  private final Set<String> mayHaveParked;
-
   private LeaseClock clock;
   private Duration longestLease;
   private long pausedUntilNanos;
@@ -75,7 +79,6 @@ final class LockQueues {
   LockQueues(Tables tables, State state) {
     this.tables = tables;
     queues = state.queues();
-    mayHaveParked = new HashSet<>(queues.keySet());
     clock = state.clock();
     longestLease = state.longestLease();
     pausedUntilNanos = state.pausedUntilNanos();
@@ -103,7 +106,6 @@ final class LockQueues {
       // tokens are therefore stale, and no lock is free until such a client has given up.
       queues.keySet().forEach(lock -> tables.remove(Table.lock(lock), Table.ONLY_KEY, context));
       queues.clear();
-      mayHaveParked.clear();
       pause(anyLease ? LeaseTiming.MAX : longestLease, context);
     }
   }
@@ -199,14 +201,13 @@ final class LockQueues {
     return token(lock, id);
   }
 
-  /** Requires another holder, because the event of its departure is what wakes the client. */
+  /** Requires another holder, because a waiter is woken only when the lock passes on. */
   boolean park(String lock, UUID id, ApplyContext context) {
     Claim claim = queue(lock).get(id);
     if (claim == null || holder(lock).isEmpty() || token(lock, id) != 0) {
       return false;
     }
     put(lock, id, claim.with(NONE, Mark.PARKED), context);
-    mayHaveParked.add(lock);
     return true;
   }
 
@@ -252,7 +253,9 @@ final class LockQueues {
   void release(String lock, UUID id, ApplyContext context) {
     if (token(lock, id) != 0) {
       tables.remove(Table.lock(lock), Table.ONLY_KEY, context);
-      wakeParked(lock, context);
+      if (context.version() < 3) {
+        var _ = wake(lock, Long.MAX_VALUE, context);
+      }
     }
     context.cancel(timer(id));
     queue(lock).remove(id);
@@ -263,15 +266,16 @@ final class LockQueues {
     }
   }
 
-  private void wakeParked(String lock, ApplyContext context) {
-    if (mayHaveParked.remove(lock)) {
-      queue(lock)
-          .forEach((id, claim) -> {
-            if (claim.mark() == Mark.PARKED) {
-              put(lock, id, claim.with(NONE, Mark.WOKEN), context);
-            }
-          });
-    }
+  /** Wakes the first parked waiters, and returns them. */
+  private Set<UUID> wake(String lock, long count, ApplyContext context) {
+    var parked =
+        queue(lock).entrySet().stream()
+            .filter(each -> each.getValue().mark() == Mark.PARKED)
+            .limit(count)
+            .toList();
+    parked.forEach(
+        each -> put(lock, each.getKey(), each.getValue().with(NONE, Mark.WOKEN), context));
+    return parked.stream().map(Map.Entry::getKey).collect(toSet());
   }
 
   /** Starts or continues the countdown of an overdue claim. */
@@ -304,15 +308,26 @@ final class LockQueues {
 
   private void grant(String lock, ApplyContext context) {
     if (pausedUntilNanos == NONE && holder(lock).isEmpty()) {
-      queue(lock).sequencedEntrySet().stream()
-          .filter(each -> !each.getValue().hasMissedTurn())
-          .findFirst()
-          .filter(first -> first.getValue().mark() != Mark.WOKEN)
-          .map(first ->
-              Grant.CODEC.encode(
-                  new Grant(first.getKey(), first.getValue().owner(), nextToken(context))))
-          .ifPresent(grant ->
-              tables.write(Table.lock(lock), Table.ONLY_KEY, grant, Optional.empty(), context));
+      int skipped = 0;
+      for (var each : queue(lock).sequencedEntrySet()) {
+        if (!each.getValue().hasMissedTurn()) {
+          offer(lock, each.getKey(), each.getValue(), skipped, context);
+          return;
+        }
+        skipped++;
+      }
+    }
+  }
+
+  private void offer(String lock, UUID id, Claim claim, int skipped, ApplyContext context) {
+    Table table = Table.lock(lock);
+    if (claim.mark() == Mark.PARKED) {
+      Set<UUID> woken = wake(lock, Math.max(1, skipped * WOKEN_PER_SKIPPED), context);
+      context.publish(
+          Change.CODEC.encode(new Change(table, Table.ONLY_KEY, Optional.empty(), woken)));
+    } else if (claim.mark() != Mark.WOKEN) {
+      byte[] grant = Grant.CODEC.encode(new Grant(id, claim.owner(), nextToken(context)));
+      tables.write(table, Table.ONLY_KEY, grant, Optional.empty(), context);
     }
   }
 

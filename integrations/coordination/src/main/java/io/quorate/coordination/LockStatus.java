@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param name the name of the lock
  * @param holder the holder, or empty during a handover and after a recovery
  * @param revoked whether the holder was {@linkplain FencedLock#revoke revoked}
- * @param waiters the names of the waiters, in order. A dead one can remain until the holder changes
+ * @param waiters the names of the waiters, in order. A dead one can remain until its turn comes
  */
 public record LockStatus(
     String name, Optional<Holder> holder, boolean revoked, List<String> waiters) {

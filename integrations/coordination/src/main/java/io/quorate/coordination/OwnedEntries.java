@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Applies the commands of {@link EphemeralEntry}. These entries expire like claims, so an outage of
- * the group does not count against them.
+ * Applies the stored commands of version 2, in which each ephemeral entry had its own lease. Since
+ * version 3, clients use {@link EphemeralOwners}.
  */
 record OwnedEntries(Tables tables, LeaseClock clock, ApplyContext context) {
   void keep(OwnedKey entry, byte[] value, boolean replaces) {
     Optional<byte[]> current = tables.get(entry.table(), entry.key()).map(Value::bytes);
     boolean owned = isOwned(entry);
     if (owned || replaces || current.isEmpty()) {
-      tables.reserveTimer(entry.table(), entry.key(), context);
+      tables.reserveExpiry(entry.table(), entry.key(), context);
       scheduleCheck(entry, LeaseClock.NONE);
       if (!owned || !Arrays.equals(current.orElse(null), value)) {
         tables.write(entry.table(), entry.key(), value, Optional.of(entry.timer()), context);

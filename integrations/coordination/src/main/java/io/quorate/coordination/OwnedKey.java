@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.UUID;
 
-/** The key of an ephemeral entry. The name of the entry's timer shows who owns it. */
+/** The key of an ephemeral entry of version 2. The name of the entry's timer shows who owns it. */
 record OwnedKey(String map, String key, UUID owner) {
   OwnedKey {
     Table.checkName(map);

@@ -87,8 +87,7 @@ public final class SharedMap<V> {
       throw new IllegalStateException(
           "an ephemeral entry cannot have a time to live or a guard. Use the plain map");
     }
-    return EphemeralEntry.start(
-        client, new OwnedKey(table.name(), key, client.newId()), codec, value);
+    return EphemeralEntry.start(client, table, key, codec, value);
   }
 
   /** Sets the value and returns true if the key has no value. */

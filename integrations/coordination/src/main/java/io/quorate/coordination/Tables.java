@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated entries and their expiry. Every change is published as an event. */
@@ -17,15 +18,29 @@ final class Tables {
   /** Leaves a tenth of the group's timers for locks. A change needs a new state machine version. */
   static final int EXPIRING_MAX = 900_000;
 
-  /** An entry, with the name of the timer that removes it. */
-  record Row(Value value, Optional<String> timer) {}
+  /** An entry. It expires if it has the name of a timer, or is ephemeral. */
+  record Row(Value value, Optional<String> timer, @Nullable EphemeralKey ephemeral) {
+    boolean expires() {
+      return timer.isPresent() || ephemeral != null;
+    }
+  }
 
   private final SortedMap<Table, SortedMap<String, Row>> tables;
   private long expiring;
+  private BiConsumer<EphemeralKey, byte[]> onEphemeralReplaced = (_, _) -> {};
 
   Tables(SortedMap<Table, SortedMap<String, Row>> tables) {
     this.tables = tables;
-    tables.values().forEach(rows -> rows.values().forEach(row -> expiring += timersOf(row)));
+    expiring =
+        tables.values().stream()
+            .flatMap(rows -> rows.values().stream())
+            .filter(Row::expires)
+            .count();
+  }
+
+  /** Sets the listener that gets the former value when an ephemeral row is replaced or removed. */
+  void onEphemeralReplaced(BiConsumer<EphemeralKey, byte[]> listener) {
+    onEphemeralReplaced = listener;
   }
 
   SortedMap<Table, SortedMap<String, Row>> capture() {
@@ -92,20 +107,36 @@ final class Tables {
   }
 
   void write(Table table, String key, byte[] bytes, Optional<String> timer, ApplyContext context) {
-    Value value = new Value(bytes, context.index());
-    context.publish(Change.CODEC.encode(new Change(table, key, Optional.of(value))));
-    Row row = new Row(value, timer);
-    Row old = tables.computeIfAbsent(table, _ -> new TreeMap<>()).put(key, row);
-    expiring += timersOf(row) - timersOf(old);
+    write(table, key, new Row(new Value(bytes, context.index()), timer, null), context);
+  }
+
+  private void write(Table table, String key, Row row, ApplyContext context) {
+    context.publish(Change.CODEC.encode(new Change(table, key, Optional.of(row.value()))));
+    onReplaced(tables.computeIfAbsent(table, _ -> new TreeMap<>()).put(key, row));
+    expiring += row.expires() ? 1 : 0;
+  }
+
+  void writeEphemeral(EphemeralKey entry, byte[] bytes, ApplyContext context) {
+    Row row = new Row(new Value(bytes, context.index()), Optional.empty(), entry);
+    write(entry.table(), entry.key(), row, context);
   }
 
   void remove(Table table, String key, ApplyContext context) {
     SortedMap<String, Row> rows = tables.get(table);
     if (rows != null && rows.containsKey(key)) {
-      expiring -= timersOf(rows.remove(key));
+      onReplaced(rows.remove(key));
       context.publish(Change.CODEC.encode(new Change(table, key, Optional.empty())));
       if (rows.isEmpty()) {
         tables.remove(table);
+      }
+    }
+  }
+
+  private void onReplaced(@Nullable Row old) {
+    if (old != null && old.expires()) {
+      expiring--;
+      if (old.ephemeral() != null) {
+        onEphemeralReplaced.accept(old.ephemeral(), old.value().bytes());
       }
     }
   }
@@ -123,9 +154,11 @@ final class Tables {
     write(table, Table.ONLY_KEY, Value.encode(value), timer, context);
   }
 
-  /** Cancels the timer of an entry that will get another one, or checks that one may be added. */
-  void reserveTimer(Table table, String key, ApplyContext context) {
-    Optional<String> old = row(table, key).flatMap(Row::timer);
+  /**
+   * Cancels the timer of an entry that will get another expiry, or checks that one may be added.
+   */
+  void reserveExpiry(Table table, String key, ApplyContext context) {
+    Optional<Row> old = row(table, key).filter(Row::expires);
     if (old.isEmpty() && expiring >= EXPIRING_MAX) {
       throw new CommandRejected(
           "TOO_MANY_EXPIRING",
@@ -133,16 +166,12 @@ final class Tables {
               + EXPIRING_MAX
               + " expiring entries. Remove some, or shorten their time to live");
     }
-    old.ifPresent(context::cancel);
-  }
-
-  private static int timersOf(@Nullable Row row) {
-    return row != null && row.timer().isPresent() ? 1 : 0;
+    old.flatMap(Row::timer).ifPresent(context::cancel);
   }
 
   private String scheduleExpiry(Table table, String key, Duration ttl, ApplyContext context) {
     if (context.version() >= 2) {
-      reserveTimer(table, key, context);
+      reserveExpiry(table, key, context);
     }
     String timer = "entry " + context.index();
     Command remove = new Command.Put(table, key, Optional.empty(), Optional.empty());

@@ -21,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinationStateMachineTest {
   private static final Duration LEASE = Duration.ofSeconds(10);
+  private static final Table MAP = new Table(Table.Kind.MAP, "map");
 
   private final CoordinationStateMachine machine = new CoordinationStateMachine();
   private final TestContext context = new TestContext();
@@ -187,18 +189,71 @@ class CoordinationStateMachineTest {
   }
 
   @Test
-  void deadParkedWaitersDelayAHandoverOnlyOnce() throws IOException {
-    context.upgrade(machine);
-    IntStream.range(1, 9).forEach(this::acquire);
-    assertThat(apply(new Command.Park("lock", id(1)))).as("the holder is parked").isZero();
-    IntStream.range(2, 9).forEach(claim -> apply(new Command.Park("lock", id(claim))));
-    restoreSnapshot();
+  void version2WakesAllParkedWaitersWithoutAnEvent() {
+    context.version(2);
+    parkBehindAHolder(8);
 
     apply(new Command.Release("lock", id(1)));
-    assertThat(apply(new Command.Park("lock", id(2)))).as("parked without a holder").isZero();
+
+    assertThat(context.events().size()).as("the grant and its end").isEqualTo(2);
     assertThat(secondsUntilGranted(() -> {})).isEqualTo(3);
+  }
+
+  @Test
+  void handoverWakesOnlyTheNextWaiter() throws IOException {
+    context.upgrade(machine);
+    parkBehindAHolder(50);
+    restoreSnapshot();
+
+    for (int next = 2; next <= 50; next++) {
+      context.events().clear();
+      apply(new Command.Release("lock", id(next - 1)));
+      assertThat(woken()).containsExactly(id(next));
+      assertThat(apply(new Command.Renew("lock", id(next)))).isPositive();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "101, 6", "102, 9"})
+  void deadParkedWaitersAreSkippedTogether(int dead, int seconds) {
+    context.upgrade(machine);
+    parkBehindAHolder(1 + dead);
+
+    apply(new Command.Release("lock", id(1)));
+
+    assertThat(apply(new Command.Park("lock", id(2)))).as("parked without a holder").isZero();
+    assertThat(secondsUntilGranted(() -> {})).isEqualTo(seconds);
     context.pass(replica, LEASE.multipliedBy(2));
     assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void skippedWaiterKeepsItsPlaceAndWakesOnlyAFewOthers() {
+    context.upgrade(machine);
+    parkBehindAHolder(300);
+    apply(new Command.Release("lock", id(1)));
+
+    context.pass(replica, Duration.ofSeconds(3));
+
+    assertThat(woken()).hasSize(101);
+    assertThat(apply(new Command.Renew("lock", id(4)))).isZero();
+    assertThat(apply(new Command.Renew("lock", id(3)))).isPositive();
+    assertThat(apply(new Command.Renew("lock", id(2)))).isZero();
+    apply(new Command.Release("lock", id(3)));
+    assertThat(apply(new Command.Renew("lock", id(2)))).isPositive();
+  }
+
+  private void parkBehindAHolder(int lastClaim) {
+    IntStream.rangeClosed(1, lastClaim).forEach(this::acquire);
+    assertThat(apply(new Command.Park("lock", id(1)))).as("the holder is parked").isZero();
+    IntStream.rangeClosed(2, lastClaim)
+        .forEach(claim -> apply(new Command.Park("lock", id(claim))));
+  }
+
+  private List<UUID> woken() {
+    return context.events().stream()
+        .flatMap(event -> Change.CODEC.decode(event).woken().stream())
+        .toList();
   }
 
   @Test
@@ -215,8 +270,90 @@ class CoordinationStateMachineTest {
   }
 
   @Test
-  void ephemeralEntryOutlivesAnOutageAndItsPredecessor() {
+  void entriesOfAnOwnerShareOneTimerAndOutliveAnOutage() throws IOException {
     context.upgrade(machine);
+    long generation = putEphemeral(1, "a", "ann", true);
+    assertThat(putEphemeral(1, "b", "ann", true)).isEqualTo(generation);
+    assertThat(context.timers()).hasSize(1);
+    restoreSnapshot();
+    for (int outage = 0; outage < 20; outage++) {
+      epochOffset++;
+      context.pass(replica, Duration.ofSeconds(3));
+    }
+    assertThat(apply(new Command.RenewOwner(id(1)))).isEqualTo(generation);
+
+    context.pass(replica, Duration.ofSeconds(14));
+    assertThat(entries()).containsOnlyKeys("a", "b");
+    context.pass(replica, Duration.ofSeconds(1));
+    assertThat(entries()).isEmpty();
+    assertThat(context.timers()).isEmpty();
+    assertThat(apply(new Command.RenewOwner(id(1)))).isZero();
+    assertThat(putEphemeral(1, "a", "ann", false)).isGreaterThan(generation);
+  }
+
+  @Test
+  void renewalRestoresAnEntryButLeavesAnotherValueAlone() throws IOException {
+    context.upgrade(machine);
+    putEphemeral(1, "a", "ann", true);
+    putEphemeral(2, "a", "ben", true);
+    putEphemeral(3, "a", "eve", false);
+    apply(new Command.RenewOwner(id(1)));
+    apply(new Command.RemoveOwner(id(3)));
+    assertThat(entries()).isEqualTo(Map.of("a", "ben"));
+    restoreSnapshot();
+
+    apply(new Command.RemoveEphemeral(new EphemeralKey(id(2), 1, "map", "a")));
+    assertThat(entries()).isEmpty();
+    apply(new Command.RenewOwner(id(1)));
+    assertThat(entries()).isEqualTo(Map.of("a", "ann"));
+
+    apply(new Command.Put(MAP, "a", Optional.of("plain".getBytes(UTF_8)), Optional.empty()));
+    apply(new Command.RemoveEphemeral(new EphemeralKey(id(1), 1, "map", "a")));
+    assertThat(entries()).isEqualTo(Map.of("a", "plain"));
+    assertThat(context.timers()).isEmpty();
+  }
+
+  @Test
+  void renewalAfterARecoveryRemovesTheRevertedEntries() {
+    context.upgrade(machine);
+    putEphemeral(1, "closed after the backup", "ann", true);
+    recover();
+    putEphemeral(1, "new", "ann", true);
+
+    assertThat(apply(new Command.RenewOwner(id(1)))).isZero();
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
+  void entryOfVersion2DoesNotExpireItsSuccessor() throws IOException {
+    context.version(2);
+    apply(new Command.KeepEntry(new OwnedKey("map", "a", id(1)), new byte[1], true));
+    apply(new Command.KeepEntry(new OwnedKey("map", "b", id(2)), new byte[1], true));
+    restoreSnapshot();
+    context.upgrade(machine);
+    context.pass(replica, LEASE);
+
+    putEphemeral(3, "a", "ann", true);
+    context.pass(replica, LEASE);
+
+    assertThat(entries()).isEqualTo(Map.of("a", "ann"));
+  }
+
+  private long putEphemeral(int owner, String key, String value, boolean replaces) {
+    var entry = new EphemeralKey(id(owner), 1, "map", key);
+    return apply(new Command.PutEphemeral(entry, value.getBytes(UTF_8), replaces));
+  }
+
+  private Map<String, String> entries() {
+    Map<String, String> found = new TreeMap<>();
+    LockChecker.read(machine, MAP)
+        .forEach((key, value) -> found.put(key, new String(value.bytes(), UTF_8)));
+    return found;
+  }
+
+  @Test
+  void entryOfVersion2OutlivesAnOutageAndItsPredecessor() {
+    context.version(2);
     var old = new OwnedKey("map", "key", id(1));
     apply(new Command.KeepEntry(old, new byte[1], true));
     apply(new Command.KeepEntry(new OwnedKey("map", "key", id(2)), new byte[2], true));
@@ -237,7 +374,7 @@ class CoordinationStateMachineTest {
   @Test
   void expiringEntriesLeaveTimersForLocks() {
     context.upgrade(machine);
-    var row = new Tables.Row(new Value(new byte[0], 1), Optional.of("timer"));
+    var row = new Tables.Row(new Value(new byte[0], 1), Optional.of("timer"), null);
     SortedMap<String, Tables.Row> rows = new TreeMap<>();
     IntStream.range(0, 1000).forEach(key -> rows.put("key" + key, row));
     SortedMap<Table, SortedMap<String, Tables.Row>> maps = new TreeMap<>();
@@ -333,8 +470,8 @@ class CoordinationStateMachineTest {
         () -> Optional.of(new byte[random.nextInt(2)]).filter(_ -> random.nextBoolean());
     var put =
         new Command.Put(new Table(Table.Kind.MAP, name), "key" + claim % 3, values.get(), ttl);
-    var entry = new OwnedKey(name, put.key(), id(claim));
-    return switch (random.nextInt(10)) {
+    var entry = new EphemeralKey(id(claim % 5), 1, name, put.key());
+    return switch (random.nextInt(12)) {
       case 0 ->
           new Command.Acquire(name, id(claim), "ann", Duration.ofSeconds(1), random.nextBoolean());
       case 1 -> new Command.Renew(name, id(claim));
@@ -343,15 +480,17 @@ class CoordinationStateMachineTest {
       case 4 -> new Command.PutIf(values.get(), put);
       case 5 -> new Command.Add(name, 1, ttl);
       case 6 -> new Command.Park(name, id(claim));
-      case 7 -> new Command.KeepEntry(entry, new byte[1], random.nextBoolean());
-      case 8 -> new Command.DropEntry(entry);
+      case 7 -> new Command.PutEphemeral(entry, new byte[1], random.nextBoolean());
+      case 8 -> new Command.RemoveEphemeral(entry);
+      case 9 -> new Command.RenewOwner(entry.owner());
+      case 10 -> new Command.RemoveOwner(entry.owner());
       default -> new Command.SetCounter(name, Optional.of(random.nextLong(3)), 0);
     };
   }
 
   private int secondsUntilGranted(Runnable everySecond) {
     int seconds = 0;
-    for (; acquire(99) == 0 && seconds < 1000; seconds++) {
+    for (; acquire(999) == 0 && seconds < 1000; seconds++) {
       everySecond.run();
       context.pass(replica, Duration.ofSeconds(1));
     }

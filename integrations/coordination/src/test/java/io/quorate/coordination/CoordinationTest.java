@@ -12,6 +12,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.Overloaded;
 import io.quorate.coordination.guice.CoordinationModule;
 import io.quorate.core.client.ResponseFuture;
 import io.quorate.node.BackendSwitchOptions;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -416,6 +418,58 @@ class CoordinationTest {
   }
 
   @Test
+  void renewingAndClosingCostOneCommandForAllEphemeralEntries() {
+    start("raft", "");
+    List<Command> sent = new CopyOnWriteArrayList<>();
+    try (Coordination worker = recording(sent)) {
+      IntStream.range(0, 50).forEach(i -> worker.map("workers").putEphemeral("w" + i, "up"));
+      sent.clear();
+      clock.pass(LeaseTiming.DEFAULT);
+      assertThat(remote.map("workers").entries()).hasSize(50);
+    }
+    assertThat(sent).hasSize(5).last().isInstanceOf(Command.RemoveOwner.class);
+    assertThat(remote.map("workers").entries()).isEmpty();
+  }
+
+  @Test
+  void closeRetriesARefusedRemovalOfTheEphemeralEntries() {
+    start("raft", "");
+    ReplicatedLog log = group.node("n1").log();
+    AtomicBoolean full = new AtomicBoolean();
+    var overloaded =
+        Proxies.of(
+            ReplicatedLog.class,
+            (proxy, method, arguments) ->
+                method.getName().equals("submit") && full.getAndSet(false)
+                    ? CompletableFuture.failedFuture(
+                        new Overloaded("too many calls", Duration.ZERO))
+                    : method.invoke(log, arguments));
+    try (Coordination worker = Coordination.of(overloaded)) {
+      worker.map("workers").putEphemeral("w1", "up");
+      full.set(true);
+    }
+    assertThat(remote.map("workers").entries()).isEmpty();
+  }
+
+  @Test
+  void onlyTheNextOfTheParkedWaitersWrites() throws Exception {
+    start("raft", "");
+    List<Command> sent = new CopyOnWriteArrayList<>();
+    try (Coordination pods = recording(sent)) {
+      Lease lease = remote.lock("jobs").withLease(LONG).acquire();
+      for (int i = 0; i < 10; i++) {
+        String name = "pod" + i;
+        pods.election("jobs").withLease(LONG).join(name, token -> events.add(name), () -> {});
+      }
+      clock.pass(LONG);
+      sent.clear();
+      lease.close();
+      expect("pod0");
+      assertThat(sent).hasExactlyElementsOfTypes(Command.Renew.class, Command.Acquire.class);
+    }
+  }
+
+  @Test
   void idleCandidatesDoNotWriteAndKeepTheirOrder() throws Exception {
     start("raft", "");
     AtomicInteger calls = new AtomicInteger();
@@ -547,6 +601,20 @@ class CoordinationTest {
 
   private Coordination withFaults(String name, UnaryOperator<CompletableFuture<?>> fault) {
     return new Coordination(new GroupClient(faultyLog(name, fault), clock, UUID::randomUUID));
+  }
+
+  private Coordination recording(List<Command> sent) {
+    ReplicatedLog log = faultyLog(RENEW, call -> call);
+    var recorder =
+        Proxies.of(
+            ReplicatedLog.class,
+            (proxy, method, arguments) -> {
+              if (method.getName().startsWith("submit")) {
+                sent.add(Command.CODEC.decode((byte[]) arguments[0]));
+              }
+              return method.invoke(log, arguments);
+            });
+    return new Coordination(new GroupClient(recorder, clock, UUID::randomUUID));
   }
 
   private ReplicatedLog faultyLog(String name, UnaryOperator<CompletableFuture<?>> fault) {

@@ -106,7 +106,7 @@ final class LockChecker {
     return cursor == null ? 0 : cursor.number();
   }
 
-  private static Map<String, Value> read(StateMachine machine, Table table) {
+  static Map<String, Value> read(StateMachine machine, Table table) {
     byte[] query = CoordinationStateMachine.QUERIES.encode(new Query(table, Optional.empty()));
     return CoordinationStateMachine.RESULTS
         .decode(machine.query(query, Proxies.of(QueryContext.class, (proxy, index, none) -> 0L)))

@@ -37,9 +37,9 @@ final class LockMutantsTest implements MutantSuite {
             SourceMutant.named("renew a revoked lease")
                 .replace(QUEUES, " || claim.mark() == Mark.REVOKED", "")),
         detectedBy(
-            "deadParkedWaitersDelayAHandoverOnlyOnce",
+            "handoverWakesOnlyTheNextWaiter",
             SourceMutant.named("grant to a parked waiter")
-                .replace(QUEUES, "wakeParked(lock, context);", "")),
+                .replace(QUEUES, "if (claim.mark() == Mark.PARKED) {", "if (false) {")),
         MutantCase.story(
             SourceMutant.named("let entries use all timers")
                 .replace(Tables.class.getName(), "expiring >= EXPIRING_MAX", "false"),
@@ -68,7 +68,7 @@ final class LockMutantsTest implements MutantSuite {
         simulated(
             "still waits",
             SourceMutant.named("stay parked after a handover")
-                .replace(CLAIM, "parking != null", "false")));
+                .replace(CLAIM, "woken.contains(id)", "false")));
   }
 
   private static MutantCase simulated(String found, SourceMutant mutant) {

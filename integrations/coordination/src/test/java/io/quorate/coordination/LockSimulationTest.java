@@ -52,15 +52,17 @@ final class LockSimulationTest {
     }
   }
 
-  /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
   static SimResult run(String backend, long seed) {
+    return ApplicationRun.run(simulation(backend, seed), new Workers());
+  }
+
+  /** Renewals keep the group awake. The other excluded features need the simulator's own store. */
+  static Simulation simulation(String backend, long seed) {
     String features =
         "random,-sleep,-groups,-reworded,-proxy,-rollback,-snapshot-code,-crash-loop,-restores"
             + (seed % 3 == 0 ? ",operator" : ",-operator")
             + (seed % 5 == 0 ? ",switch" : "");
-    return ApplicationRun.run(
-        Simulation.of(backend).seed(seed).time(Duration.ofSeconds(60)).features(features),
-        new Workers());
+    return Simulation.of(backend).seed(seed).time(Duration.ofSeconds(60)).features(features);
   }
 
   private static final class Workers implements ApplicationRun.Programs {
