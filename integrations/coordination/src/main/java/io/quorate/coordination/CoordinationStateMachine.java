@@ -32,13 +32,21 @@ public final class CoordinationStateMachine implements StateMachine {
       LockQueues.State locks,
       SortedMap<UUID, EphemeralOwners.Owner> owners) {}
 
-  private Tables tables = new Tables(new TreeMap<>());
-  private LockQueues locks = new LockQueues(tables);
-  private EphemeralOwners owners = new EphemeralOwners(tables, new TreeMap<>());
+  private Tables tables;
+  private LockQueues locks;
+  private EphemeralOwners owners;
   private int activeVersion = 1;
 
   /** Creates an empty state machine. */
-  public CoordinationStateMachine() {}
+  public CoordinationStateMachine() {
+    clear();
+  }
+
+  private void clear() {
+    tables = new Tables(new TreeMap<>());
+    locks = new LockQueues(tables);
+    owners = new EphemeralOwners(tables, new TreeMap<>());
+  }
 
   @Override
   public String name() {
@@ -142,7 +150,7 @@ public final class CoordinationStateMachine implements StateMachine {
   public byte[] query(byte[] query, QueryContext context) {
     Query read = QUERIES.decode(query);
     boolean stale = locks.hasStaleHolders(context.index());
-    return RESULTS.encode(
+    var result =
         new Result(
             context.index(),
             read.table()
@@ -150,18 +158,20 @@ public final class CoordinationStateMachine implements StateMachine {
                 .map(table -> tables.read(table, read.key()))
                 .orElseGet(TreeMap::new),
             read.table().isEmpty() && !stale ? locks.list() : List.of(),
-            read.table().isEmpty() ? locks.remainingPause(context.index()) : null));
+            read.table().isEmpty() ? locks.remainingPause(context.index()) : null);
+    return result.entries().size() > 1 ? LargeResult.encode(result) : RESULTS.encode(result);
   }
 
   @Override
   public SnapshotSource capture() {
     State state = new State(tables.capture(), locks.capture(), owners.capture());
-    return out -> out.write(SNAPSHOTS.encode(state));
+    return out -> SNAPSHOTS.encodeTo(state, out);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
-    State state = SNAPSHOTS.decode(in.readAllBytes());
+    clear(); // The heap need not hold both states.
+    State state = SNAPSHOTS.decodeFrom(in);
     tables = new Tables(state.tables());
     locks = new LockQueues(tables, state.locks());
     owners = new EphemeralOwners(tables, state.owners());

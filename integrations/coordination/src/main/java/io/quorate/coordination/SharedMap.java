@@ -62,7 +62,12 @@ public final class SharedMap<V> {
     return client.get(table, key).map(this::decode);
   }
 
-  /** Returns a consistent copy of all entries. */
+  /**
+   * Returns a consistent copy of all entries.
+   *
+   * @throws io.quorate.api.error.CommandRejected with the reason {@code MAP_TOO_LARGE} if the
+   *     encoded map exceeds 80 MiB
+   */
   public SortedMap<String, V> entries() {
     SortedMap<String, V> copy = new TreeMap<>();
     client
@@ -112,7 +117,7 @@ public final class SharedMap<V> {
 
   /**
    * Calls the listener with each current entry, and after each change. The value is empty if the
-   * entry was removed or has expired.
+   * entry was removed or has expired. The size limit of {@link #entries} applies.
    */
   public Subscription watch(BiConsumer<String, Optional<V>> listener) {
     requireNonNull(listener, "listener");

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.sim.Simulation;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -391,6 +393,32 @@ class CoordinationStateMachineTest {
     assertThat(put.test("key1")).isTrue();
     tables.remove(maps.firstKey(), "key2", context);
     assertThat(put.test("new")).isFalse();
+  }
+
+  @Test
+  void largeMapIsStreamedToSnapshotsButNotReadAtOnce() throws IOException {
+    byte[] value = new byte[1 << 20];
+    for (int key = 0; key < 81; key++) {
+      apply(new Command.Put(MAP, "key" + key, Optional.of(value), Optional.empty()));
+      context.events().clear();
+    }
+    var writes = new IntSummaryStatistics();
+
+    machine
+        .capture()
+        .writeTo(
+            new ByteArrayOutputStream() {
+              @Override
+              public void write(byte[] bytes, int offset, int length) {
+                writes.accept(length);
+              }
+            });
+
+    assertThat(writes.getSum()).isGreaterThan(81L * value.length);
+    assertThat(writes.getMax()).isLessThanOrEqualTo(value.length);
+    assertThatThrownBy(this::entries)
+        .isInstanceOf(CommandRejected.class)
+        .hasMessageContaining("at most 80 MiB, but this map has 82 MiB");
   }
 
   private void restoreSnapshot() throws IOException {
