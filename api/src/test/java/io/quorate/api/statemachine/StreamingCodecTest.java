@@ -217,7 +217,7 @@ class StreamingCodecTest {
     if (children.isEmpty()) {
       byte[] bytes = new byte[size(random)];
       random.nextBytes(bytes);
-      long[] numbers = random.longs(size(random) / 4).map(each -> each >> each).toArray();
+      long[] numbers = random.longs(size(random) / 4).map(each -> each >> (each & 63)).toArray();
       return new Leaf(text(random), bytes, numbers, Optional.of(random.nextDouble()));
     }
     return switch (random.nextInt(3)) {
