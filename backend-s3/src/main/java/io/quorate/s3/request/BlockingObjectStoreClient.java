@@ -30,21 +30,29 @@ import org.jspecify.annotations.Nullable;
 /** Blocking access to an object store, which retries requests after transient failures. */
 public final class BlockingObjectStoreClient implements AutoCloseable {
   private static final int IN_FLIGHT_MAX = 16;
+  private static final Duration BACKOFF = ofMillis(100);
 
   /**
    * A retry policy. The delay between attempts doubles with each retry, and the request timeout
    * doubles each time that it expires. Both are capped.
    *
    * @param budget the time after the first failure during which retries may start
+   * @param throttledBudget the same while the store throttles. It then asks for a pause and a
+   *     retry, so these attempts always back off, and do not count towards {@code attemptsMax}
    */
   private record RetryPolicy(
-      int attemptsMax, Duration timeout, int timeoutDoublings, Duration backoff, Duration budget) {
+      int attemptsMax,
+      Duration timeout,
+      int timeoutDoublings,
+      Duration backoff,
+      Duration budget,
+      Duration throttledBudget) {
     Duration timeoutAfter(int timeouts) {
       return timeout.multipliedBy(1L << Math.min(timeouts, timeoutDoublings));
     }
 
-    Duration backoffAfter(int failures) {
-      return backoff.multipliedBy(1L << Math.min(failures - 1, 5));
+    Duration backoffAfter(int failures, boolean throttled) {
+      return (throttled ? BACKOFF : backoff).multipliedBy(1L << Math.min(failures - 1, 5));
     }
   }
 
@@ -75,7 +83,7 @@ public final class BlockingObjectStoreClient implements AutoCloseable {
     return new BlockingObjectStoreClient(
         store,
         WaitStrategy.SYSTEM,
-        new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+        new RetryPolicy(10, ofSeconds(15), 2, BACKOFF, ofHours(1), ofSeconds(60)));
   }
 
   /**
@@ -87,18 +95,18 @@ public final class BlockingObjectStoreClient implements AutoCloseable {
     return new BlockingObjectStoreClient(
         store,
         WaitStrategy.SYSTEM,
-        new RetryPolicy(10, ofSeconds(15), 0, ofMillis(100), ofHours(1)));
+        new RetryPolicy(10, ofSeconds(15), 0, BACKOFF, ofHours(1), ofSeconds(60)));
   }
 
   /**
-   * Returns a wrapper for interactive commands, which retries without pausing and gives up after
-   * about a minute.
+   * Returns a wrapper for interactive commands, which pauses only if the store throttles, and gives
+   * up after about a minute.
    */
   public static BlockingObjectStoreClient forInspection(ObjectStore store) {
     return new BlockingObjectStoreClient(
         store,
         WaitStrategy.SYSTEM,
-        new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+        new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60), ofSeconds(60)));
   }
 
   /** Returns a wrapper for connectivity checks, which gives up after about ten seconds at most. */
@@ -106,7 +114,7 @@ public final class BlockingObjectStoreClient implements AutoCloseable {
     return new BlockingObjectStoreClient(
         store,
         WaitStrategy.SYSTEM,
-        new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2)));
+        new RetryPolicy(8, ofSeconds(5), 0, Duration.ZERO, ofSeconds(2), ofSeconds(9)));
   }
 
   /** Returns a copy that uses the given strategy to block. */
@@ -260,11 +268,14 @@ public final class BlockingObjectStoreClient implements AutoCloseable {
     String key = pending.request.key();
     long attemptNanos = waitingSinceNanos;
     int timeouts = 0;
+    int errors = 0;
     ObjectResult result = await(pending.response);
     long startNanos = waitStrategy.nanoTime();
     for (int failures = 1; result.isTransient(); failures++) {
-      if (failures == policy.attemptsMax
-          || waitStrategy.nanoTime() - startNanos > policy.budget.toNanos()) {
+      boolean throttled = result instanceof ObjectResult.Throttled;
+      errors += throttled ? 0 : 1;
+      Duration budget = throttled ? policy.throttledBudget : policy.budget;
+      if (errors == policy.attemptsMax || waitStrategy.nanoTime() - startNanos > budget.toNanos()) {
         throw new IOException(
             "the store request for "
                 + key
@@ -276,7 +287,7 @@ public final class BlockingObjectStoreClient implements AutoCloseable {
       if (waitStrategy.nanoTime() - attemptNanos >= policy.timeoutAfter(timeouts).toNanos() / 2) {
         timeouts++;
       }
-      waitStrategy.sleep(policy.backoffAfter(failures));
+      waitStrategy.sleep(policy.backoffAfter(failures, throttled));
       attemptNanos = waitStrategy.nanoTime();
       result = await(attempt(pending.request, timeouts));
     }

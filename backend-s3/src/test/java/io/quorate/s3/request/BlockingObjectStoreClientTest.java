@@ -5,6 +5,7 @@ package io.quorate.s3.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.s3.StubObjectStore;
@@ -15,8 +16,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 public class BlockingObjectStoreClientTest {
   @Test
@@ -36,6 +42,53 @@ public class BlockingObjectStoreClientTest {
             () -> BlockingObjectStoreClient.forConnectivityCheck(store).with(store).get("key"))
         .hasMessageContaining("no response");
     assertThat(Duration.ofNanos(store.nanoTime())).hasSeconds(6);
+  }
+
+  static Stream<Arguments> clientsAndBudgets() {
+    return Stream.of(
+        client(BlockingObjectStoreClient::forInspection, 60),
+        client(BlockingObjectStoreClient::forBackups, 60),
+        client(BlockingObjectStoreClient::forBackendSwitch, 60),
+        client(BlockingObjectStoreClient::forConnectivityCheck, 9));
+  }
+
+  private static Arguments client(
+      Function<ObjectStore, BlockingObjectStoreClient> factory, int seconds) {
+    return Arguments.of(factory, seconds);
+  }
+
+  @ParameterizedTest
+  @MethodSource("clientsAndBudgets")
+  void backsOffUntilTheBudgetEndsIfTheStoreThrottles(
+      Function<ObjectStore, BlockingObjectStoreClient> factory, int seconds) throws IOException {
+    var recovering = new ThrottlingStore(seconds - 1);
+    var overloaded = new ThrottlingStore(3600);
+
+    assertThat(factory.apply(recovering).with(recovering).get("key")).isNull();
+    assertThatThrownBy(() -> factory.apply(overloaded).with(overloaded).get("key"))
+        .hasMessageContaining("throttled");
+
+    assertThat(Duration.ofNanos(overloaded.nanoTime()).toSeconds())
+        .isBetween((long) seconds, seconds + 4L);
+    assertThat(overloaded.requests).isLessThan(30);
+  }
+
+  /** A store that throttles all requests for some time. */
+  private static final class ThrottlingStore extends FailingStore {
+    private final long untilNanos;
+    int requests;
+
+    ThrottlingStore(int seconds) {
+      super(List.of());
+      untilNanos = Duration.ofSeconds(seconds).toNanos();
+    }
+
+    @Override
+    public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+      requests++;
+      listener.onDone(
+          nanoTime() < untilNanos ? new ObjectResult.Throttled() : new ObjectResult.Absent());
+    }
   }
 
   @Test
