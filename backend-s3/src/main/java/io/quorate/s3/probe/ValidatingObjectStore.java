@@ -83,7 +83,8 @@ public final class ValidatingObjectStore implements ObjectStore {
   public Optional<String> checkAtStartup() {
     var readRoot = new ObjectRequest.Get(rootKey, null);
     boolean refused = false;
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    // A refusal is always confirmed, even if a slow start of the JVM has used up the attempts.
+    for (int attempt = 0; attempt < ATTEMPTS_MAX + (refused ? 1 : 0); attempt++) {
       long timeoutNanos = ATTEMPT_TIMEOUT_NANOS << attempt;
       switch (BlockingObjectStoreClient.sendOnce(store, readRoot, timeoutNanos).join()) {
         case ObjectResult.Found found -> {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,6 +81,19 @@ final class ValidatingObjectStoreTest {
 
     assertThat(probing.checkAtStartup().orElseThrow()).startsWith(message);
     assertThat(probing.isUnsafe()).isEqualTo(message.contains("unsafe"));
+  }
+
+  @Test
+  void reportsARefusalThatFollowsTimeouts() {
+    AtomicInteger requests = new AtomicInteger();
+    StubObjectStore slow =
+        (request, timeoutNanos, listener) ->
+            listener.onDone(
+                requests.incrementAndGet() <= 3
+                    ? new ObjectResult.Unclear("timed out")
+                    : new ObjectResult.Refused("no such bucket"));
+
+    assertThat(probing(slow).checkAtStartup()).contains("no such bucket");
   }
 
   @Test
