@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Addresses;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.Quantities;
@@ -158,7 +159,8 @@ public final class ConfigBuilder {
    */
   public ConfigBuilder member(String node, String address) {
     String key = ConfigUtil.joinPath("members", NodeId.of(node).value());
-    if (!settings.getOrDefault(key, address).equals(address)) {
+    if (!Addresses.normalize(settings.getOrDefault(key, address))
+        .equals(Addresses.normalize(address))) {
       throw new IllegalArgumentException(
           "%s already has the address %s. Give each member its own name, or replace the address with set"
               .formatted(node, settings.get(key)));

@@ -155,7 +155,8 @@ public record CertificateNames(Set<String> all, Likeness likeness) {
 
   /** Returns true if a name matches the host, as in a client's host name verification. */
   private boolean matchesHost(String host) {
-    String wanted = host.indexOf(':') >= 0 ? expandIpv6(host) : lowerCase(IDN.toASCII(host));
+    String wanted =
+        host.indexOf(':') >= 0 ? expandIpv6(host) : IDN.toASCII(host).replaceFirst("\\.$", "");
     int dot = wanted.indexOf('.');
     String wildcard = dot > 0 ? "*" + wanted.substring(dot) : wanted;
     return all.stream()

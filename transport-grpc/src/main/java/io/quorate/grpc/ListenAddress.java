@@ -2,6 +2,7 @@
 
 package io.quorate.grpc;
 
+import io.quorate.core.group.Addresses;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,6 +67,6 @@ public record ListenAddress(String host, int port) {
 
   @Override
   public String toString() {
-    return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
+    return Addresses.join(host, String.valueOf(port));
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.aws;
 
+import io.quorate.core.group.Addresses;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,19 @@ public record BucketConfig(
   /** Returns the bucket's name and location for use in messages. */
   public String location() {
     if (endpoint != null) {
-      return bucket + " at " + endpoint;
+      return bucket + " at " + normalize(endpoint);
     }
     return region == null ? bucket : bucket + " in " + region;
+  }
+
+  /** Locations are compared, so an endpoint must have one spelling. */
+  private static String normalize(URI endpoint) {
+    String defaultPort = endpoint.getScheme().equals("https") ? ":443" : ":80";
+    String port = endpoint.getPort() < 0 ? defaultPort : ":" + endpoint.getPort();
+    String address = Addresses.withoutFinalDot(Addresses.normalize(endpoint.getHost() + port));
+    return endpoint.getScheme()
+        + "://"
+        + address.replaceFirst(defaultPort + "$", "")
+        + endpoint.getRawPath().replaceFirst("/+$", "");
   }
 }

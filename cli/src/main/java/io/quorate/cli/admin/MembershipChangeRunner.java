@@ -271,7 +271,7 @@ final class MembershipChangeRunner {
       case MemberChange.Replace replace ->
           member != null && member.part() == Part.VOTER && !now.has(replace.gone());
       case MemberChange.Remove remove -> member == null;
-      case MemberChange.Move move -> member != null && member.address().equals(move.address());
+      case MemberChange.Move move -> member != null && member.isAt(move.address());
     };
   }
 

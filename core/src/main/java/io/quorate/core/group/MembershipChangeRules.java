@@ -83,7 +83,7 @@ public final class MembershipChangeRules {
     Member known = current.member(change.node());
     return switch (change) {
       case MemberChange.Add add when known != null ->
-          known.part() == Part.LEARNER && !add.learner() && add.address().equals(known.address())
+          known.part() == Part.LEARNER && !add.learner() && known.isAt(add.address())
               ? null
               : add.node() + " is already a member" + SEE_DOCS;
       case MemberChange.Add add -> null;
@@ -120,9 +120,7 @@ public final class MembershipChangeRules {
           case MemberChange.Remove remove -> "";
         };
     for (Member member : members) {
-      if (!wanted.isEmpty()
-          && wanted.equals(member.address())
-          && !member.node().equals(change.node())) {
+      if (!wanted.isEmpty() && member.isAt(wanted) && !member.node().equals(change.node())) {
         return member.node()
             + " already has the address "
             + wanted

@@ -3,6 +3,7 @@
 package io.quorate.core.identity;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.group.Addresses;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.Member;
 import java.util.ArrayList;
@@ -26,6 +27,10 @@ record AddressBook(List<Address> listed, List<Address> retired, List<Address> fo
 
   /** The address of one member. */
   record Address(NodeId node, String value) {
+    Address {
+      value = Addresses.normalize(value);
+    }
+
     static List<Address> of(Map<NodeId, String> addresses) {
       return addresses.entrySet().stream()
           .map(each -> new Address(each.getKey(), each.getValue()))
@@ -60,6 +65,19 @@ record AddressBook(List<Address> listed, List<Address> retired, List<Address> fo
    * @param known the addresses in the membership, and those that peers have announced
    */
   boolean isMove(NodeId self, boolean joins, List<Address> file, List<Address> known) {
+    return new AddressBook(
+            withoutFinalDots(listed), withoutFinalDots(retired), withoutFinalDots(former))
+        .keepsNoAddress(self, joins, withoutFinalDots(file), withoutFinalDots(known));
+  }
+
+  private static List<Address> withoutFinalDots(List<Address> addresses) {
+    return addresses.stream()
+        .map(each -> new Address(each.node, Addresses.withoutFinalDot(each.value)))
+        .toList();
+  }
+
+  private boolean keepsNoAddress(
+      NodeId self, boolean joins, List<Address> file, List<Address> known) {
     boolean keepsAny =
         file.stream()
             .anyMatch(each ->

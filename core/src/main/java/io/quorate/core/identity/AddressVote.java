@@ -2,6 +2,7 @@
 
 package io.quorate.core.identity;
 
+import io.quorate.core.group.Addresses;
 import io.quorate.core.group.GroupIdentity;
 import java.util.Collection;
 import java.util.HashSet;
@@ -16,6 +17,12 @@ import java.util.Set;
  */
 public record AddressVote(
     String address, boolean expected, GroupIdentity group, Collection<String> listed) {
+
+  /** Ignores the final dots of host names. */
+  public AddressVote {
+    address = Addresses.withoutFinalDot(address);
+    listed = listed.stream().map(Addresses::withoutFinalDot).toList();
+  }
 
   /**
    * Returns true if a group has a majority of the configured addresses. Where no other group
@@ -37,7 +44,7 @@ public record AddressVote(
       addresses.addAll(vote.listed);
     }
     addresses.removeAll(taken);
-    addresses.retainAll(configured);
+    addresses.retainAll(configured.stream().map(Addresses::withoutFinalDot).toList());
     return 2 * addresses.size() > configured.size();
   }
 }

@@ -37,6 +37,21 @@ class ConfigurationTest {
     }
   }
 
+  /** Stored commands contain encoded configurations, and replicas compare those bytes. */
+  @Test
+  void addressKeepsItsStoredSpellingButMatchesOthers() {
+    byte[] stored =
+        MembershipChangeRules.firstStep(THREE, new MemberChange.Add(N4, "D:1", true)).encode();
+    Configuration decoded = Configuration.decode(stored);
+
+    assertThat(decoded.member(N4).address()).isEqualTo("D:1");
+    assertThat(
+            MembershipChangeRules.firstStep(decoded, new MemberChange.Add(N4, "d:1", false))
+                .member(N4)
+                .part())
+        .isNotEqualTo(Part.LEARNER);
+  }
+
   /** Joint consensus needs both the old and the new majority (Raft dissertation §4.3). */
   @Test
   void jointConsensusRequiresBothMajorities() {

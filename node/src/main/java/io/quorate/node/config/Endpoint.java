@@ -2,12 +2,14 @@
 
 package io.quorate.node.config;
 
+import io.quorate.core.group.Addresses;
 import java.net.InetAddress;
 
 /**
  * The network address of a replica.
  *
- * @param host a host name or IP address; IPv6 addresses have no brackets
+ * @param host a host name or IP address; IPv6 addresses have no brackets. It is normalized, so
+ *     {@code Node1} equals {@code node1}, and {@code 0:0:0:0:0:0:0:1} equals {@code ::1}
  * @param port the port number, from 1 to 65535
  */
 public record Endpoint(String host, int port) implements Comparable<Endpoint> {
@@ -19,6 +21,7 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
     if (port < 1 || port > 65535) {
       throw new IllegalArgumentException("the port must be between 1 and 65535, was " + port);
     }
+    host = Addresses.normalizeHost(host);
   }
 
   /**
@@ -58,7 +61,7 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
   /** Returns true if the host is {@code localhost} or a loopback address. Does not query DNS. */
   public boolean isLoopback() {
     try {
-      return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
+      return host.equals("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
     } catch (IllegalArgumentException e) {
       return false; // It is a host name.
     }
@@ -72,6 +75,6 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
 
   @Override
   public String toString() {
-    return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
+    return Addresses.join(host, String.valueOf(port));
   }
 }

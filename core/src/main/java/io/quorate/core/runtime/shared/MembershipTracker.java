@@ -62,7 +62,7 @@ public final class MembershipTracker {
     Configuration stored = members.configuration();
     this.latest = stored.members().isEmpty() ? Configuration.ofVoters(seat.members()) : stored;
     Member own = stored.member(seat.self());
-    if (own != null && !own.address().isEmpty() && !own.address().equals(seat.address())) {
+    if (own != null && !own.address().isEmpty() && !own.isAt(seat.address())) {
       stored.members().forEach(member -> beforeMove.put(member.node(), member.address()));
     }
     this.members = members;
