@@ -67,6 +67,7 @@ public interface ApplyContext {
    * @param name the timer's name, at most 256 characters; an existing timer with this name is
    *     replaced
    * @param command a state machine command, which is copied
+   * @throws IllegalArgumentException if the name contains an unpaired surrogate
    * @throws IllegalStateException if the group already has one million timers
    */
   default void schedule(String name, Instant due, byte[] command) {
@@ -94,6 +95,7 @@ public interface ApplyContext {
    * Emits a side effect. The leader executes it at least once, using the {@linkplain
    * io.quorate.api.effect.EffectHandler handler} registered for its type.
    *
+   * @throws IllegalArgumentException if its type or key contains an unpaired surrogate
    * @throws IllegalStateException if one million effects are already pending
    */
   default void emit(Effect effect) {

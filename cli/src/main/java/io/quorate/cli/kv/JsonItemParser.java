@@ -13,6 +13,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.quorate.cli.kv.FileSource.InvalidItemException;
 import io.quorate.cli.kv.FileSource.ItemParser;
+import io.quorate.core.log.Utf8;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
 import java.io.Reader;
@@ -165,15 +166,8 @@ final class JsonItemParser implements ItemParser {
    * Rejects unpaired surrogates, as found in truncated text, because encoding would replace them.
    */
   private String requireValidUnicode(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (Character.isHighSurrogate(c)
-          && i + 1 < text.length()
-          && Character.isLowSurrogate(text.charAt(i + 1))) {
-        i++;
-      } else if (Character.isSurrogate(c)) {
-        throw invalid("has an unpaired surrogate (\\u" + Integer.toHexString(c) + ")");
-      }
+    if (!Utf8.canEncode(text)) {
+      throw invalid("has an unpaired surrogate, which is half of a character");
     }
     return text;
   }

@@ -27,7 +27,6 @@ import io.quorate.samples.kv.KvResult.Swap;
 import io.quorate.samples.kv.KvResult.Written;
 import io.quorate.samples.kv.KvStateMachine;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -273,34 +272,22 @@ public final class KvCommands extends CommandGroup {
       KvClient store = KvClient.reading(log);
       StandardStream.restrictNewFile(spec().commandLine().getOut());
       long remaining = limit <= 0 ? Long.MAX_VALUE : limit;
-      String after = null;
+      String after = "";
       boolean more = true;
       while (more && remaining > 0) {
         int pageSize = (int) Math.min(remaining, KvStateMachine.ANSWER_ITEMS_MAX);
-        Page page = readPage(store, after, pageSize);
-        for (Item item : page.items()) {
+        Page page = store.scan(prefix, after, pageSize, reads.consistency()).join();
+        for (Item item : page.items().stream().limit(pageSize).toList()) {
           printRow(toJson(item), item.key(), item.value());
           after = item.key();
           remaining--;
         }
-        more = page.more();
+        more = page.more() || page.items().size() > pageSize;
       }
       if (more) {
         warn("more keys match, but --limit is " + limit + ". Omit it to print all keys");
       }
       return 0;
-    }
-
-    /** Reads the keys that follow {@code after}, or the first keys if it is null. */
-    private Page readPage(KvClient store, @Nullable String after, int size) {
-      if (after == null || !after.isEmpty()) {
-        return store.scan(prefix, after == null ? "" : after, size, reads.consistency()).join();
-      }
-      // The last page ended with the empty key, which the store reads as "from the start". Look up
-      // the next possible key, and continue after that one.
-      Optional<Item> next = store.get("\0", reads.consistency()).join();
-      Page rest = readPage(store, "\0", size);
-      return next.map(item -> new Page(List.of(item), !rest.items().isEmpty())).orElse(rest);
     }
   }
 

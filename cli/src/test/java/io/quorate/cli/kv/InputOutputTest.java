@@ -125,7 +125,7 @@ final class InputOutputTest {
   }
 
   @Test
-  void scanContinuesAfterAPageThatHoldsOnlyTheEmptyKey() {
+  void scanPassesTheEmptyKeyAndKeepsItsLimit() {
     try (KvClient store = KvClient.open(node.log()).join()) {
       store.put("", "x".repeat(300_000)).join();
       store.put("\0", "x").join();
@@ -133,6 +133,7 @@ final class InputOutputTest {
 
     assertThat(run("kv scan --limit 3").out().lines().map(row -> row.split("\t", -1)[0]))
         .containsExactly("", "\\u0000", ESCAPED);
+    assertThat(run("kv scan --limit 1").out().lines()).hasSize(1);
   }
 
   @ParameterizedTest

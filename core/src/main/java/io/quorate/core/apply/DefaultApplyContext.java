@@ -9,6 +9,7 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
+import io.quorate.core.log.Utf8;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Outbox;
 import java.time.Instant;
@@ -28,6 +29,7 @@ final class DefaultApplyContext implements ApplyContext {
   private final StateTransaction transaction = new StateTransaction();
   private Outbox outbox;
   private boolean rolledBack;
+  private boolean checksNames;
   private long index;
   private long epoch;
   private long timeNanos;
@@ -55,6 +57,7 @@ final class DefaultApplyContext implements ApplyContext {
     nextOrdinal = 0;
     random = null;
     rolledBack = false;
+    checksNames = false;
   }
 
   /**
@@ -66,6 +69,7 @@ final class DefaultApplyContext implements ApplyContext {
    */
   byte[] apply(StateMachine machine, byte[] command, Slab.Cursor record) {
     boolean atomic = record.isAtomic();
+    checksNames = atomic;
     try {
       return atomic ? transaction.apply(machine, command, this) : machine.apply(command, this);
     } catch (Exception | Error e) {
@@ -123,6 +127,7 @@ final class DefaultApplyContext implements ApplyContext {
 
   @Override
   public void schedule(String name, Instant due, byte[] command) {
+    checkName(name);
     outbox.schedule(nextOrigin(), name, toEpochNanos(due), command);
   }
 
@@ -138,6 +143,7 @@ final class DefaultApplyContext implements ApplyContext {
 
   @Override
   public boolean cancel(String name) {
+    checkName(name);
     return outbox.cancel(name);
   }
 
@@ -148,7 +154,18 @@ final class DefaultApplyContext implements ApplyContext {
 
   @Override
   public void emit(Effect effect) {
+    checkName(effect.type());
+    checkName(effect.key());
     outbox.emit(nextOrigin(), timeNanos, effect);
+  }
+
+  /** Two such names could become one. Commands of earlier releases must still replay as before. */
+  private void checkName(String name) {
+    if (checksNames && !Utf8.canEncode(name)) {
+      throw new IllegalArgumentException(
+          "the name of a timer or effect contains an unpaired surrogate. Cut text only between code"
+              + " points");
+    }
   }
 
   private Origin nextOrigin() {

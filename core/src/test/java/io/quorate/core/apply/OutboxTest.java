@@ -201,6 +201,17 @@ class OutboxTest {
     assertThat(fireAll()).containsExactly("replaced");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnEarlierReleaseMergesNamesWithUnpairedSurrogates(boolean released) {
+    log.released = released;
+
+    apply("cut 😀 first", "cut 🍎 second");
+
+    assertThat(applier.failureCount()).isEqualTo(released ? 0 : 2);
+    assertThat(fireAll()).isEqualTo(released ? List.of("second") : List.of());
+  }
+
   @Test
   void failedCommandOfATimerKeepsOnlyItsScheduleCalls() {
     apply("in 9 s b other");

@@ -54,6 +54,7 @@ final class RecordingStateMachine implements StateMachine {
               words[3],
               context.time().plus(Duration.ofSeconds(Long.parseLong(words[1]))),
               bytes(words[4]));
+      case "cut" -> context.schedule(words[1].substring(0, 1), context.time(), bytes(words[2]));
       case "cancel" -> answer = Boolean.toString(context.cancel(words[1]));
       case "do" ->
           context.emit(Effect.of(words[1], words[2].equals("-") ? "" : words[2], bytes(words[3])));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Futures fail with a {@link
  * io.quorate.api.error.ConsensusException}, or with {@link KvRefused} if the store rejects the
- * request.
+ * request. Methods throw {@link IllegalArgumentException} if a string has an unpaired surrogate.
  */
 public final class KvClient implements AutoCloseable {
   private final ReplicatedLog log;
@@ -104,7 +104,8 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * Reads a page of keys in ascending order. To read the next page, pass the last returned key as
-   * {@code after}.
+   * {@code after}. An empty {@code after} starts at the first key. A page therefore ends with the
+   * empty key only if no key follows, and a limit of 1 can return two keys.
    */
   public CompletableFuture<Page> scan(
       String prefix, String after, int limit, ReadConsistency consistency) {

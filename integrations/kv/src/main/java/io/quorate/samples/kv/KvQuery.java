@@ -13,7 +13,8 @@ public sealed interface KvQuery {
    *
    * @param prefix the required key prefix, or empty for all keys
    * @param after the key after which to start, or empty to start at the first key
-   * @param limit the maximum number of keys to return
+   * @param limit the maximum number of keys to return. A page ends with the empty key only if no
+   *     key follows, so a limit of 1 can return two keys
    */
   record Scan(String prefix, String after, int limit) implements KvQuery {}
 

@@ -252,7 +252,9 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
       if (!key.startsWith(scan.prefix())) {
         break;
       }
-      if (found.size() == limit || characters > ANSWER_CHARACTERS_MAX) {
+      // A client cannot continue after the empty key, because an empty "after" starts a scan.
+      boolean full = found.size() >= limit || characters > ANSWER_CHARACTERS_MAX;
+      if (full && !found.getLast().key().isEmpty()) {
         return new KvResult.Page(found, true);
       }
       String value = entry.getValue().value();

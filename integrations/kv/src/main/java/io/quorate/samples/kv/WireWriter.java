@@ -2,6 +2,7 @@
 
 package io.quorate.samples.kv;
 
+import io.quorate.core.log.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -33,6 +34,10 @@ final class WireWriter {
   }
 
   WireWriter text(String text) {
+    if (!Utf8.canEncode(text)) {
+      throw new IllegalArgumentException(
+          "a key or value contains an unpaired surrogate. Cut text only between code points");
+    }
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     number(utf8.length);
     ensureCapacity(utf8.length);

@@ -117,6 +117,34 @@ class KvStateMachineTest {
   }
 
   @Test
+  void aPageEndsWithTheEmptyKeyOnlyIfNoKeyFollows() {
+    apply(new Put("", "x".repeat(KvStateMachine.ANSWER_CHARACTERS_MAX + 1)));
+    assertThat(((Page) ask(new Scan("", "", 1))).more()).isFalse();
+    apply(new Put("a", ""));
+    apply(new Put("b", ""));
+
+    for (int limit : List.of(1, 10)) {
+      Page page = (Page) ask(new Scan("", "", limit));
+      assertThat(page.items()).extracting(Item::key).containsExactly("", "a");
+      assertThat(page.more()).isTrue();
+    }
+  }
+
+  @Test
+  void unpairedSurrogatesAreNotEncoded() {
+    for (String text : List.of("a\uD83D", "\uDE00a", "\uDE00\uD83D")) {
+      assertThatThrownBy(() -> KvCommand.encode(new Put(text, "")))
+          .hasMessageContaining("surrogate");
+      assertThatThrownBy(() -> KvCommand.encode(new Put("", text)))
+          .hasMessageContaining("surrogate");
+      assertThatThrownBy(() -> KvQuery.encode(new KvQuery.Get(text)))
+          .hasMessageContaining("surrogate");
+    }
+    var paired = new Put("a\uD83D\uDE00", "?");
+    assertThat(KvCommand.decode(KvCommand.encode(paired))).isEqualTo(paired);
+  }
+
+  @Test
   void aPageEndsBeforeItGetsTooLargeForAMessage() {
     String large = "x".repeat(KvStateMachine.ANSWER_CHARACTERS_MAX / 2);
     for (String key : List.of("a", "b", "c", "d", "e")) {
