@@ -36,10 +36,12 @@ final class LockMutantsTest implements MutantSuite {
             "revokedLeaseRunsOutDespiteRenewals",
             SourceMutant.named("renew a revoked lease")
                 .replace(QUEUES, " || claim.mark() == Mark.REVOKED", "")),
-        detectedBy(
-            "handoverWakesOnlyTheNextWaiter",
+        MutantCase.story(
             SourceMutant.named("grant to a parked waiter")
-                .replace(QUEUES, "if (claim.mark() == Mark.PARKED) {", "if (false) {")),
+                .replace(QUEUES, "if (claim.mark() == Mark.PARKED) {", "if (false) {"),
+            CoordinationStateMachineTest.class,
+            "handoverWakesOnlyTheNextWaiter",
+            "could not find"),
         MutantCase.story(
             SourceMutant.named("let entries use all timers")
                 .replace(Tables.class.getName(), "expiring >= EXPIRING_MAX", "false"),
