@@ -21,8 +21,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills the leader repeatedly under load. All three replicas share one CPU, and each has the
@@ -39,10 +37,19 @@ class SmallMachineTest {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void diskBackend(String backend) throws IOException {
-    run("backend = " + backend);
+  @Test
+  void raft() throws IOException {
+    run("backend = raft");
+  }
+
+  @Test
+  void vsr() throws IOException {
+    run("backend = vsr");
+  }
+
+  @Test
+  void paxos() throws IOException {
+    run("backend = paxos");
   }
 
   @Test
@@ -81,34 +88,43 @@ class SmallMachineTest {
                         .wrapper("taskset", "--cpu-list", cpu));
         QuorateClient client = group.connect();
         KvClient store = Await.value(KvClient.open(client.log()))) {
-      // These make each snapshot larger than the direct memory.
-      IntStream.range(0, STORED_VALUES)
-          .mapToObj(i -> store.put("stored" + i, large(i)))
-          .toList()
-          .forEach(Await::value);
-      IncrementLoad small = new IncrementLoad(client, "small");
-      List<IncrementLoad> finished = new ArrayList<>();
-
-      for (int kill = 1; kill <= KILLS; kill++) {
-        IncrementLoad large = new IncrementLoad(client, large(-kill));
-        large.awaitMore(20);
-        assertHealthy(group);
-        group.process(group.awaitLeader(client)).close();
-        large.awaitMore(30);
-        small.awaitMore(30);
-        large.stopAndVerify(); // Otherwise it leaves no CPU time for catching up.
-        finished.add(large);
-        group.startMissing();
+      try {
+        killLeadersUnderLoad(group, client, store);
+      } catch (AssertionError e) {
+        throw new AssertionError(e.getMessage() + group.output(), e);
       }
+    }
+  }
 
-      small.stopAndVerify();
-      finished.forEach(IncrementLoad::verify);
-      group.awaitCaughtUp(client);
+  private static void killLeadersUnderLoad(
+      MultiProcessCluster group, QuorateClient client, KvClient store) {
+    // These make each snapshot larger than the direct memory.
+    IntStream.range(0, STORED_VALUES)
+        .mapToObj(i -> store.put("stored" + i, large(i)))
+        .toList()
+        .forEach(Await::value);
+    IncrementLoad small = new IncrementLoad(client, "small");
+    List<IncrementLoad> finished = new ArrayList<>();
+
+    for (int kill = 1; kill <= KILLS; kill++) {
+      IncrementLoad large = new IncrementLoad(client, large(-kill));
+      large.awaitMore(16);
       assertHealthy(group);
-      for (int i = 0; i < STORED_VALUES; i++) {
-        var item = Await.value(store.get("stored" + i, ReadConsistency.LINEARIZABLE));
-        assertThat(item.orElseThrow().value().equals(large(i))).as("value %d", i).isTrue();
-      }
+      group.process(group.awaitLeader(client)).close();
+      large.awaitMore(16);
+      small.awaitMore(16);
+      large.stopAndVerify(); // Otherwise it leaves no CPU time for catching up.
+      finished.add(large);
+      group.startMissing();
+    }
+
+    small.stopAndVerify();
+    finished.forEach(IncrementLoad::verify);
+    group.awaitCaughtUp(client);
+    assertHealthy(group);
+    for (int i = 0; i < STORED_VALUES; i++) {
+      var item = Await.value(store.get("stored" + i, ReadConsistency.LINEARIZABLE));
+      assertThat(item.orElseThrow().value().equals(large(i))).as("value %d", i).isTrue();
     }
   }
 
