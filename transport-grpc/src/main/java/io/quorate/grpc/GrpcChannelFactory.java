@@ -11,13 +11,18 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.core.runtime.ThreadPools;
+import io.quorate.core.runtime.ProcessResource;
 import io.quorate.node.config.Endpoint;
 import java.net.IDN;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,9 @@ public final class GrpcChannelFactory {
    * fixed, because automatic tuning sends pings between small messages.
    */
   public static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
+
+  private static final ProcessResource<ExecutorService> THREADS =
+      ProcessResource.cached("quorate-connect");
 
   private GrpcChannelFactory() {}
 
@@ -64,46 +72,53 @@ public final class GrpcChannelFactory {
       Consumer<ManagedChannel> onOpened,
       Consumer<Status> onFailure) {
     EventLoopGroup loop = EventLoops.get().currentOrAll();
-    Runnable work =
-        () -> {
-          ManagedChannel channel = null;
+    Consumer<ChannelCredentials> work =
+        credentials -> {
+          InetSocketAddress address = resolve(endpoint, attempt);
+          ManagedChannel channel =
+              createChannel(loop, endpoint, address, credentials, token, messageBytesMax);
           try {
-            channel =
-                createChannel(
-                    loop, endpoint, resolve(endpoint, attempt), tls, token, messageBytesMax);
             onOpened.accept(channel);
-          } catch (UnknownHostException e) {
-            onFailure.accept(Status.UNAVAILABLE.withDescription("unknown host").withCause(e));
-          } catch (Throwable e) {
-            if (channel != null) {
-              channel.shutdownNow();
-            }
-            onFailure.accept(
-                Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
+          } catch (RuntimeException | Error e) {
+            channel.shutdownNow();
+            throw e;
           }
         };
-    if (tls == null && token == null && !needsDns(endpoint.host())) {
-      work.run();
-      return;
-    }
-    try {
-      ThreadPools.factory("quorate-connect").newThread(work).start();
-    } catch (OutOfMemoryError e) {
-      // The JVM throws this error if it cannot create another thread.
-      onFailure.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
-    }
+    boolean blocks = token != null || needsDns(endpoint.host());
+    Executor executor = blocks ? THREADS.get() : tls == null ? Runnable::run : loop;
+    var _ =
+        CompletableFuture.completedFuture(InsecureChannelCredentials.create())
+            .thenCompose(plain ->
+                tls == null ? CompletableFuture.completedFuture(plain) : tls.channelCredentials())
+            .thenAcceptAsync(work, executor)
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                onFailure.accept(statusOf(Objects.requireNonNullElse(failure.getCause(), failure)));
+              }
+            });
+  }
+
+  private static Status statusOf(Throwable failure) {
+    Status status =
+        switch (failure) {
+          case UnknownHostException _ -> Status.UNAVAILABLE.withDescription("unknown host");
+          // The JVM also throws this error if it cannot create another thread.
+          case OutOfMemoryError _ ->
+              Status.RESOURCE_EXHAUSTED.withDescription(failure.getMessage());
+          default -> Status.INTERNAL.withDescription(String.valueOf(failure.getMessage()));
+        };
+    return status.withCause(failure);
   }
 
   private static ManagedChannel createChannel(
       EventLoopGroup loop,
       Endpoint endpoint,
       InetSocketAddress address,
-      @Nullable TlsFiles tls,
+      ChannelCredentials credentials,
       @Nullable BearerToken token,
       int messageBytesMax) {
     EventLoops loops = EventLoops.get();
-    ChannelCredentials credentials =
-        tls == null ? InsecureChannelCredentials.create() : tls.channelCredentials();
+    boolean tls = !(credentials instanceof InsecureChannelCredentials);
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(address, credentials)
             .eventLoopGroup(loop)
@@ -120,14 +135,13 @@ public final class GrpcChannelFactory {
             .disableServiceConfigLookUp()
             .proxyDetector(to -> null);
     loops.options().forEach(builder::withOption);
-    if (tls != null && !isLiteral(endpoint.host())) {
+    if (tls && !isLiteral(endpoint.host())) {
       // Use the host name as the authority, because TLS verifies the server's certificate against
       // it.
       builder.overrideAuthority(IDN.toASCII(endpoint.host()));
     }
     if (token != null) {
-      builder.intercept(
-          MetadataUtils.newAttachHeadersInterceptor(token.headers(endpoint, tls != null)));
+      builder.intercept(MetadataUtils.newAttachHeadersInterceptor(token.headers(endpoint, tls)));
     }
     return builder.build();
   }
@@ -147,14 +161,17 @@ public final class GrpcChannelFactory {
    *
    * @param attempt the attempt number, used to rotate through the host's addresses
    */
-  private static InetSocketAddress resolve(Endpoint endpoint, int attempt)
-      throws UnknownHostException {
-    InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
-    InetAddress address = addresses[Math.floorMod(attempt, addresses.length)];
-    InetAddress nameless =
-        address instanceof Inet6Address scoped && scoped.getScopeId() != 0
-            ? Inet6Address.getByAddress(null, address.getAddress(), scoped.getScopeId())
-            : InetAddress.getByAddress(address.getAddress());
-    return new InetSocketAddress(nameless, endpoint.port());
+  private static InetSocketAddress resolve(Endpoint endpoint, int attempt) {
+    try {
+      InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
+      InetAddress address = addresses[Math.floorMod(attempt, addresses.length)];
+      InetAddress nameless =
+          address instanceof Inet6Address scoped && scoped.getScopeId() != 0
+              ? Inet6Address.getByAddress(null, address.getAddress(), scoped.getScopeId())
+              : InetAddress.getByAddress(address.getAddress());
+      return new InetSocketAddress(nameless, endpoint.port());
+    } catch (UnknownHostException e) {
+      throw new CompletionException(e);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
@@ -40,7 +41,13 @@ record KeyMaterial(
             .keyManager(key, chain)
             .trustManager(new ServerTrustManager(chain.getFirst(), trusted));
       }
-      return NettySslContextChannelCredentials.create(build(builder));
+      // Many connections share this context, and a resumed session skips the checks of both
+      // certificates. The JDK's provider cannot disable resumption, so its sessions expire at once.
+      SslContext context = build(builder.sessionTimeout(1));
+      if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+        sessions.setSessionCacheEnabled(false);
+      }
+      return NettySslContextChannelCredentials.create(context);
     } catch (SSLException e) {
       throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
     }

@@ -58,7 +58,7 @@ public final class ReloadingServerTlsContext extends SslContext {
 
   /** Reloads the files if they have changed. May block briefly. */
   public synchronized void reload() {
-    identity.refresh();
+    identity.refresh().join();
     KeyMaterial newest = identity.material();
     if (!newest.equals(built)) {
       built = newest;

@@ -8,6 +8,7 @@ import io.quorate.node.config.Endpoint;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The PEM files that configure TLS for all connections of a node. They may be renewed in place, and
@@ -46,10 +47,9 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    * Returns the credentials for an outbound connection. Reloads the files first, but uses the
    * previous contents if that takes too long.
    */
-  public ChannelCredentials channelCredentials() {
+  CompletableFuture<ChannelCredentials> channelCredentials() {
     TlsIdentity identity = TlsIdentity.of(this);
-    identity.refresh();
-    return identity.material().channelCredentials();
+    return identity.refresh().thenApply(_ -> identity.channelCredentials());
   }
 
   /**

@@ -2,10 +2,13 @@
 
 package io.quorate.grpc;
 
-import io.quorate.core.runtime.ThreadPools;
+import io.grpc.ChannelCredentials;
+import io.quorate.core.runtime.ProcessResource;
+import io.quorate.core.runtime.SharedTimer;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -19,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,17 +54,26 @@ final class TlsIdentity {
 
   private static final int FILE_MEBIBYTES_MAX = 4;
 
+  private static final ProcessResource<ExecutorService> THREADS =
+      ProcessResource.cached("quorate-tls-files");
+
+  /** The bytes of the files. The first two are empty for a client without a certificate. */
+  private record Contents(ByteBuffer certificate, ByteBuffer key, ByteBuffer trusted) {}
+
+  /** Valid contents. Parsing them and building the credentials costs far more than reading. */
+  private record Loaded(Contents contents, KeyMaterial material, ChannelCredentials credentials) {}
+
   private final TlsFiles files;
-  private final ReentrantLock reading = new ReentrantLock();
   private final Map<Endpoint, CertificateExpiry> peerExpiries = new ConcurrentHashMap<>();
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
   private final Set<String> warnedAuthorities = ConcurrentHashMap.newKeySet();
-  private volatile KeyMaterial material;
-  private @Nullable String lastError; // Guarded by the "reading" lock.
+  private volatile Loaded loaded;
+  private @Nullable CompletableFuture<Void> reloading; // Guarded by this.
+  private @Nullable String lastError; // Confined to the reload in progress.
 
   private TlsIdentity(TlsFiles files) {
     this.files = files;
-    material = read();
+    loaded = load(read());
     warnAboutFiles();
   }
 
@@ -74,34 +88,40 @@ final class TlsIdentity {
   }
 
   KeyMaterial material() {
-    return material;
+    return loaded.material;
   }
 
-  /** Reloads the files and logs any expiry warning that is due. May block briefly. */
-  void refresh() {
-    Thread reader = ThreadPools.factory("quorate-tls-files").newThread(this::reload);
-    reader.start();
-    try {
-      var _ = reader.join(RELOAD_TIMEOUT);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  ChannelCredentials channelCredentials() {
+    return loaded.credentials;
+  }
+
+  /**
+   * Logs any expiry warning that is due, and reloads the files unless that is already in progress.
+   * The future completes when the reload has ended or timed out.
+   */
+  synchronized CompletableFuture<Void> refresh() {
     warnAboutFiles();
+    if (reloading == null) {
+      var ended = new CompletableFuture<Void>();
+      Future<?> timeout =
+          SharedTimer.get().schedule(RELOAD_TIMEOUT.toNanos(), () -> ended.complete(null));
+      THREADS.get().execute(() -> reload(ended, timeout));
+      reloading = ended;
+    }
+    return reloading;
   }
 
-  private void reload() {
-    if (!reading.tryLock()) {
-      return; // Another thread is already reloading the files.
-    }
+  private void reload(CompletableFuture<Void> ended, Future<?> timeout) {
     try {
-      KeyMaterial found = read();
-      lastError = null;
-      if (!found.equals(material)) {
-        material = found;
+      Contents found = read();
+      if (!found.equals(loaded.contents)) {
+        loaded = load(found);
         log.info(
             "reloaded the TLS files for new connections: {}",
-            found.expiry().message(Instant.now()));
+            material().expiry().message(Instant.now()));
+        warnAboutFiles();
       }
+      lastError = null;
     } catch (IllegalArgumentException e) {
       String text = String.valueOf(e.getMessage());
       if (!text.equals(lastError)) {
@@ -109,7 +129,11 @@ final class TlsIdentity {
         log.warn("cannot reload the TLS files; keeping the previous ones: {}", text);
       }
     } finally {
-      reading.unlock();
+      synchronized (this) {
+        reloading = null;
+      }
+      timeout.cancel(false);
+      ended.complete(null);
     }
   }
 
@@ -136,7 +160,7 @@ final class TlsIdentity {
 
   /** Returns a warning if the local certificate has expired or expires soon. */
   Optional<String> expiryWarning() {
-    return material.expiry().warning(Instant.now());
+    return material().expiry().warning(Instant.now());
   }
 
   /**
@@ -144,7 +168,7 @@ final class TlsIdentity {
    * the given TLS role.
    */
   Optional<String> certificateError(CertificateUsage usage) {
-    KeyMaterial current = material;
+    KeyMaterial current = material();
     return current.expiry().isExpired(Instant.now())
         ? Optional.of(current.expiry().message(Instant.now()))
         : current.check(usage);
@@ -161,11 +185,11 @@ final class TlsIdentity {
 
   /** Returns a warning for each trusted CA that has expired. */
   List<String> authorityWarnings() {
-    return material.expiredAuthorityWarnings(files.trusted(), Instant.now());
+    return material().expiredAuthorityWarnings(files.trusted(), Instant.now());
   }
 
   private void warnAboutFiles() {
-    warn(material.expiry());
+    warn(material().expiry());
     for (String warning : authorityWarnings()) {
       if (warnedAuthorities.add(warning)) {
         log.warn("{}", warning);
@@ -182,12 +206,23 @@ final class TlsIdentity {
     }
   }
 
-  private KeyMaterial read() {
-    return files.hasCertificate() ? readAll() : readTrusted();
+  private Contents read() {
+    ByteBuffer none = ByteBuffer.allocate(0);
+    return new Contents(
+        files.hasCertificate() ? readFile("tls.certificate", files.certificate()) : none,
+        files.hasCertificate() ? readFile("tls.key", files.key()) : none,
+        readFile("tls.authority", files.trusted()));
   }
 
-  private KeyMaterial readTrusted() {
-    byte[] trusted = readFile("tls.authority", files.trusted());
+  private Loaded load(Contents contents) {
+    KeyMaterial material =
+        files.hasCertificate()
+            ? parseAll(contents.certificate.array(), contents.key.array(), contents.trusted.array())
+            : parseTrusted(contents.trusted.array());
+    return new Loaded(contents, material, material.channelCredentials());
+  }
+
+  private KeyMaterial parseTrusted(byte[] trusted) {
     X509Certificate[] authorities =
         parse("tls.authority", files.trusted(), () -> PemParser.parseCertificates(trusted));
     // Unlike a chain, a set of CAs is usable until the last of them expires.
@@ -197,10 +232,7 @@ final class TlsIdentity {
     return new KeyMaterial(List.of(), null, List.of(authorities), expiry);
   }
 
-  private KeyMaterial readAll() {
-    byte[] certificate = readFile("tls.certificate", files.certificate());
-    byte[] key = readFile("tls.key", files.key());
-    byte[] trusted = readFile("tls.authority", files.trusted());
+  private KeyMaterial parseAll(byte[] certificate, byte[] key, byte[] trusted) {
     X509Certificate[] chain =
         parse(
             "tls.certificate", files.certificate(), () -> PemParser.parseCertificates(certificate));
@@ -223,7 +255,7 @@ final class TlsIdentity {
         CertificateExpiry.of("the certificate " + files.certificate(), chain));
   }
 
-  private static byte[] readFile(String setting, Path file) {
+  private static ByteBuffer readFile(String setting, Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] content = in.readNBytes(FILE_MEBIBYTES_MAX << 20);
       if (in.read() >= 0) {
@@ -231,7 +263,7 @@ final class TlsIdentity {
             "%s: %s is too large (limit: %s MiB). Check that it is the right file"
                 .formatted(setting, file.toAbsolutePath(), FILE_MEBIBYTES_MAX));
       }
-      return content;
+      return ByteBuffer.wrap(content);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           setting

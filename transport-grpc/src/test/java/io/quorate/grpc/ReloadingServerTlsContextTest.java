@@ -5,9 +5,11 @@ package io.quorate.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -106,6 +108,18 @@ final class ReloadingServerTlsContextTest {
   }
 
   @Test
+  void outboundConnectionsShareCredentialsUntilTheFilesChange() throws Exception {
+    ChannelCredentials first = Await.value(files.channelCredentials());
+    assertThat(Await.value(files.channelCredentials())).isSameAs(first);
+
+    TestCertificates.renew(files, renewed);
+
+    Await.until("the files are reloaded", () -> !files.channelCredentials().join().equals(first));
+    assertThat(TlsIdentity.of(files).material().chain())
+        .containsExactly(inFile(renewed.certificate()));
+  }
+
+  @Test
   void invalidFilesKeepPreviousCertificate() throws Exception {
     X509Certificate first = inFile(earlier.certificate());
     byte[] whole = Files.readAllBytes(renewed.certificate());
@@ -143,7 +157,7 @@ final class ReloadingServerTlsContextTest {
     Path next = secret.resolve("..data_tmp");
     Files.createSymbolicLink(next, version(renewed, "2"));
     Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
-    identity.refresh();
+    identity.refresh().join();
     assertThat(identity.material().chain()).containsExactly(inFile(renewed.certificate()));
   }
 
