@@ -50,8 +50,8 @@ final class ClientMutantsTest implements MutantSuite {
             named("fail an idempotent command after one rejection")
                 .replace(
                     "io.quorate.core.client.RetryingCall",
-                    "otherAttemptOpen = maybeApplied;",
-                    "otherAttemptOpen = false;"),
+                    "notApplied && unresolved > 0;",
+                    "false;"),
             19,
             APPLIED),
         // Another client can resubmit the command with its retry ticket.

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * open a session (which is safe to repeat because of its nonce). The call is retried until it is
  * answered or times out.
  *
- * <p>Each request is tagged with its attempt number. A result from an abandoned attempt is
- * accepted, but an error from such an attempt does not trigger a retry.
+ * <p>Each request is tagged with its attempt number. A result or a final error from an abandoned
+ * attempt ends the call, but no error from such an attempt triggers a retry.
  *
  * @param <T> the result type
  */
@@ -84,15 +84,16 @@ final class RetryingCall<T> implements ReplySink {
   private @Nullable NodeId target;
   private boolean ended;
 
-  /**
-   * Whether {@link #abort} has decided the call's outcome. No further attempt may start after that.
-   */
-  private boolean aborted;
+  /** Whether the call's failure is decided. No further attempt may start after that. */
+  private boolean failed;
 
   private boolean inFlight;
   private int timeouts;
   private @Nullable NodeId lastTimedOut;
-  private boolean maybeApplied;
+
+  /** The attempts that may still be applied, or have been. */
+  private int unresolved;
+
   private CallErrors errors = CallErrors.NONE;
 
   /**
@@ -190,7 +191,7 @@ final class RetryingCall<T> implements ReplySink {
         kind == Kind.READ_ANYWHERE ? scheduler.router().readReplica() : scheduler.router().leader();
     long number;
     synchronized (this) {
-      if (aborted || isDone()) {
+      if (failed || isDone()) {
         return;
       }
       number = ++attempt;
@@ -200,6 +201,7 @@ final class RetryingCall<T> implements ReplySink {
       target = node;
       sentNanos = nowNanos;
       inFlight = true;
+      unresolved++;
     }
     scheduler.trackAttempt(this, number, nowNanos);
     try {
@@ -293,28 +295,51 @@ final class RetryingCall<T> implements ReplySink {
       }
       return;
     }
+    RefusalAction action = RefusalAction.of(refusal);
+    boolean notApplied = refusal.code().outcome() == Outcome.NOT_APPLIED;
+    boolean isFinal;
+    boolean unknown;
+    long sent;
     synchronized (this) {
       // Keep the error for the failure message, even if it is from an earlier attempt.
       errors = errors.withRefusal(tag == attempt ? target : null, refusal);
+      if (notApplied) {
+        unresolved--;
+      }
+      // A full disk may have been freed since an earlier attempt, but other errors would recur.
+      isFinal =
+          (action == RefusalAction.SKIP ? tag == attempt : !action.retries())
+              || (kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE);
+      failed |= isFinal;
+      inFlight &= !isFinal;
+      unknown = kind == Kind.COMMAND && notApplied && unresolved > 0;
+      sent = sentNanos;
+      if (isFinal && action.failsOver()) {
+        failOver(Objects.requireNonNull(target), refusal.leader());
+      }
     }
-    retry(tag, refusal, 0);
+    if (!isFinal) {
+      retry(tag, refusal, 0);
+      return;
+    }
+    if (action == RefusalAction.SKIP) {
+      leaveQueueAnswered(sent);
+    }
+    leaveQueue();
+    future.setFailure(
+        unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
   }
 
   private void retry(long tag, Refusal refusal, long minDelayNanos) {
     RefusalAction action = RefusalAction.of(refusal);
-    boolean otherAttemptOpen;
-    long sent;
     long pause;
     synchronized (this) {
-      if (tag != attempt || isDone()) {
+      if (tag != attempt || failed || isDone()) {
         return;
       }
       // Advance the attempt number, so that a late error from this attempt causes no further retry.
       attempt++;
       inFlight = false;
-      sent = sentNanos;
-      otherAttemptOpen = maybeApplied;
-      maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
       if (refusal.code() == RefusalCode.NOT_LEADER && refusal.leader() == null) {
         timeouts = 0; // The call waits for an election, not for a slow leader.
       }
@@ -324,20 +349,6 @@ final class RetryingCall<T> implements ReplySink {
       if (elsewhere && action == RefusalAction.REDIRECT && backoff.trySkip()) {
         pause = 0;
       }
-    }
-    boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
-    if (once || !action.retries()) {
-      if (action == RefusalAction.SKIP) {
-        leaveQueueAnswered(sent);
-      }
-      leaveQueue();
-      boolean unknown =
-          otherAttemptOpen
-              && kind == Kind.COMMAND
-              && refusal.code().outcome() == Outcome.NOT_APPLIED;
-      future.setFailure(
-          unknown ? ClientErrorMapper.afterUnansweredAttempt(refusal) : errorOf(refusal));
-      return;
     }
     if (action == RefusalAction.THROTTLE
         && queue != null
@@ -377,9 +388,9 @@ final class RetryingCall<T> implements ReplySink {
   void abort(String reason, boolean closing) {
     Refusal verdict;
     synchronized (this) {
-      aborted = true;
+      failed = true;
       Refusal refusal = attempt == 0 && queue != null ? queue.lastRefusal() : errors.summary();
-      boolean open = inFlight || maybeApplied;
+      boolean open = unresolved > 0;
       if (closing && (!open || kind == Kind.READ || kind == Kind.READ_ANYWHERE)) {
         verdict = Refusal.of(RefusalCode.CLOSED, reason);
       } else if (open || refusal == null) {

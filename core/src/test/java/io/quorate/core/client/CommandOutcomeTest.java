@@ -6,9 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
+import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.NotLeader;
@@ -25,9 +28,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -85,6 +90,43 @@ class CommandOutcomeTest {
     CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
     host.advance(TIMEOUT.toMillis() + 1);
     assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void failureOfTheStateMachineCountsFromAnAbandonedAttempt() {
+    List<CompletableFuture<?>> calls =
+        List.of(
+            client.read(COMMAND, ReadConsistency.LINEARIZABLE), client.submitIdempotent(COMMAND));
+    var slow = replicas.at("n1").take();
+    host.advance(1_500);
+    assertThat(replicas.takeAll()).hasSize(2);
+
+    slow.forEach(attempt -> attempt.reject(RefusalCode.COMMAND_FAILED, null));
+
+    assertThat(calls)
+        .allSatisfy(call -> assertThat(call.exceptionNow()).isInstanceOf(CommandFailed.class));
+    host.advance(TIMEOUT.toMillis());
+    assertThat(replicas.takeAll()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({", INDETERMINATE", "INDETERMINATE, INDETERMINATE", "NOT_READY, NOT_APPLIED"})
+  void lateRejectionIsCertainOnlyIfTheRetryWasRefused(
+      @Nullable RefusalCode retry, Outcome outcome) {
+    CompletableFuture<Receipt> call = client.submitIdempotent(COMMAND);
+    var slow = replicas.at("n1").takeOne();
+    host.advance(1_500);
+    var second = replicas.at("n2").takeOne();
+    if (retry != null) {
+      second.reject(retry, null);
+    }
+
+    slow.reject(RefusalCode.MALFORMED_COMMAND, null);
+
+    assertThat(call.exceptionNow()).hasMessageContaining("MALFORMED_COMMAND");
+    assertThat(((ConsensusException) call.exceptionNow()).outcome()).isEqualTo(outcome);
+    host.advance(TIMEOUT.toMillis());
+    assertThat(replicas.takeAll()).isEmpty();
   }
 
   @Test
