@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ final class ClientRouter {
   private final long probeIntervalNanos;
   private final Consumer<NodeId> onLeaderReplaced;
   private volatile NodeId leader;
-  private final AtomicInteger readReplicaIndex = new AtomicInteger();
+  private volatile NodeId readReplica;
   private volatile @Nullable NodeId watchReplica;
   private final ArrayDeque<NodeId> watchHints = new ArrayDeque<>(0);
   private @Nullable NodeId lastFailed;
@@ -53,7 +52,7 @@ final class ClientRouter {
     this.directory = directory;
     this.probeIntervalNanos = probeIntervalNanos;
     this.onLeaderReplaced = onLeaderReplaced;
-    this.readReplicaIndex.set(directory.chooseReadReplica(random));
+    this.readReplica = directory.nodes().get(directory.chooseReadReplica(random));
     this.leader = directory.nodes().get(0);
   }
 
@@ -64,8 +63,12 @@ final class ClientRouter {
 
   /** Returns the preferred replica for reads that do not have to go to the leader. */
   NodeId readReplica() {
-    List<NodeId> nodes = directory.nodes();
-    return nodes.get(readReplicaIndex.get() % nodes.size());
+    NodeId chosen = readReplica;
+    if (!nodes().contains(chosen)) {
+      chosen = after(chosen);
+      readReplica = chosen;
+    }
+    return chosen;
   }
 
   List<NodeId> nodes() {
@@ -83,8 +86,8 @@ final class ClientRouter {
   /** Reads from the next replica, unless another call has already switched. */
   synchronized void rotateReadReplica(NodeId contacted) {
     directory.unreachable(contacted);
-    if (contacted.equals(readReplica())) {
-      readReplicaIndex.incrementAndGet();
+    if (contacted.equals(readReplica)) {
+      readReplica = after(contacted);
     }
   }
 

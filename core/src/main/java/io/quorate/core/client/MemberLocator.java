@@ -13,7 +13,9 @@ import io.quorate.core.protocol.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,9 @@ public final class MemberLocator implements GatewayDirectory {
   private long nextPollNanos = UNSET;
   private long lastRoundNanos = UNSET;
   private long dueNanos = UNSET;
+
+  /** The members that any replica has listed since the last polls were sent. */
+  private final Set<NodeId> listed = new TreeSet<>();
 
   private MemberLocator(
       GroupId group,
@@ -281,10 +286,8 @@ public final class MemberLocator implements GatewayDirectory {
       nextPollNanos = nowNanos + INTERVAL_NANOS;
     } else if (nowNanos >= nextPollNanos) {
       nextPollNanos = nowNanos + INTERVAL_NANOS;
-      askLocalReplica();
-      if (local == null || hasSessions) {
-        pollMembers();
-      }
+      readPolls();
+      pollMembers(/* all= */ local == null || hasSessions);
     }
     boolean failing = hasFailures(nowNanos);
     if (failing) {
@@ -330,27 +333,46 @@ public final class MemberLocator implements GatewayDirectory {
 
   /**
    * Without polls, an idle client would lose its group once all members had moved or been replaced.
+   * A member that does not respond, and that no response lists, has left the group.
+   *
+   * @param all whether to poll the listed members too
    */
-  private void pollMembers() {
+  private void pollMembers(boolean all) {
     used = true;
-    List<MemberRoute> polled =
+    List<MemberRoute> members =
         table.routes().stream().filter(route -> nodes().contains(route.node)).toList();
     // If no member serves this client, the group may have been restored or replaced.
-    boolean unserved = polled.stream().allMatch(route -> route.poll.isUnanswered());
-    for (MemberRoute route : polled) {
-      if (unserved || (route.poll.isUnanswered() && !route.candidates().isEmpty())) {
-        route.onFailure();
+    boolean unserved = all && members.stream().allMatch(route -> route.poll.isUnanswered());
+    for (MemberRoute route : members) {
+      boolean silent = route.poll.isUnanswered();
+      boolean omitted = !listed.isEmpty() && !listed.contains(route.node);
+      if (omitted && silent) {
+        table.remove(route);
+      } else if (omitted || all) {
+        if (unserved || (silent && !route.candidates().isEmpty())) {
+          route.onFailure();
+        }
+        route.poll.send(route.connection().gateway());
       }
-      route.poll.send(route.connection().gateway());
     }
+    if (local != null) {
+      local.poll.send(local.gateway);
+    }
+    listed.clear();
+  }
+
+  private void readPoll(MemberPoll poll) {
+    Map<NodeId, String> addresses = poll.takeAddresses();
+    listed.addAll(addresses.keySet());
+    table.addMembers(addresses);
   }
 
   private void readPolls() {
     if (local != null) {
-      table.addMembers(local.poll.takeAddresses());
+      readPoll(local.poll);
     }
     for (MemberRoute route : table.routes()) {
-      table.addMembers(route.poll.takeAddresses());
+      readPoll(route.poll);
       String rollback = route.poll.rollback();
       if (rollback != null) {
         expected.onRolledBack(rollback);

@@ -43,6 +43,11 @@ final class MemberPoll implements Gateway.ReplySink {
     return unanswered;
   }
 
+  /** Forgets that the last request has failed. */
+  void reset() {
+    unanswered = false;
+  }
+
   /** Returns the replica's proof that the group was rolled back, or null. */
   @Nullable String rollback() {
     return rollback;

@@ -112,6 +112,7 @@ final class RoutingTable {
 
   private void add(MemberRoute route) {
     former.remove(route);
+    route.poll.reset();
     Map<NodeId, MemberRoute> newRoutes = new TreeMap<>(routes);
     newRoutes.put(route.node, route);
     routes = newRoutes;

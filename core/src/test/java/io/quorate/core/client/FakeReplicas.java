@@ -164,6 +164,10 @@ final class FakeReplicas implements GatewayDirectory {
     return fake;
   }
 
+  void remove(String name) {
+    fakes.remove(NodeId.of(name));
+  }
+
   /** Removes and returns the requests received by all replicas. */
   List<ReceivedRequest> takeAll() {
     List<ReceivedRequest> all = new ArrayList<>();

@@ -56,6 +56,7 @@ final class MemberLocatorTest {
   private final Set<String> forbidden = new TreeSet<>();
   private final List<String> open = new ArrayList<>();
   private final List<String> asked = new ArrayList<>();
+  private final List<String> polled = new ArrayList<>();
   private final List<String> reconnected = new ArrayList<>();
   private MemberLocator locator = remote(GroupIdentity.UNKNOWN, /* pinned= */ false);
   private boolean silentPolls;
@@ -450,6 +451,45 @@ final class MemberLocatorTest {
     assertThat(locator.addresses()).containsEntry(added, "y");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void dropsAMemberThatHasLeftWithoutAFailedCall(boolean embedded) {
+    if (embedded) {
+      var expected = ExpectedHistory.ofMember(() -> OURS);
+      locator =
+          MemberLocator.embedded(GROUP, CONFIGURED, this::connect, expected, N1, new Fake("a"));
+    }
+    NodeId pod = NodeId.of("pod");
+    logged.put(pod, "x");
+    listen("x", pod, OURS);
+    run(5_000);
+    assertThat(locator.nodes()).contains(pod);
+
+    logged.remove(pod);
+    announced.put(pod, "x"); // The replicas have not noticed that the connection has ended.
+    listeners.keySet().removeAll(Set.of("x", "c"));
+    run(7_000);
+    assertThat(locator.nodes())
+        .as("a listed member stays while it is down")
+        .containsOnly(N1, N2, N3);
+
+    asked.clear();
+    polled.clear();
+    run(10_000);
+    assertThat(asked).isEmpty();
+    assertThat(polled).contains("a").doesNotContain("x");
+  }
+
+  @Test
+  void keepsAMemberThatRespondsAlthoughItIsNotListed() {
+    run(3_000);
+    logged.remove(N3);
+
+    run(10_000);
+
+    assertThat(locator.nodes()).containsExactly(N1, N2, N3);
+  }
+
   @Test
   void keepsFewConnectionsToFormerMembers() {
     NodeId last = N3;
@@ -624,6 +664,7 @@ final class MemberLocatorTest {
 
     @Override
     public void ask(Subject subject, byte[] request, ReplySink sink, long tag) {
+      polled.add(address);
       if (listeners.containsKey(address) && !silentPolls) {
         List<Member> members = new ArrayList<>();
         logged.forEach((node, at) -> members.add(new Member(node, Part.VOTER, at)));

@@ -33,6 +33,20 @@ class ReadRoutingTest {
     }
   }
 
+  @Test
+  void readsStayOnTheChosenReplicaWhenAnotherMemberLeaves() {
+    replicas.readReplica = 1;
+    ClientOptions options = ClientOptions.DEFAULT.withCallbacks(ClientOptions.DIRECT);
+    try (LogClient client =
+        LogClient.start(replicas, host, host, options, new SplittableRandom(1))) {
+      replicas.remove("n1");
+      assertServedBy("n2", client, ReadConsistency.local(0));
+
+      replicas.remove("n2");
+      assertServedBy("n3", client, ReadConsistency.local(0));
+    }
+  }
+
   private void assertServedBy(String node, LogClient client, ReadConsistency consistency) {
     var read = client.read(new byte[0], consistency);
     replicas.at(node).takeOne().reply("value");
