@@ -18,7 +18,7 @@ import java.util.List;
  * @param events the events in order; empty if none arrived in time
  */
 public record EventPage(boolean gone, Origin next, List<Event> events) {
-  /** The page size in bytes at which no further events are added. */
+  /** The maximum size of a page with more than one event. */
   static final int BYTES_MAX = 256 << 10;
 
   private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;

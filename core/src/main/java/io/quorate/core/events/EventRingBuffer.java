@@ -214,14 +214,18 @@ public final class EventRingBuffer {
   public List<Event> readFrom(Origin from) {
     List<Event> found = new ArrayList<>();
     int size = 0;
-    for (long number = find(from); number < next && size < EventPage.BYTES_MAX; number++) {
+    for (long number = find(from); number < next; number++) {
       RetainedEvent retained = at(number);
       if (retained.isGap()) {
         break;
       }
       Event event = new Event(retained.index(), retained.ordinal(), retained.payload());
-      found.add(event);
       size += EventPage.sizeOf(event);
+      // An event that is too large for a client must not keep the earlier ones from it.
+      if (size > EventPage.BYTES_MAX && !found.isEmpty()) {
+        break;
+      }
+      found.add(event);
     }
     return found;
   }

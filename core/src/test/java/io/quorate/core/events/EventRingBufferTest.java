@@ -124,6 +124,17 @@ class EventRingBufferTest {
    * detect that it has missed events.
    */
   @Test
+  void largeEventGetsItsOwnPage() {
+    var events = new EventRingBuffer(EventRetentionConfig.DEFAULT);
+    events.publish(1, 0, new byte[1]);
+    events.publish(2, 0, new byte[EventPage.BYTES_MAX]);
+    events.publish(3, 0, new byte[1]);
+
+    assertThat(events.readFrom(new Origin(1, 0))).extracting(Event::index).containsExactly(1L);
+    assertThat(events.readFrom(new Origin(2, 0))).extracting(Event::index).containsExactly(2L);
+  }
+
+  @Test
   void paginationSkipsNoEvents() {
     Random random = new Random(1);
     List<String> published = new ArrayList<>();
