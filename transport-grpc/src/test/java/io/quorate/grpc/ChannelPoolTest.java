@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -81,9 +82,13 @@ final class ChannelPoolTest {
   }
 
   private SharedConnector.Member join(int port) {
+    return join(new Endpoint("127.0.0.1", port));
+  }
+
+  private SharedConnector.Member join(Endpoint endpoint) {
     var member =
         channels.join(
-            ConnectionTarget.ofPeer(new Endpoint("127.0.0.1", port), null, 1 << 20),
+            ConnectionTarget.ofPeer(endpoint, null, 1 << 20),
             new Object(),
             () -> new Backoff(Duration.ofMillis(5), Duration.ofMillis(50), new Random(1)));
     members.add(member);
@@ -118,6 +123,34 @@ final class ChannelPoolTest {
     first.release();
     use(second);
     assertThat(connections).hasValue(1);
+  }
+
+  @Test
+  void attemptsThatTimeOutShareOneSlowLookup() throws IOException {
+    var lookup = new CompletableFuture<Boolean>();
+    TestHostResolver.put("slow-dns", "127.0.0.1");
+    TestHostResolver.delay("slow-dns", lookup);
+    SharedConnector.Member member = join(new Endpoint("slow-dns", server.getPort()));
+    for (int i = 0; i < 5; i++) {
+      var failed = new CompletableFuture<ConnectionFailureReason>();
+      member.open(Duration.ofMillis(1), Lease::release, failed::complete);
+      assertThat(Await.value(failed).text()).contains("did not complete");
+    }
+    Await.until("the lookup has started", () -> threadsInLookups() > 0);
+    assertThat(threadsInLookups()).isOne();
+
+    lookup.complete(true);
+
+    var lease = new CompletableFuture<Lease>();
+    member.open(Duration.ofSeconds(30), lease::complete, _ -> lease.cancel(false));
+    opened.add(Await.value(lease));
+    use(opened.getLast());
+  }
+
+  private static long threadsInLookups() {
+    return Thread.getAllStackTraces().values().stream()
+        .filter(stack -> Arrays.toString(stack).contains("GrpcChannelFactory.resolve"))
+        .count();
   }
 
   @Test
@@ -184,7 +217,7 @@ final class ChannelPoolTest {
     Await.until("the process is down", late::isDownForAll);
 
     var problem = new AtomicReference<>("");
-    var _ = late.retry(() -> keepDialing(late, problem), 0, true);
+    var _ = late.retry(() -> keepDialing(late, problem), () -> true, 0, true);
 
     Await.until("the reason is current", () -> problem.get().contains("no server is listening"));
   }
@@ -195,7 +228,7 @@ final class ChannelPoolTest {
         Lease::release,
         reason -> {
           problem.set(reason.text());
-          var _ = member.retry(() -> keepDialing(member, problem), 0, true);
+          var _ = member.retry(() -> keepDialing(member, problem), () -> true, 0, true);
         });
   }
 

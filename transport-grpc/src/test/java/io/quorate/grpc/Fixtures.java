@@ -11,8 +11,10 @@ import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.peer.PeerConfig;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
+import io.quorate.sim.contract.Await;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Creates configurations without access control, and gateways that use them. */
@@ -52,6 +54,12 @@ public final class Fixtures {
   public static ClientConfig clientConfig(
       @Nullable GroupId group, @Nullable TlsFiles tls, ClientConfig.Limits limits) {
     return new ClientConfig(group, tls, null, limits, false);
+  }
+
+  /** Waits until a gateway is connected, and keeps it from giving up meanwhile. */
+  public static void awaitConnected(GrpcGateway gateway) {
+    Await.until(
+        "the gateway is connected", () -> gateway.handshake().state() == Future.State.SUCCESS);
   }
 
   /** Returns a gateway that has started to connect. */

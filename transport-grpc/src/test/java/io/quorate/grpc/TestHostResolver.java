@@ -9,6 +9,7 @@ import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
 import java.security.Security;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -16,9 +17,16 @@ import java.util.stream.Stream;
 public final class TestHostResolver extends InetAddressResolverProvider {
   private static final Map<String, InetAddress> NAMES = new ConcurrentHashMap<>();
 
+  private static final Map<String, CompletableFuture<?>> DELAYS = new ConcurrentHashMap<>();
+
   /** Maps a host name to an IP address, replacing any previous mapping. */
   public static void put(String name, String address) throws UnknownHostException {
     NAMES.put(name, InetAddress.getByName(address));
+  }
+
+  /** Makes the lookups of a name wait for the future. */
+  public static void delay(String name, CompletableFuture<?> until) {
+    DELAYS.put(name, until);
   }
 
   @Override
@@ -30,6 +38,7 @@ public final class TestHostResolver extends InetAddressResolverProvider {
       @Override
       public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)
           throws UnknownHostException {
+        DELAYS.getOrDefault(host, CompletableFuture.allOf()).join();
         InetAddress known = NAMES.get(host);
         if (known == null && !host.equalsIgnoreCase("localhost")) {
           throw new UnknownHostException(host);

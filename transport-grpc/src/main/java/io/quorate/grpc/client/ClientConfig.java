@@ -43,8 +43,6 @@ public record ClientConfig(
       Duration backoffMax,
       Duration handshakeTimeout) {
 
-    private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
-
     /** Defaults suitable for a client with many commands in flight. */
     public static final Limits DEFAULT =
         new Limits(
@@ -55,13 +53,5 @@ public record ClientConfig(
             Duration.ofMillis(20),
             Duration.ofSeconds(1),
             Duration.ofSeconds(3));
-
-    /**
-     * Returns the maximum payload of a call. A larger one would break the connection and fail all
-     * other calls on it.
-     */
-    int callBytesMax() {
-      return Math.max(0, messageBytesMax - frameBytes - RECORD_OVERHEAD_BYTES);
-    }
   }
 }

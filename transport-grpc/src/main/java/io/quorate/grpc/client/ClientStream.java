@@ -31,6 +31,7 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageLimit;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordBatch.RecordType;
 import io.quorate.grpc.codec.RecordSender;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +75,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final Endpoint endpoint;
   private final @Nullable ExpectedHistory expected;
   private final CloseListener owner;
+  private final AtomicInteger replicaMessageBytesMax;
   private final SharedConnector.Member member;
   private final Duration handshakeTimeout;
   private final ClientCallAdapter wire = new ClientCallAdapter();
@@ -106,12 +109,14 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       @Nullable ExpectedHistory expected,
       SharedConnector.Member member,
       Duration handshakeTimeout,
+      AtomicInteger replicaMessageBytesMax,
       CloseListener owner) {
     this.config = config;
     this.endpoint = endpoint;
     this.expected = expected;
     this.member = member;
     this.handshakeTimeout = handshakeTimeout;
+    this.replicaMessageBytesMax = replicaMessageBytesMax;
     this.owner = owner;
     closedRefusal =
         Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
@@ -157,7 +162,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             .newCall(
                 GrpcMethodDescriptors.CALLS,
                 CallOptions.DEFAULT.withOnReadyThreshold(READY_BELOW_BYTES));
-    call.start(this, GroupHeader.of(config.group()));
+    Metadata headers = GroupHeader.of(config.group());
+    headers.merge(MessageLimit.headers(config.limits().messageBytesMax()));
+    call.start(this, headers);
     call.request(2);
     if (!wire.open(lease, call)) {
       return; // The call has already been closed.
@@ -211,14 +218,15 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       ReplySink sink,
       long tag,
       boolean changesState) {
-    int most = config.limits().callBytesMax();
+    int most = MessageLimit.payloadBytesMax(replicaMessageBytesMax.get());
     if (payloadBytes > most) {
       reject(
           sink,
           tag,
           Refusal.of(
               RefusalCode.TOO_LARGE,
-              "a request of " + payloadBytes + " bytes exceeds the limit of " + most + " bytes"));
+              "a request of %s bytes exceeds the limit of %s bytes (grpc.message). Split it"
+                  .formatted(payloadBytes, most)));
       return;
     }
     int number = table.add(sink, tag, changesState);
@@ -352,6 +360,12 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     String text = reason + " before the response arrived";
     table.rejectAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
+  }
+
+  @Override
+  public void onHeaders(Metadata headers) {
+    replicaMessageBytesMax.set(
+        Math.min(config.limits().messageBytesMax(), MessageLimit.read(headers)));
   }
 
   @Override

@@ -27,12 +27,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A gateway to a remote replica. It keeps one connection to one endpoint and reconnects with
- * exponential backoff.
+ * exponential backoff. It stops reconnecting if no calls arrive, and resumes with the next one.
  *
  * <p>Calls are batched until {@link #flush} is called or a frame is full, and for as long as the
  * connection is not writable. Calls from one thread arrive in order. Responses are delivered on an
@@ -49,17 +50,28 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private static final byte[] EMPTY = {};
   private static final int DOUBLINGS_MAX = 2;
 
+  /** The time without a call after which redialing stops, as a multiple of the longest backoff. */
+  private static final int IDLE_BACKOFFS = 5;
+
   private final ClientConfig config;
   private final Endpoint endpoint;
   private final @Nullable ExpectedHistory expected;
   private final ConnectionTarget target;
   private final Backoff backoff;
   private final ChannelPool channels = ChannelPool.clients();
+
+  /** Outlives a stream, whose first calls are queued before the replica announces its limit. */
+  private final AtomicInteger replicaMessageBytesMax;
+
   private volatile @Nullable ClientStream stream;
   private volatile @Nullable ConnectionFailureReason problem;
   private volatile boolean dialed;
   private volatile boolean closed;
   private volatile long retryDueNanos;
+
+  /** When the connection broke, or a call last found it down. */
+  private volatile long wantedNanos;
+
   private SharedConnector.@Nullable Member member; // guarded by this
 
   /**
@@ -71,7 +83,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private @Nullable Future<?> retry; // guarded by this
 
   /**
-   * Creates a gateway that connects on its first call and then stays connected.
+   * Creates a gateway that connects on its first call.
    *
    * @param expected the history that the replica must have to accept calls, or null for any
    */
@@ -83,6 +95,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
         ConnectionTarget.ofClient(
             endpoint, config.tls(), config.token(), config.limits().messageBytesMax());
     backoff = newBackoff();
+    replicaMessageBytesMax = new AtomicInteger(config.limits().messageBytesMax());
   }
 
   private Backoff newBackoff() {
@@ -181,7 +194,15 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
         && !currentStream.handshake().isCompletedExceptionally();
   }
 
+  /** Returns true if only a call would start another attempt to connect. */
+  boolean isDormant() {
+    return !dialed;
+  }
+
   private @Nullable ClientStream currentStream() {
+    if (!connected()) {
+      wantedNanos = System.nanoTime();
+    }
     if (!dialed) {
       dialFirst();
     } else if (stream == null && System.nanoTime() - retryDueNanos > 0) {
@@ -215,7 +236,14 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     ClientStream next = null;
     try {
       next =
-          new ClientStream(config, endpoint, expected, member(), handshakeTimeout(), this::onEnd);
+          new ClientStream(
+              config,
+              endpoint,
+              expected,
+              member(),
+              handshakeTimeout(),
+              replicaMessageBytesMax,
+              this::onEnd);
       stream = next;
       next.start();
     } catch (Throwable e) {
@@ -247,7 +275,10 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
     stream = null;
     problem = reason;
-    everConnected |= uptimeNanos > 0;
+    if (uptimeNanos > 0) {
+      everConnected = true;
+      wantedNanos = System.nanoTime();
+    }
     failedAttempts = everConnected ? 0 : failedAttempts + 1;
     scheduleReconnect(uptimeNanos);
   }
@@ -255,7 +286,20 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private void scheduleReconnect(long uptimeNanos) {
     long delayNanos = backoff.afterDisconnect(uptimeNanos);
     retryDueNanos = System.nanoTime() + delayNanos;
-    retry = member().retry(this::dial, delayNanos, uptimeNanos == 0);
+    retry = member().retry(this::redial, this::isWanted, delayNanos, uptimeNanos == 0);
+  }
+
+  /** The replica may have left its group, and would otherwise be dialed forever. */
+  private synchronized void redial() {
+    if (isWanted()) {
+      dial();
+    } else {
+      dialed = false;
+    }
+  }
+
+  private boolean isWanted() {
+    return System.nanoTime() - wantedNanos < IDLE_BACKOFFS * config.limits().backoffMax().toNanos();
   }
 
   @Override

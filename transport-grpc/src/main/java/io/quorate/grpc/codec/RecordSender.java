@@ -123,6 +123,9 @@ public final class RecordSender {
       if (bytes > 0 && bytes + size > bytesMax) {
         return OfferResult.FULL;
       }
+      if (size >= frameBytes && currentFrame != null) {
+        closeFrame(currentFrame); // A large record travels alone, so that it can fill a message.
+      }
       openFrame().append(type, detail, tag, first, second, third, payload, offset, payloadBytes);
       due = afterAppend(size);
     } finally {
@@ -175,10 +178,14 @@ public final class RecordSender {
     if (frame.length() < frameBytes) {
       return false;
     }
+    closeFrame(frame);
+    return true;
+  }
+
+  private void closeFrame(RecordBatch frame) {
     fullFrames.add(frame);
     currentFrame = null;
     onBuffered.accept(frame.capacity());
-    return true;
   }
 
   /** Sends the queued records as soon as the stream is ready. */

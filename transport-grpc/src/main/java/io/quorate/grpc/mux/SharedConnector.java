@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,10 @@ public final class SharedConnector {
 
   private Duration timeout = Duration.ZERO;
   private boolean redialScheduled;
+
+  /** Whether a channel is being created. That can outlast an attempt, and then serves the next. */
+  private boolean preparing;
+
   private int dials;
   private int handshakes;
 
@@ -129,14 +134,18 @@ public final class SharedConnector {
           });
       return;
     }
+    if (preparing) {
+      return;
+    }
+    preparing = true;
     GrpcChannelFactory.open(
         target.endpoint(),
         dials++,
         target.tls(),
         target.token(),
         target.messageBytesMax(),
-        channel -> loop.execute(() -> onChannel(own, new PooledConnection(channel))),
-        status -> loop.execute(() -> onFailure(own, status)));
+        channel -> loop.execute(() -> onChannel(new PooledConnection(channel))),
+        status -> loop.execute(() -> onNoChannel(status)));
   }
 
   private CompletableFuture<Void> startAttempt() {
@@ -150,7 +159,14 @@ public final class SharedConnector {
     return own;
   }
 
-  private void onChannel(CompletableFuture<Void> own, PooledConnection created) {
+  private void onNoChannel(Status status) {
+    preparing = false;
+    onFailure(attempt, status);
+  }
+
+  private void onChannel(PooledConnection created) {
+    preparing = false;
+    CompletableFuture<Void> own = attempt;
     if (own.isDone()) {
       retire(created);
       return;
@@ -207,6 +223,7 @@ public final class SharedConnector {
     loops.scheduleHere(
         () -> {
           redialScheduled = false;
+          resumeParked(member -> !member.wanted.getAsBoolean());
           if (attempt.isDone() && !parked.isEmpty()) {
             connect();
           }
@@ -262,6 +279,8 @@ public final class SharedConnector {
     /** Why this member's last request failed, or null if it got a connection. */
     private @Nullable ConnectionFailureReason knownProblem;
 
+    private BooleanSupplier wanted = () -> true;
+
     private Member(Runnable onLeave) {
       this.onLeave = onLeave;
     }
@@ -288,9 +307,10 @@ public final class SharedConnector {
      * Schedules this member's next attempt. If the connection is shared, the attempt waits until
      * the process is reachable, and the delay grows with the number of rejected groups.
      *
+     * @param wanted once this returns false, {@code dial} no longer waits for the process
      * @param failed whether the last attempt ended before its handshake completed
      */
-    public Future<?> retry(Runnable dial, long delayNanos, boolean failed) {
+    public Future<?> retry(Runnable dial, BooleanSupplier wanted, long delayNanos, boolean failed) {
       // Unlike with a FutureTask, a successful cancel() guarantees that the attempt does not start.
       CompletableFuture<Void> started = new CompletableFuture<>();
       Runnable task =
@@ -304,6 +324,7 @@ public final class SharedConnector {
           return;
         }
         if (isDownForAll()) {
+          this.wanted = wanted;
           parked.put(this, task);
           scheduleRedial();
           return;

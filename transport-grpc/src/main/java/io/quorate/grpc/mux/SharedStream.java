@@ -13,6 +13,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.FrameStream;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageLimit;
 import java.io.InputStream;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +41,6 @@ final class SharedStream<T> {
 
   /** The number of bytes that gRPC may buffer before the stream is no longer ready. */
   static final int READY_BELOW_BYTES = 256 << 10;
-
-  private static final Metadata.Key<String> MESSAGE_BYTES_MAX =
-      Metadata.Key.of("quorate-message-bytes-max", Metadata.ASCII_STRING_MARSHALLER);
 
   final MethodDescriptor<T, T> method;
   final Attributes attributes;
@@ -76,19 +74,8 @@ final class SharedStream<T> {
     this.acceptor = acceptor;
     this.attributes = attributes;
     this.loop = loop;
-    String limit = remoteHeaders.get(MESSAGE_BYTES_MAX);
-    remoteMessageBytesMax =
-        limit != null && limit.matches("[0-9]{1,10}")
-            ? Math.clamp(Long.parseLong(limit), 0, Integer.MAX_VALUE)
-            : Integer.MAX_VALUE;
+    remoteMessageBytesMax = MessageLimit.read(remoteHeaders);
     writer = new PacketWriter(this::write, loop, remoteMessageBytesMax);
-  }
-
-  /** Returns the headers with which each side announces the largest frame that it accepts. */
-  static Metadata headers(int messageBytesMax) {
-    Metadata headers = new Metadata();
-    headers.put(MESSAGE_BYTES_MAX, Integer.toString(messageBytesMax));
-    return headers;
   }
 
   /** Starts the heartbeats if this is the priority stream, where no entries can delay them. */

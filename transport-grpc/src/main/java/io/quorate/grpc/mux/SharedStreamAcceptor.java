@@ -13,6 +13,7 @@ import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageLimit;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +91,7 @@ public final class SharedStreamAcceptor extends HandlerRegistry {
     InboundCall<T> start() {
       open.add(shared);
       call.setOnReadyThreshold(SharedStream.READY_BELOW_BYTES);
-      call.sendHeaders(SharedStream.headers(messageBytesMax));
+      call.sendHeaders(MessageLimit.headers(messageBytesMax));
       call.request(1);
       shared.start();
       return this;

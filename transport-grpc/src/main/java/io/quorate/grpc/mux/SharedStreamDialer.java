@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.MessageStream;
+import io.quorate.grpc.codec.MessageLimit;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
@@ -42,7 +43,7 @@ final class SharedStreamDialer<T> extends ClientCall.Listener<List<Packet<T>>> {
   }
 
   void start(int messageBytesMax) {
-    call.start(this, SharedStream.headers(messageBytesMax));
+    call.start(this, MessageLimit.headers(messageBytesMax));
     call.request(1);
   }
 

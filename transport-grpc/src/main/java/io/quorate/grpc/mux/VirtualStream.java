@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.grpc.codec.FrameStream;
 import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.MessageLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -195,7 +196,7 @@ final class VirtualStream<T> extends ClientCall<T, T> implements ProcessMonitor 
   }
 
   void onAccepted() {
-    runIsolated(() -> listener.onHeaders(new Metadata()));
+    runIsolated(() -> listener.onHeaders(MessageLimit.headers(shared.remoteMessageBytesMax)));
   }
 
   void onReady() {

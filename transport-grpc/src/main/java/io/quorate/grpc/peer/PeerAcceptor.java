@@ -317,7 +317,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       stream.onEnded();
       PeerLink known = link;
-      if (known != null && known.onStreamEnded(stream)) {
+      if (known != null && peers.onStreamEnded(known, stream)) {
         inbox.onDisconnect(known.peer());
         peers.onConnectionLost(known.peer());
       }

@@ -214,7 +214,7 @@ final class PeerDialer {
     if (!closed) {
       long delayNanos =
           persistent || !initiator ? mismatchRetryNanos() : backoff.afterDisconnect(uptimeNanos);
-      retry = member().retry(this::dial, delayNanos, uptimeNanos == 0);
+      retry = member().retry(this::dial, () -> true, delayNanos, uptimeNanos == 0);
     }
   }
 
@@ -381,7 +381,7 @@ final class PeerDialer {
           priorityCall.cancel("the main stream ended", null);
         }
         lease.release();
-        if (link.onStreamEnded(stream)) {
+        if (peers.onStreamEnded(link, stream)) {
           inbox.onDisconnect(peer);
         }
 

@@ -22,6 +22,7 @@ final class PeerLink {
   private volatile @Nullable PeerStream activeStream;
   private volatile @Nullable ConnectionFailureReason problem;
   private @Nullable UUID activeRunId; // guarded by this
+  private @Nullable PeerStream closedStream; // guarded by this
   private boolean closed;
 
   PeerLink(ReplicaContext context, NodeId peer, TransportStats stats) {
@@ -76,11 +77,11 @@ final class PeerLink {
   /**
    * Handles the end of a stream, whether or not it was established.
    *
-   * @return true if it was the active stream
+   * @return true if it was the active stream until it ended or this link was closed
    */
   synchronized boolean onStreamEnded(PeerStream stream) {
     if (activeStream != stream) {
-      return false;
+      return closedStream == stream;
     }
     activeStream = null;
     log.info("connection to {} lost", peer);
@@ -111,6 +112,7 @@ final class PeerLink {
     synchronized (this) {
       closed = true;
       stream = activeStream;
+      closedStream = stream;
       activeStream = null;
     }
     if (stream != null) {

@@ -150,6 +150,15 @@ final class PeerRegistry {
     return addresses;
   }
 
+  /**
+   * Handles the end of a stream, and returns true if that has disconnected its peer. A peer that
+   * was removed may have a new link by now.
+   */
+  boolean onStreamEnded(PeerLink link, PeerStream stream) {
+    PeerLink current = links.getOrDefault(link.peer(), link);
+    return link.onStreamEnded(stream) && (current == link || !current.isConnected());
+  }
+
   /** Resumes dialing a peer after its inbound connection is lost. */
   void onConnectionLost(NodeId node) {
     PeerDialer dialer = dialer(node);

@@ -31,6 +31,7 @@ import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageLimit;
 import io.quorate.grpc.codec.RecordBatch;
 import io.quorate.grpc.codec.RecordSender;
 import io.quorate.grpc.codec.RefusalCodec;
@@ -101,6 +102,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
   private final BackendSwitchAccessPolicy switchAccess;
   private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
+  private final int resultBytesMax;
   private final RecordSender sender;
   private final AtomicInteger pendingCalls = new AtomicInteger();
   private final ConnectionMemory memory;
@@ -126,6 +128,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
       BackendSwitchAccessPolicy switchAccess,
       ClientMemory groupMemory,
       ServerCall<CallFrame, CallFrame> call,
+      int resultBytesMax,
       Consumer<ClientConnection> onEnd) {
     this.config = config;
     this.members = members;
@@ -135,6 +138,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     this.caller = caller;
     this.switchAccess = switchAccess;
     this.call = call;
+    this.resultBytesMax = resultBytesMax;
     this.onEnd = onEnd;
     ServerConfig.Limits limits = config.limits();
     memory = new ConnectionMemory(groupMemory, limits.repliesBytesMax());
@@ -148,7 +152,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
 
   void start() {
     call.setOnReadyThreshold(READY_BELOW_BYTES);
-    call.sendHeaders(new Metadata());
+    call.sendHeaders(MessageLimit.headers(config.limits().messageBytesMax()));
     call.request(1);
   }
 
@@ -487,6 +491,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
 
   private void sendResult(long tag, boolean watch, long index, long epoch, byte[] result) {
     boolean command = CallTag.type(tag) == RecordBatch.RecordType.COMMAND;
+    if (result.length > resultBytesMax) {
+      sendRefusal(tag, watch, tooLarge(command, watch, result.length));
+      return;
+    }
     if (command) {
       memory.onCommandResult(result.length);
     }
@@ -499,6 +507,19 @@ final class ClientConnection extends ServerCall.Listener<CallFrame>
     var _ =
         sender.offer(
             RecordBatch.RecordType.DONE, 0, clientTag, index, epoch, 0, result, 0, result.length);
+  }
+
+  /** Returns a refusal that the client does not retry, because the result would be the same. */
+  private Refusal tooLarge(boolean command, boolean watch, int bytes) {
+    String subject =
+        command
+            ? "the command was applied, but its result"
+            : watch ? "the next event" : "the result";
+    return Refusal.of(
+        command ? RefusalCode.RESULT_DROPPED : RefusalCode.UNSUPPORTED,
+        ("%s has %s bytes, which exceeds the limit of %s bytes. Make it smaller, or raise"
+                + " grpc.message on the replicas and clients")
+            .formatted(subject, bytes, resultBytesMax));
   }
 
   private void sendRefusal(long tag, boolean watch, Refusal refusal) {

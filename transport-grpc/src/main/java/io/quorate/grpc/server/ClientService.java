@@ -13,6 +13,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.access.AccessLevel;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
+import io.quorate.grpc.codec.MessageLimit;
 import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.node.config.Endpoint;
 import java.util.Set;
@@ -140,6 +141,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             switchAccess,
             memory,
             call,
+            MessageLimit.payloadBytesMax(MessageLimit.read(headers)),
             ended -> {
               connections.remove(ended);
               onEnd();

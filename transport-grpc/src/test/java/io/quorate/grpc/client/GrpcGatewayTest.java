@@ -53,6 +53,8 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GrpcGatewayTest {
   private static final GroupId ORDERS = GroupId.of("orders");
@@ -177,7 +179,7 @@ final class GrpcGatewayTest {
       silent.close();
       try (GrpcServer server = bindWithRetry(silent.getLocalPort())) {
         server.serveClients(new EchoRequestHandler());
-        Await.until("the gateway has reconnected", gateway::connected);
+        Fixtures.awaitConnected(gateway);
       }
     }
   }
@@ -463,13 +465,36 @@ final class GrpcGatewayTest {
           });
       try (GrpcServer second = server(port)) {
         second.serveClients(new EchoRequestHandler());
-        Await.until("the gateway has reconnected", gateway::connected);
+        Fixtures.awaitConnected(gateway);
         assertThat(gateway.problem()).isEmpty();
         RecordingReplySink fresh = new RecordingReplySink();
         submit(gateway, 1, fresh);
         gateway.flush();
         fresh.await(1);
         assertThat(fresh.results()).containsKey(1L);
+      }
+    }
+  }
+
+  @ParameterizedTest(name = "shared connection: {0}")
+  @ValueSource(booleans = {false, true})
+  void stopsRedialingUntilTheNextCall(boolean shared) {
+    Endpoint endpoint;
+    try (GrpcServer gone = server(0)) {
+      endpoint = gone.endpoint();
+    }
+    ClientConfig otherGroup = Fixtures.clientConfig(GroupId.of("other"), null, QUICK.limits());
+    try (GrpcGateway other = Fixtures.connect(shared ? otherGroup : QUICK, endpoint);
+        GrpcGateway gateway = Fixtures.connect(QUICK, endpoint)) {
+      Await.until("redialing has stopped", () -> gateway.isDormant() && other.isDormant());
+
+      try (GrpcServer server = bindWithRetry(endpoint.port())) {
+        server.serveClients(new EchoRequestHandler());
+        RecordingReplySink replies = new RecordingReplySink();
+        submit(gateway, 1, replies);
+        gateway.flush();
+        replies.await(1);
+        assertThat(replies.results()).containsOnlyKeys(1L);
       }
     }
   }
@@ -556,7 +581,7 @@ final class GrpcGatewayTest {
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.NOT_READY);
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is starting");
       server.serveClients(new EchoRequestHandler());
-      Await.until("the gateway is connected", gateway::connected);
+      Fixtures.awaitConnected(gateway);
       assertThat(gateway.problem()).isEmpty();
     }
   }
@@ -677,11 +702,13 @@ final class GrpcGatewayTest {
       for (int millis : new int[] {100, 200, 400}) {
         Await.until(
             "the handshake has timed out after " + millis + " ms",
-            () ->
-                gateway
-                    .problem()
-                    .filter(why -> mentions(why, "within " + millis + " ms"))
-                    .isPresent());
+            () -> {
+              var _ = gateway.handshake(); // An idle gateway would stop redialing.
+              return gateway
+                  .problem()
+                  .filter(why -> mentions(why, "within " + millis + " ms"))
+                  .isPresent();
+            });
       }
     }
   }
@@ -703,6 +730,7 @@ final class GrpcGatewayTest {
       Await.until(
           "more than 500 connection attempts have failed",
           () -> {
+            gateways.forEach(GrpcGateway::handshake);
             gateways.forEach(gateway -> gateway.problem().ifPresent(attempts::add));
             return attempts.size() > 500;
           });

@@ -15,6 +15,7 @@ import io.quorate.grpc.MessageStream;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
+import io.quorate.grpc.codec.MessageLimit;
 import io.quorate.grpc.codec.RefusalCodec;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ final class SharedStreamTest {
             this,
             this::accept,
             Attributes.EMPTY,
-            SharedStream.headers(MESSAGE_BYTES_MAX),
+            MessageLimit.headers(MESSAGE_BYTES_MAX),
             tasks::add);
     int frames;
     boolean failNextWrite;

@@ -190,6 +190,23 @@ final class GrpcTransportTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void reportsTheEndOfTheConnectionToARemovedMember(String name) {
+    try (TransportTestCluster group = new TransportTestCluster(A, B)) {
+      NodeId self = NodeId.of(name);
+      NodeId removed = self.equals(A) ? B : A;
+      TestReplica replica = group.startReplica(self);
+      group.startReplica(removed).awaitConnected(self);
+      replica.awaitConnected(removed);
+      replica.lost.clear();
+
+      replica.transport.members(List.of(new Member(self, Part.VOTER, "")));
+
+      Await.until("the replica is notified", () -> replica.lost.contains(removed));
+    }
+  }
+
   // With the S3 backend, replicas stop dialing a member that has deregistered, so that member must
   // dial them when it restarts.
   @ParameterizedTest

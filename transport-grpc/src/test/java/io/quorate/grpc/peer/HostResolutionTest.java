@@ -85,12 +85,12 @@ final class HostResolutionTest {
     GrpcServer first = server("127.0.0.1", 0);
     int port = first.endpoint().port();
     try (GrpcGateway gateway = Fixtures.connect(CLIENT, new Endpoint("orders_moves", port))) {
-      Await.until("the gateway is connected", gateway::connected);
+      Fixtures.awaitConnected(gateway);
       first.close();
       Await.until("the connection is lost", () -> !gateway.connected());
       TestHostResolver.put("orders_moves", "127.0.0.2");
       try (GrpcServer second = server("127.0.0.2", port)) {
-        Await.until("the gateway is connected to " + second.endpoint(), gateway::connected);
+        Fixtures.awaitConnected(gateway);
       }
     }
   }

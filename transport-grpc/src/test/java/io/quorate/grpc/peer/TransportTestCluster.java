@@ -48,6 +48,7 @@ final class TransportTestCluster implements AutoCloseable {
     final BlockingQueue<TextMessage> received = new LinkedBlockingQueue<>();
     final List<NodeId> senders = new ArrayList<>();
     final List<NodeId> handshakes = new CopyOnWriteArrayList<>();
+    final List<NodeId> lost = new CopyOnWriteArrayList<>();
     volatile byte[] handshakeState = {};
     volatile @Nullable Rejection rejection;
 
@@ -80,6 +81,11 @@ final class TransportTestCluster implements AutoCloseable {
         handshakes.add(from);
       }
       return rejection;
+    }
+
+    @Override
+    public void lost(NodeId from) {
+      lost.add(from);
     }
 
     void send(NodeId to, TextMessage... messages) {

@@ -229,6 +229,7 @@ final class ClientMemoryTest {
               new BackendSwitchAccessPolicy(),
               memory,
               this,
+              Integer.MAX_VALUE,
               ended -> {});
       var hello =
           ClientHello.newBuilder().setProtocolVersion(GrpcMethodDescriptors.PROTOCOL_VERSION);

@@ -83,7 +83,7 @@ final class ExpiredCertificatesTest {
           .endsWith(". Renew it; no restart is needed");
       assertThat(Await.failure(gateway.handshake())).hasMessageContaining("expired at 20");
       TestCertificates.renew(node, expiring);
-      Await.until("the client connects", gateway::connected);
+      Fixtures.awaitConnected(gateway);
       ReplicaReport report =
           Await.value(
               new GrpcStatusClient(client, null, null, null)
@@ -125,7 +125,7 @@ final class ExpiredCertificatesTest {
       Files.writeString(
           both, Files.readString(valid.trusted()) + Files.readString(foreign.trusted()));
       Files.move(both, node.trusted(), StandardCopyOption.ATOMIC_MOVE);
-      Await.until("the client is connected", gateway::connected);
+      Fixtures.awaitConnected(gateway);
     }
   }
 }
