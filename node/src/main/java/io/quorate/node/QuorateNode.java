@@ -522,7 +522,10 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Triggers a snapshot on this replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot() {
-    return requireRunning().admin().call(new AdminCommand.TakeSnapshot());
+    RunningReplica present = requireRunning();
+    return present
+        .log()
+        .unlessReentrant(() -> present.admin().call(new AdminCommand.TakeSnapshot()));
   }
 
   /**

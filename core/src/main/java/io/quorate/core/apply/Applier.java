@@ -220,6 +220,16 @@ public final class Applier {
     snapshotMonitor = monitor;
   }
 
+  /** Sets the replica that {@link CallingReplica#current} returns inside the state machine. */
+  public void setReplica(CallingReplica replica) {
+    invoker.setReplica(replica);
+  }
+
+  /** Returns the argument of {@link #setReplica}, or null. */
+  public @Nullable CallingReplica replica() {
+    return invoker.replica();
+  }
+
   /**
    * Sets the definition of {@code RocksState.digest()} for commands that record none. The default
    * is {@link RocksDigest#CONTENTS}. With {@link RocksDigest#AUTO}, such a call is fatal.
@@ -479,7 +489,7 @@ public final class Applier {
   }
 
   private SnapshotCalls snapshotCalls() {
-    return new SnapshotCalls(stateMachine, snapshotMonitor, invoker.listener());
+    return new SnapshotCalls(stateMachine, snapshotMonitor, invoker.replica(), invoker.listener());
   }
 
   /** Describes a command and its type for a log message. */

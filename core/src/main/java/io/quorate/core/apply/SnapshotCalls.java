@@ -39,6 +39,7 @@ public final class SnapshotCalls {
 
   private final StateMachine machine;
   private final Monitor monitor;
+  private final @Nullable CallingReplica replica;
   private final FailureListener failures;
 
   /** Creates an instance for tools and tests, in which a failed {@code close()} is an error. */
@@ -46,14 +47,20 @@ public final class SnapshotCalls {
     this(
         machine,
         Monitor.NONE,
+        null,
         (message, cause) -> {
           throw new SnapshotFailedException(machine.name(), Objects.requireNonNull(cause));
         });
   }
 
-  SnapshotCalls(StateMachine machine, Monitor monitor, FailureListener failures) {
+  SnapshotCalls(
+      StateMachine machine,
+      Monitor monitor,
+      @Nullable CallingReplica replica,
+      FailureListener failures) {
     this.machine = machine;
     this.monitor = monitor;
+    this.replica = replica;
     this.failures = failures;
   }
 
@@ -137,12 +144,14 @@ public final class SnapshotCalls {
       String method, boolean blocksCommands, LongSupplier bytes, Call call) {
     ThreadState thread = new ThreadState().save();
     Runnable end = monitor.begin(method, blocksCommands, bytes);
+    CallingReplica outer = CallingReplica.swap(blocksCommands ? replica : CallingReplica.current());
     try {
       call.run();
       return null;
     } catch (Throwable e) {
       return e;
     } finally {
+      CallingReplica.swap(outer);
       thread.restore();
       end.run();
     }

@@ -31,6 +31,8 @@ final class StateMachineInvoker {
   private final AtomicLong currentCallId = new AtomicLong();
   private final ThreadState thread = new ThreadState();
   private FailureListener listener = (message, cause) -> {};
+  private @Nullable CallingReplica replica;
+  private @Nullable CallingReplica outerReplica;
   private long queries;
   private @Nullable String failure;
   private long failureCount;
@@ -61,6 +63,14 @@ final class StateMachineInvoker {
 
   void setListener(FailureListener listener) {
     this.listener = listener;
+  }
+
+  @Nullable CallingReplica replica() {
+    return replica;
+  }
+
+  void setReplica(CallingReplica replica) {
+    this.replica = replica;
   }
 
   /**
@@ -183,6 +193,7 @@ final class StateMachineInvoker {
   /** See {@link Applier#runWithWatchdog}. */
   void runWithWatchdog(Runnable call) {
     enter(--queries);
+    CallingReplica.swap(outerReplica); // The call also runs the callbacks of refused commands.
     try {
       call.run();
     } finally {
@@ -192,11 +203,13 @@ final class StateMachineInvoker {
 
   private void enter(long callId) {
     thread.save();
+    outerReplica = CallingReplica.swap(replica);
     currentCallId.lazySet(callId);
   }
 
   private void exit() {
     currentCallId.lazySet(0);
+    CallingReplica.swap(outerReplica);
     thread.restore();
   }
 

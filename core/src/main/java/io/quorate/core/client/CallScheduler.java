@@ -37,6 +37,7 @@ final class CallScheduler {
   private final Runnable wake;
   private final ClientRouter router;
   private final WatchPositions positions;
+  private final ReentryCheck reentry;
   private final CallQueue commands;
   private final CallQueue leaderReads;
   private final CallQueue replicaReads;
@@ -75,6 +76,7 @@ final class CallScheduler {
     this.random = random;
     this.wake = wake;
     this.positions = new WatchPositions(directory);
+    this.reentry = new ReentryCheck(directory);
     this.commands = new CallQueue(attemptTimeoutNanos());
     this.leaderReads = new CallQueue(attemptTimeoutNanos());
     this.replicaReads = new CallQueue(attemptTimeoutNanos());
@@ -93,6 +95,16 @@ final class CallScheduler {
     return future;
   }
 
+  /** Starts a session or admin request of the application. */
+  <T> CompletableFuture<T> request(
+      RetryingCall.Request request,
+      RetryingCall.Kind kind,
+      Function<Receipt, T> result,
+      ResponseFuture<T> future,
+      long nanos) {
+    return reentry.ifAllowed(() -> call(request, kind, result, future, nanos));
+  }
+
   /**
    * Starts a command or read of the application, which waits or fails if the group is overloaded.
    */
@@ -101,7 +113,8 @@ final class CallScheduler {
       RetryingCall.Kind kind,
       Function<Receipt, T> result,
       long nanos) {
-    return callThrottled(request, kind, result, options.callbacks(), null, nanos);
+    return reentry.ifAllowed(
+        () -> callThrottled(request, kind, result, options.callbacks(), null, nanos));
   }
 
   <T> CompletableFuture<T> callThrottled(
@@ -246,6 +259,10 @@ final class CallScheduler {
 
   WatchPositions positions() {
     return positions;
+  }
+
+  ReentryCheck reentry() {
+    return reentry;
   }
 
   Backlog.Totals sessionTotals() {

@@ -7,6 +7,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.CommandTracer.Command;
@@ -149,6 +150,10 @@ final class ClientSession implements Session {
   }
 
   private CompletableFuture<Receipt> submit(PendingSessionCommand call, long now) {
+    ReadRefused reentrant = scheduler.reentry().refusal();
+    if (reentrant != null) {
+      return CompletableFuture.failedFuture(reentrant);
+    }
     boolean wake;
     Attempt sentTo;
     synchronized (lock) {
@@ -183,17 +188,17 @@ final class ClientSession implements Session {
       call.batchTimeoutNanos = scheduler.timeoutNanos();
       calls.add(call);
     }
-    ConsensusException closedError;
+    ConsensusException error = scheduler.reentry().refusal();
     synchronized (lock) {
-      closedError = lifecycle.closedError();
-      if (closedError == null) {
+      error = error == null ? lifecycle.closedError() : error;
+      if (error == null) {
         enqueue(calls, now);
       }
     }
     sendQueued(now);
     List<CompletableFuture<Receipt>> answers = new ArrayList<>(calls.size());
     for (PendingSessionCommand call : calls) {
-      answers.add(closedError == null ? call.future : CompletableFuture.failedFuture(closedError));
+      answers.add(error == null ? call.future : CompletableFuture.failedFuture(error));
     }
     return answers;
   }

@@ -137,6 +137,10 @@ final class EventWatch implements Watch {
 
   @Override
   public @Nullable Event next(Duration timeout) throws InterruptedException {
+    ReadRefused reentrant = client.calls().reentry().refusal();
+    if (reentrant != null) {
+      throw reentrant;
+    }
     long deadline = clock.monotonicNanos() + Math.max(0, LogClient.toCappedNanos(timeout));
     if (!consumerLock.tryLock(
         Math.max(0, LogClient.toCappedNanos(timeout)), TimeUnit.NANOSECONDS)) {

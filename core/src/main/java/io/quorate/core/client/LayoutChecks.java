@@ -49,6 +49,10 @@ final class LayoutChecks {
   CompletableFuture<Receipt> submit(
       byte[] command, long timeoutNanos, @Nullable Function<Layouts, @Nullable ReadRefused> check) {
     Objects.requireNonNull(command, "command");
+    ReadRefused reentrant = calls.reentry().refusal();
+    if (reentrant != null) {
+      return CompletableFuture.failedFuture(reentrant);
+    }
     long now = calls.nowNanos();
     var call = new PendingSessionCommand(command, options, now + timeoutNanos);
     if (check == null && !leader.isHolding()) {
@@ -82,6 +86,10 @@ final class LayoutChecks {
       long timeoutNanos,
       @Nullable Consumer<T> unclaimed,
       Function<Duration, CompletableFuture<T>> call) {
+    ReadRefused reentrant = calls.reentry().refusal();
+    if (reentrant != null) {
+      return CompletableFuture.failedFuture(reentrant);
+    }
     var future = new ResponseFuture<T>(options.callbacks(), unclaimed);
     long deadline = calls.nowNanos() + timeoutNanos;
     gate.hold(

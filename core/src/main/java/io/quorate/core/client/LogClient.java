@@ -9,6 +9,7 @@ import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.cbor.Layouts;
 import io.quorate.api.error.Closed;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.api.typed.LayoutAware;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.log.CommandKind;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,7 +164,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   private CompletableFuture<Session> openSession(SessionOptions sessionOptions, long nanos) {
     Nonce nonce = sessions.newNonce();
     byte[] payload = OpenSessionCommand.encodeRequest(nonce, sessionOptions);
-    return calls.call(
+    return calls.request(
         RetryingCall.Request.of(CommandKind.OPEN_SESSION, payload),
         RetryingCall.Kind.COMMAND,
         receipt -> {
@@ -197,7 +199,14 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
     ResponseFuture<Receipt> future = new ResponseFuture<>(options.callbacks());
-    CommandResubmission.start(RetryTicket.decode(ticket), calls, sessions, clock, future);
+    RetryTicket decoded = RetryTicket.decode(ticket);
+    ReadRefused refusal = calls.reentry().refusal();
+    if (refusal != null) {
+      // The original submission may have been applied.
+      return CompletableFuture.failedFuture(
+          ClientErrorMapper.indeterminate(String.valueOf(refusal.getMessage())));
+    }
+    CommandResubmission.start(decoded, calls, sessions, clock, future);
     return future;
   }
 
@@ -245,7 +254,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
 
   private CompletableFuture<byte[]> ask(
       Gateway.Subject subject, byte[] request, RetryingCall.Kind kind) {
-    return calls.call(
+    return calls.request(
         (gateway, sink, tag) -> gateway.ask(subject, request, sink, tag),
         kind,
         Receipt::result,
@@ -255,7 +264,7 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
 
   /** Submits an operator's request to retry or drop a side effect. */
   public CompletableFuture<Settlement.Result> settle(Settlement settlement) {
-    return calls.call(
+    return calls.request(
         RetryingCall.Request.of(CommandKind.EFFECT, settlement.encode()),
         RetryingCall.Kind.COMMAND,
         receipt -> Settlement.Result.decode(receipt.result()),
@@ -321,6 +330,11 @@ public final class LogClient implements ReplicatedLog, LayoutAware, Actor {
     synchronized (lock) {
       watches.remove(watch);
     }
+  }
+
+  /** Starts a call that bypasses this client, unless the group's own state machine makes it. */
+  public <T> CompletableFuture<T> unlessReentrant(Supplier<CompletableFuture<T>> call) {
+    return calls.reentry().ifAllowed(call);
   }
 
   /** Returns true if {@link #close} has been called. */

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.CallingReplica;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.group.LogSeal;
@@ -46,6 +47,7 @@ final class CommandHandler {
   private final ApplyProgress progress;
   private final GroupIdentityTracker identity;
   private final StateMachineVersionManager versions;
+  private final @Nullable CallingReplica replica;
   private final MachineDescriptionProposer description;
   private final DiskMonitor disk;
   private final RuntimeLimits limits;
@@ -64,6 +66,7 @@ final class CommandHandler {
       ApplyProgress progress,
       GroupIdentityTracker identity,
       StateMachineVersionManager versions,
+      @Nullable CallingReplica replica,
       DiskMonitor disk,
       RuntimeLimits limits,
       ConsensusMetrics metrics,
@@ -78,6 +81,7 @@ final class CommandHandler {
     this.progress = progress;
     this.identity = identity;
     this.versions = versions;
+    this.replica = replica;
     this.description = new MachineDescriptionProposer(progress, batcher);
     this.disk = disk;
     this.limits = limits;
@@ -148,11 +152,8 @@ final class CommandHandler {
     if (refusal == null && kind.isUserCommand() && !apply.limiter().admitsCommand(sink)) {
       refusal = WaitingTimeLimiter.REFUSAL;
     }
-    if (refusal == null && kind.isUserCommand()) {
-      refusal = versions.validate(command.payload(), loop.role());
-    }
     if (refusal == null) {
-      refusal = disk.refusalOf(command);
+      refusal = askStateMachine(command);
     }
     if (refusal == null && unconfirmed != 0) {
       return lookUpSession(unconfirmed, sink, tag);
@@ -181,6 +182,18 @@ final class CommandHandler {
       batcher.append(command, sink, tag);
     }
     return true;
+  }
+
+  /** Runs the checks that may call the state machine. */
+  private @Nullable Refusal askStateMachine(SubmitRequest command) {
+    CallingReplica outer = CallingReplica.swap(replica);
+    try {
+      Refusal refusal =
+          command.kind().isUserCommand() ? versions.validate(command.payload(), loop.role()) : null;
+      return refusal == null ? disk.refusalOf(command) : refusal;
+    } finally {
+      CallingReplica.swap(outer);
+    }
   }
 
   /** Logs a keep-alive in place of a command; see {@link SessionNonceChecker.LookupReply}. */

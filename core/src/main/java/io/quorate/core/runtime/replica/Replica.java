@@ -8,6 +8,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.apply.CallingReplica;
 import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.RocksDigest;
 import io.quorate.core.balance.LeaderPreference;
@@ -39,6 +40,7 @@ import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.apply.FailureReporter;
 import io.quorate.core.runtime.apply.SnapshotWatchdog;
 import io.quorate.core.runtime.loop.ClockMonitor;
 import io.quorate.core.runtime.loop.CommitPipeline;
@@ -349,6 +351,7 @@ public final class Replica implements AutoCloseable {
         shared.progress,
         shared.identity,
         shared.versions,
+        shared.applier.replica(),
         shared.disk,
         components.limits(),
         components.metrics(),
@@ -654,6 +657,12 @@ public final class Replica implements AutoCloseable {
     var watchdog =
         new SnapshotWatchdog(components.host(), components.applyOptions().applyTimeout());
     applier.setSnapshotMonitor(watchdog);
+    applier.setReplica(
+        new CallingReplica(
+            components.seat().group(),
+            components.seat().address(),
+            storage.members()::history,
+            new FailureReporter(components.metrics(), components.effects())));
     ReplicaStorage.Restored restored =
         inherited == null
             ? storage.restoreNewest(applier)

@@ -291,7 +291,7 @@ final class ArchitectureRules {
   private boolean isReplicated(JavaClass type) {
     // These use the thread only for the duration of one call of the application's code: to pass an
     // argument through that code, or to undo what it did to the thread.
-    if (Set.of("RocksDigestSelector", "StateTransaction", "ThreadState").stream()
+    if (Set.of("CallingReplica", "RocksDigestSelector", "StateTransaction", "ThreadState").stream()
         .anyMatch(each -> type.getName().equals(root + ".core.apply." + each))) {
       return false;
     }
