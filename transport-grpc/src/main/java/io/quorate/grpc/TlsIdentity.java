@@ -2,13 +2,13 @@
 
 package io.quorate.grpc;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.quorate.core.runtime.ProcessResource;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.node.config.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -58,7 +58,7 @@ final class TlsIdentity {
       ProcessResource.cached("quorate-tls-files");
 
   /** The bytes of the files. The first two are empty for a client without a certificate. */
-  private record Contents(ByteBuffer certificate, ByteBuffer key, ByteBuffer trusted) {}
+  private record Contents(ByteString certificate, ByteString key, ByteString trusted) {}
 
   /** Valid contents. Parsing them and building the credentials costs far more than reading. */
   private record Loaded(Contents contents, KeyMaterial material, ChannelCredentials credentials) {}
@@ -207,18 +207,22 @@ final class TlsIdentity {
   }
 
   private Contents read() {
-    ByteBuffer none = ByteBuffer.allocate(0);
     return new Contents(
-        files.hasCertificate() ? readFile("tls.certificate", files.certificate()) : none,
-        files.hasCertificate() ? readFile("tls.key", files.key()) : none,
+        files.hasCertificate()
+            ? readFile("tls.certificate", files.certificate())
+            : ByteString.EMPTY,
+        files.hasCertificate() ? readFile("tls.key", files.key()) : ByteString.EMPTY,
         readFile("tls.authority", files.trusted()));
   }
 
   private Loaded load(Contents contents) {
     KeyMaterial material =
         files.hasCertificate()
-            ? parseAll(contents.certificate.array(), contents.key.array(), contents.trusted.array())
-            : parseTrusted(contents.trusted.array());
+            ? parseAll(
+                contents.certificate.toByteArray(),
+                contents.key.toByteArray(),
+                contents.trusted.toByteArray())
+            : parseTrusted(contents.trusted.toByteArray());
     return new Loaded(contents, material, material.channelCredentials());
   }
 
@@ -255,7 +259,7 @@ final class TlsIdentity {
         CertificateExpiry.of("the certificate " + files.certificate(), chain));
   }
 
-  private static ByteBuffer readFile(String setting, Path file) {
+  private static ByteString readFile(String setting, Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] content = in.readNBytes(FILE_MEBIBYTES_MAX << 20);
       if (in.read() >= 0) {
@@ -263,7 +267,7 @@ final class TlsIdentity {
             "%s: %s is too large (limit: %s MiB). Check that it is the right file"
                 .formatted(setting, file.toAbsolutePath(), FILE_MEBIBYTES_MAX));
       }
-      return ByteBuffer.wrap(content);
+      return ByteString.copyFrom(content);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           setting
