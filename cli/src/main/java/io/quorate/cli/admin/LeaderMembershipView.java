@@ -114,7 +114,7 @@ record LeaderMembershipView(
       case RESTORING -> "and is restoring a snapshot";
       case SUSPENDED -> "but is suspended ('quorate status' shows why)";
       case STALLED -> "but receives no log entries";
-      case SERVING -> Math.max(0, behind) + " log entries behind";
+      case SERVING -> behind > 0 ? behind + " log entries behind" : "and has received the log";
     };
   }
 

@@ -115,17 +115,20 @@ final class MembershipChangeRunner {
       if (view == null) {
         continue;
       }
-      boolean wasSubmitted = submitted;
+      
       if (!submitted) {
         requireFreeAddress(view);
         previousChangeSlot = Math.max(previousChangeSlot, view.view().slot());
         submitted = submit(view, forced);
-      }
-      // The view of the first round is older than the request, so it cannot show the result.
-      if (wasSubmitted && isDone(view) && !isSilent(view)) {
+        if (submitted) {
+          lastProgressNanos = System.nanoTime();
+          continue; // This view is older than the request.
+        }
+      } else if (isDone(view) && !isSilent(view)) {
         return printResult(view, json);
+      } else {
+        latest = view;
       }
-      latest = wasSubmitted ? view : null;
       String now =
           submitted
               ? describeProgress(view)
