@@ -72,7 +72,16 @@ public final class Main extends CommandGroup {
     DnsCacheSettings.shortenTtls();
     LogManager.getLogManager()
         .reset(); // Stop libraries that use java.util.logging from writing to the console.
-    int code = StandardStream.attach(commandLine()).execute(args);
+    CommandLine command = StandardStream.attach(commandLine());
+    int code;
+    try {
+      code = command.execute(args);
+    } catch (OutOfMemoryError e) { // Picocli passes only exceptions to its handler.
+      command
+          .getErr()
+          .println("quorate: out of memory: " + e.getMessage() + ". Raise -Xmx in QUORATE_OPTS");
+      code = 1;
+    }
     NonBlockingOutputStream.drain();
     System.exit(code);
   }

@@ -98,7 +98,26 @@ record LeaderMembershipView(
     return serving == null ? ServingState.SERVING : serving.state();
   }
 
-  /** Describes how far a live member has caught up. The text changes whenever it makes progress. */
+  /** Returns true if a member is alive and can serve. */
+  boolean canServe(NodeId node) {
+    return isAlive(node) && servingState(node) == ServingState.SERVING;
+  }
+
+  /** Returns true if a member has received or applied more than in an earlier view. */
+  boolean hasAdvanced(NodeId node, LeaderMembershipView earlier) {
+    ReplicaStatus.Peer now = peer(node);
+    ReplicaStatus.Peer before = earlier.peer(node);
+    if (now == null || before == null) {
+      return false;
+    }
+    ServingReport serving = now.serving();
+    ServingReport servingBefore = before.serving();
+    return now.matchSlot() > before.matchSlot()
+        || now.snapshotBytes() > before.snapshotBytes()
+        || (serving != null && servingBefore != null && serving.slot() > servingBefore.slot());
+  }
+
+  /** Describes how far a live member has caught up. */
   String describeCatchUp(NodeId node) {
     ReplicaStatus.Peer peer = peer(node);
     if (peer == null) {
@@ -112,9 +131,11 @@ record LeaderMembershipView(
         report.protocol().lastSlot() - (serving == null ? peer.matchSlot() : serving.slot());
     return switch (servingState(node)) {
       case RESTORING -> "and is restoring a snapshot";
+      case RECOVERING -> "and is recovering from a loss of data";
       case SUSPENDED -> "but is suspended ('quorate status' shows why)";
       case STALLED -> "but receives no log entries";
-      case SERVING -> behind > 0 ? behind + " log entries behind" : "and has received the log";
+      case SERVING, LAGGING ->
+          behind > 0 ? behind + " log entries behind" : "and has received the log";
     };
   }
 
@@ -153,8 +174,7 @@ record LeaderMembershipView(
       Predicate<NodeId> remains = voter -> !voter.equals(node) && isAlive(voter);
       boolean hasSuccessor =
           configuration().voters().stream()
-              .anyMatch(
-                  voter -> remains.test(voter) && servingState(voter) == ServingState.SERVING);
+              .anyMatch(voter -> !voter.equals(node) && canServe(voter));
       if (hasSuccessor && (hasDynamicMembership() || configuration().quorumHolds(remains))) {
         tolerable.add(node);
       }

@@ -44,6 +44,8 @@ final class MembershipChangeRunner {
   private boolean submitted;
   private boolean indeterminate;
   private long previousChangeSlot;
+  private String printed = "";
+  private long nextPrintNanos = System.nanoTime();
   private @Nullable String rejection;
   private long lastSlotAtFirstRejection;
 
@@ -66,7 +68,7 @@ final class MembershipChangeRunner {
     }
     Configuration now = view.configuration();
     requireFreeAddress(view);
-    String rejection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
+    String rejection = MembershipChangeRules.rejectionReason(now, change, forced, view::canServe);
     if (rejection != null) {
       throw CommandException.failed("the change would be refused: " + rejection);
     }
@@ -105,51 +107,69 @@ final class MembershipChangeRunner {
 
   /** Requests the change and waits until it completes or makes no progress within the timeout. */
   int run(boolean forced, boolean json) throws InterruptedException {
-    long lastProgressNanos = System.nanoTime();
-    long nextPrintNanos = lastProgressNanos;
-    LeaderMembershipView latest = null;
-    String state = "";
-    String printed = "";
-    for (; System.nanoTime() - lastProgressNanos < timeout.toNanos(); Thread.sleep(POLL_MILLIS)) {
+    request(forced, json);
+    LeaderMembershipView view = follow(json);
+    Member member = view.configuration().member(change.node());
+    if (isSilent(view) && member != null) {
+      err.println(
+          "warning: %s does not answer the leader. Check that it is running at %s"
+              .formatted(change.node(), view.address(member)));
+    }
+    return printResult(view, json);
+  }
+
+  /** Repeats the request until a leader accepts it. */
+  private void request(boolean forced, boolean json) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    for (; System.nanoTime() - startNanos < timeout.toNanos(); Thread.sleep(POLL_MILLIS)) {
       LeaderMembershipView view = poll();
-      if (view == null) {
-        continue;
-      }
-      
-      if (!submitted) {
+      if (view != null) {
         requireFreeAddress(view);
         previousChangeSlot = Math.max(previousChangeSlot, view.view().slot());
         submitted = submit(view, forced);
         if (submitted) {
-          lastProgressNanos = System.nanoTime();
-          continue; // This view is older than the request.
+          return;
         }
-      } else if (isDone(view) && !isSilent(view)) {
-        return printResult(view, json);
-      } else {
-        latest = view;
-      }
-      String now =
-          submitted
-              ? describeProgress(view)
-              : view.leader() + " (leader) has not accepted the request yet";
-      if (!now.equals(state) || (submitted && isRestoring(view))) {
-        state = now;
-        lastProgressNanos = System.nanoTime();
-      }
-      if (!json && !state.equals(printed) && System.nanoTime() - nextPrintNanos >= 0) {
-        printed = state;
-        nextPrintNanos = System.nanoTime() + PRINT_INTERVAL_NANOS;
-        err.println(state);
+        printProgress(view.leader() + " (leader) has not accepted the request yet", json);
       }
     }
-    if (latest == null || !isDone(latest)) {
-      throw timedOut(latest);
+    throw notAccepted();
+  }
+
+  /** Returns the first view in which the change is complete. A new member gets time to answer. */
+  private LeaderMembershipView follow(boolean json) throws InterruptedException {
+    long progressNanos = System.nanoTime();
+    LeaderMembershipView earlier = null;
+    while (true) {
+      LeaderMembershipView view = poll();
+      if (view != null && earlier != null && hasProgressed(view, earlier)) {
+        progressNanos = System.nanoTime();
+      }
+      boolean overdue = System.nanoTime() - progressNanos >= timeout.toNanos();
+      if (view != null && isDone(view) && (overdue || !isSilent(view))) {
+        return view;
+      }
+      if (view != null && earlier != null && isCancelled(view, earlier)) {
+        throw CommandException.failed(
+            "the change was cancelled, because " + change.node() + " was removed from the group");
+      }
+      if (overdue) {
+        throw noProgress(view);
+      }
+      if (view != null && view.configuration().has(change.node())) {
+        printProgress(describeProgress(view), json);
+      }
+      earlier = view == null ? earlier : view;
+      Thread.sleep(POLL_MILLIS);
     }
-    err.println(
-        "warning: %s does not answer the leader. Check that it is running, and that its address is %s"
-            .formatted(change.node(), latest.addresses().get(change.node())));
-    return printResult(latest, json);
+  }
+
+  private void printProgress(String state, boolean json) {
+    if (!json && !state.equals(printed) && System.nanoTime() - nextPrintNanos >= 0) {
+      printed = state;
+      nextPrintNanos = System.nanoTime() + PRINT_INTERVAL_NANOS;
+      err.println(state);
+    }
   }
 
   /** Returns the leader's view, or null if there is none at the moment. */
@@ -166,38 +186,39 @@ final class MembershipChangeRunner {
     }
   }
 
-  /** Returns true if the member that was added or moved does not answer the leader. */
+  /** Returns true if an added member does not answer the leader. */
   private boolean isSilent(LeaderMembershipView view) {
-    return view.configuration().has(change.node()) && !view.isAlive(change.node());
+    return change instanceof MemberChange.Add && !view.isAlive(change.node());
   }
 
   /** A restore counts as progress, because the replica is suspended if it hangs. */
-  private boolean isRestoring(LeaderMembershipView view) {
-    return view.isAlive(change.node())
-        && view.servingState(change.node()) == ServingState.RESTORING;
+  private boolean hasProgressed(LeaderMembershipView view, LeaderMembershipView earlier) {
+    NodeId node = change.node();
+    return view.view().slot() > earlier.view().slot()
+        || view.hasAdvanced(node, earlier)
+        || (view.isAlive(node) && view.servingState(node) == ServingState.RESTORING);
   }
 
-  private CommandException timedOut(@Nullable LeaderMembershipView latest) {
-    if (latest != null) {
-      Member member = latest.configuration().member(change.node());
-      String outlook =
-          member != null && member.part() == Part.JOINING
-              ? ". The voters are unchanged. The group completes the change once %s can serve; to cancel it, run 'quorate admin remove %s'"
-                  .formatted(change.node(), change.node())
-              : ". The change may still complete. Run 'quorate admin members' to check";
-      return CommandException.failed(
-          "no progress for "
-              + FormatUtils.formatDuration(timeout)
-              + ": "
-              + describeProgress(latest)
-              + outlook);
-    }
-    if (submitted) {
-      return CommandException.failed(
-          "the request was accepted, but no leader has reported its progress within "
-              + FormatUtils.formatDuration(timeout)
-              + ". Run 'quorate admin members' to check");
-    }
+  private boolean isCancelled(LeaderMembershipView view, LeaderMembershipView earlier) {
+    return !(change instanceof MemberChange.Remove)
+        && view.view().slot() > earlier.view().slot()
+        && earlier.configuration().has(change.node())
+        && !view.configuration().has(change.node());
+  }
+
+  private CommandException noProgress(@Nullable LeaderMembershipView view) {
+    Member member = view == null ? null : view.configuration().member(change.node());
+    String state = view == null ? "no leader is reachable" : describeProgress(view);
+    String outlook =
+        member != null && member.part() == Part.JOINING
+            ? "The voters are unchanged. The group completes the change if %s catches up, which 'quorate admin members' shows. To cancel it, run 'quorate admin remove %s'"
+                .formatted(change.node(), change.node())
+            : "The change may still complete. Run 'quorate admin members' to check";
+    return CommandException.failed(
+        "no progress for " + FormatUtils.formatDuration(timeout) + ": " + state + ". " + outlook);
+  }
+
+  private CommandException notAccepted() {
     if (indeterminate) {
       return CommandException.failed(
           "no leader confirmed the request within "
@@ -284,15 +305,17 @@ final class MembershipChangeRunner {
     if (member == null) {
       return node + " is not in the group";
     }
-    String what = node + " is " + member.part().word();
+    boolean isNoun = member.part() == Part.VOTER || member.part() == Part.LEARNER;
+    String what = node + (isNoun ? " is a " : " is ") + member.part().word();
     if (member.part() != Part.JOINING && member.part() != Part.LEARNER) {
       return what;
     }
     return view.isAlive(node)
         ? what + ", " + view.describeCatchUp(node)
         : what
-            + ", but does not respond. Check its address and its log, or start it with 'quorate"
-            + " serve --join'";
+            + ", but does not respond at "
+            + view.address(member)
+            + ". Check that address and its log, or start it with 'quorate serve --join'";
   }
 
   private int printResult(LeaderMembershipView view, boolean json) {

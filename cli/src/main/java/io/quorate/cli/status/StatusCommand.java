@@ -19,6 +19,7 @@ import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.ServingState;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.node.GroupStatus;
 import io.quorate.node.QuorateClient;
@@ -291,6 +292,9 @@ public final class StatusCommand extends Subcommand {
   private static String summarizeHealth(ReplicaReport report) {
     if (!report.healthy()) {
       return report.isCatchingUp() ? "catching up" : "unhealthy";
+    }
+    if (report.isIn(ServingState.LAGGING)) {
+      return "lagging";
     }
     return WaitingTimeLimiter.isOverloaded(report) ? "overloaded" : "ok";
   }

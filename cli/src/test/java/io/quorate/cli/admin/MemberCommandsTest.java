@@ -282,6 +282,30 @@ class MemberCommandsTest {
   }
 
   @Test
+  void reportsAnAdditionThatWasCancelled() {
+    try (LocalCluster group = new LocalCluster(tempDir, "raft", 3).startAll()) {
+      StringWriter err =
+          new StringWriter() {
+            @Override
+            public void flush() {
+              if (toString().endsWith("--join'" + System.lineSeparator())) {
+                var _ = admin(group, "remove", "n4");
+              }
+            }
+          };
+      String member = "n4=" + FreePorts.address();
+
+      int code =
+          Main.commandLine()
+              .setErr(new PrintWriter(err, true))
+              .execute("admin", "add", member, "--config", group.config(), "--timeout", "90s");
+
+      assertThat(code).isEqualTo(1);
+      assertThat(err.toString()).contains("the change was cancelled");
+    }
+  }
+
+  @Test
   void warnsAboutALearnerThatNeverAnswers() {
     try (LocalCluster group = new LocalCluster(tempDir, "raft", 1).startAll()) {
       String address = FreePorts.address();

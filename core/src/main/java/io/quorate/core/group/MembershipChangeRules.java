@@ -24,7 +24,7 @@ public final class MembershipChangeRules {
    *
    * @param current the current, committed configuration
    * @param forced whether the operator accepts the risk of losing the quorum
-   * @param alive tests whether a member is the leader or has responded recently
+   * @param alive tests whether a member has responded recently, and can serve
    */
   public static @Nullable String rejectionReason(
       Configuration current, MemberChange change, boolean forced, Predicate<NodeId> alive) {
@@ -69,7 +69,8 @@ public final class MembershipChangeRules {
           + ", and "
           + String.join(", ", silent)
           + (silent.size() == 1 ? " is" : " are")
-          + " not responding. Start or replace the unavailable members first";
+          + " not responding or cannot serve. Check 'quorate status', and start or replace the"
+          + " unavailable members first";
     }
     return null;
   }

@@ -143,7 +143,8 @@ public record ReplicaReport(
     return isIn(ServingState.STALLED);
   }
 
-  private boolean isIn(ServingState state) {
+  /** Returns true if the replica has reported this reason why it cannot serve. */
+  public boolean isIn(ServingState state) {
     return state.word().equals(protocol.details().get(CANNOT_SERVE));
   }
 

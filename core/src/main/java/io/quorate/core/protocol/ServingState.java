@@ -20,8 +20,17 @@ public enum ServingState {
   /** The state machine hangs, or its results are disputed. */
   SUSPENDED,
 
+  /** The replica has lost data, and cannot vote or lead until its peers have replaced it. */
+  RECOVERING,
+
   /** The replica knows of committed entries, but cannot obtain them. */
-  STALLED;
+  STALLED,
+
+  /**
+   * The state machine is seconds behind the committed entries. The replica stays ready, because
+   * taking it out of service would not help an overloaded group.
+   */
+  LAGGING;
 
   /** Returns the word for this state in messages and status output. */
   public String word() {

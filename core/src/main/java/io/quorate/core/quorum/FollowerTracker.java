@@ -111,6 +111,11 @@ public final class FollowerTracker<F extends FollowerProgress>
   }
 
   @Override
+  public boolean canServe(NodeId node) {
+    return serving.canServe(node);
+  }
+
+  @Override
   public boolean servesAt(NodeId node, long slot) {
     return serving.servesAt(node, slot) && !fullDisks.isFull(node);
   }

@@ -195,7 +195,7 @@ public final class LeaderCoordinator<F extends FollowerProgress> {
     NodeId target = requestedTarget == null ? followers.bestSuccessor(now) : requestedTarget;
     if (target == null || !protocol.successors().contains(target)) {
       LeadershipTransfer.reject(requestId, requestedTarget, out);
-    } else if (requestedTarget != null && !followers.serving().canServe(target)) {
+    } else if (requestedTarget != null && !followers.canServe(target)) {
       out.adminDone(requestId, followers.serving().transferRefusal(target));
     } else {
       startTransfer(target, requestId, now, out);

@@ -41,6 +41,9 @@ final class MembershipChangeDriver {
     /** Returns true if the replica is the leader or has responded recently. */
     boolean isAlive(NodeId node, Now now);
 
+    /** Returns true unless the replica has reported that it cannot serve. */
+    boolean canServe(NodeId node);
+
     /** Returns true if the replica has applied the slot, can serve, and has free disk space. */
     boolean servesAt(NodeId node, long slot);
   }
@@ -84,7 +87,10 @@ final class MembershipChangeDriver {
     }
     String objection =
         MembershipChangeRules.rejectionReason(
-            current, request.change(), request.forced(), node -> leader.isAlive(node, now));
+            current,
+            request.change(),
+            request.forced(),
+            node -> leader.isAlive(node, now) && leader.canServe(node));
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 

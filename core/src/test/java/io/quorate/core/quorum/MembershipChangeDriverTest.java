@@ -54,6 +54,11 @@ class MembershipChangeDriverTest {
     }
 
     @Override
+    public boolean canServe(NodeId node) {
+      return true;
+    }
+
+    @Override
     public boolean servesAt(NodeId node, long slot) {
       return applied.getOrDefault(node, match(node)) >= slot;
     }

@@ -54,6 +54,10 @@ public final class CommitPipeline {
     this.lastQueuedSlot = appliedSlot;
   }
 
+  long committedSlot() {
+    return committed;
+  }
+
   boolean isBacklogged() {
     return apply.backlogBytes() > backlogBytesMax;
   }

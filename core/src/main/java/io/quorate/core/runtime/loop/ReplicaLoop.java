@@ -17,6 +17,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.ServingReport;
+import io.quorate.core.runtime.shared.ApplyLagDetector;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
@@ -43,6 +44,7 @@ public final class ReplicaLoop implements Actor {
   private final ServingMonitor serving;
   private final ApplyProgress progress;
   private final ReplicationStallDetector stall;
+  private final ApplyLagDetector lag;
   private final DiskMonitor disk;
   private final ConsensusClock time;
   private final ClockMonitor clocks;
@@ -71,6 +73,7 @@ public final class ReplicaLoop implements Actor {
       ServingMonitor serving,
       ApplyProgress progress,
       ReplicationStallDetector stall,
+      ApplyLagDetector lag,
       DiskMonitor disk,
       ConsensusClock time,
       ClockMonitor clocks,
@@ -85,6 +88,7 @@ public final class ReplicaLoop implements Actor {
     this.serving = serving;
     this.progress = progress;
     this.stall = stall;
+    this.lag = lag;
     this.disk = disk;
     this.time = time;
     this.clocks = clocks;
@@ -227,6 +231,7 @@ public final class ReplicaLoop implements Actor {
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
     stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
+    lag.turn(commits.committedSlot(), applied, now.monotonicNanos());
     due = Math.min(due, serving.turn(core, out.role(), now.monotonicNanos()));
     if (core.isAsleep()) {
       due = Math.min(due, Math.min(core.wakeUpNanos(), maintenance.idleDeadlineNanos(now)));

@@ -2,6 +2,7 @@
 
 package io.quorate.core.runtime.replica;
 
+import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.LogSeal;
@@ -49,6 +50,7 @@ final class ApplyActors {
   private final Replica.Generation generation;
   private final SharedState shared;
   private final ReplicaActors actors;
+  private final Supplier<RoleChange> role;
 
   ApplyActors(
       Replica.Components components,
@@ -63,6 +65,7 @@ final class ApplyActors {
     this.generation = generation;
     this.shared = shared;
     this.actors = actors;
+    this.role = role;
     verifier = newVerifier(role);
     watchdog =
         new ApplyWatchdog(shared.applier, shared.tasks, components.applyOptions().applyTimeout());
@@ -198,7 +201,18 @@ final class ApplyActors {
     if (shared.tasks.isRestoring()) {
       return ServingState.RESTORING;
     }
-    return shared.stall.isStalled() ? ServingState.STALLED : ServingState.SERVING;
+    RoleChange current = role.get();
+    if (current.role() == Role.RECOVERING) {
+      return ServingState.RECOVERING;
+    }
+    if (shared.stall.isStalled()) {
+      return ServingState.STALLED;
+    }
+    // The load of an established leader would move to its successor, so only the backlog that it
+    // had as a follower counts.
+    boolean established =
+        current.role() == Role.LEADER && shared.progress.appliedEpoch() == current.epoch();
+    return shared.lag.isLagging() && !established ? ServingState.LAGGING : ServingState.SERVING;
   }
 
   /** Starts the actors, and returns the handle of the apply loop. */

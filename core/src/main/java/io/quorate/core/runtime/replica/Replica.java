@@ -317,6 +317,7 @@ public final class Replica implements AutoCloseable {
             calls),
         shared.progress,
         shared.stall,
+        shared.lag,
         shared.disk,
         shared.time,
         new ClockMonitor(shared.time),

@@ -172,12 +172,14 @@ final class ReplicaHealthReporter {
     } else if (state == ServingState.STALLED) {
       catchingUp = true;
       health = "behind the leader, and waiting for entries or a snapshot";
-    } else if (status.role() == Role.RECOVERING) {
+    } else if (state == ServingState.RECOVERING) {
       catchingUp = true;
       health = "recovering: " + status.roleReason();
     } else if (stateWarning != null) {
       // It stays healthy, because the states may differ only in the order of their bytes.
       health = stateWarning;
+    } else if (state == ServingState.LAGGING) {
+      health = "applying a backlog of committed entries";
     }
     healthy &= !catchingUp;
     String diskProblem = halted == null ? disk.health() : "";

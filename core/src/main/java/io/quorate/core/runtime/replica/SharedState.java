@@ -14,6 +14,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.StateMachineVersionManager;
+import io.quorate.core.runtime.shared.ApplyLagDetector;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ControlStateTracker;
@@ -44,6 +45,7 @@ final class SharedState {
   final DiskMonitor disk;
   final ApplyProgress progress;
   final ReplicationStallDetector stall;
+  final ApplyLagDetector lag = new ApplyLagDetector();
   final CorruptionReporter corruption;
   final ConsensusClock time;
   final StateMachineVersionManager versions;

@@ -107,7 +107,9 @@ public final class HaltController {
     if (failure instanceof StorageFault || failure instanceof NoSpace) {
       stop(StopReason.STORAGE_FAILED, message);
     } else {
-      stop(StopReason.UNEXPECTED_ERROR, message + ". Fix the cause and restart the replica");
+      String fix =
+          failure instanceof OutOfMemoryError ? "Give the JVM more memory (-Xmx)" : "Fix the cause";
+      stop(StopReason.UNEXPECTED_ERROR, message + ". " + fix + " and restart the replica");
     }
   }
 }
