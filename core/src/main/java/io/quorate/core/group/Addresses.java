@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * Gives each network address one spelling, so that addresses can be compared as text. It does not
@@ -14,8 +13,8 @@ import java.util.regex.Pattern;
  */
 public final class Addresses {
   private static final int IPV6_GROUPS = 8;
-  private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
-  private static final Pattern IPV6_GROUP = Pattern.compile("[0-9a-f]{1,4}");
+  private static final String IPV4 = "\\d{1,3}(\\.\\d{1,3}){3}";
+  private static final String IPV6_GROUP = "[0-9a-f]{1,4}";
   private static final List<Integer> IPV4_MAPPED = List.of(0, 0, 0, 0, 0, 0xffff);
 
   private Addresses() {}
@@ -46,7 +45,7 @@ public final class Addresses {
     int percent = host.indexOf('%');
     String zone = percent < 0 ? "" : host.substring(percent);
     String name = host.substring(0, host.length() - zone.length()).toLowerCase(Locale.ROOT);
-    if (IPV4.matcher(name).matches()) {
+    if (name.matches(IPV4)) {
       return withoutLeadingZeros(name) + zone;
     }
     return (name.indexOf(':') >= 0 ? normalizeIpv6(name) : name) + zone;
@@ -93,12 +92,12 @@ public final class Addresses {
   private static List<Integer> groupsOf(String text) {
     List<Integer> groups = new ArrayList<>();
     for (String part : text.isEmpty() ? new String[0] : text.split(":", -1)) {
-      if (IPV4.matcher(part).matches()) {
+      if (part.matches(IPV4)) {
         String[] octets = part.split("\\.", -1);
         groups.add(groupOf(octets[0], octets[1]));
         groups.add(groupOf(octets[2], octets[3]));
       } else {
-        groups.add(IPV6_GROUP.matcher(part).matches() ? Integer.parseInt(part, 16) : -1);
+        groups.add(part.matches(IPV6_GROUP) ? Integer.parseInt(part, 16) : -1);
       }
     }
     return groups;

@@ -3,7 +3,9 @@
 package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
+import java.util.Collections;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The recent reports of this replica and its peers. A voter that can serve usually sends none. The
@@ -11,10 +13,10 @@ import java.util.Map;
  */
 public record ServingView(Map<NodeId, ServingReport> reports) {
   /** The view before the first report. */
-  public static final ServingView EMPTY = new ServingView(Map.of());
+  public static final ServingView EMPTY = new ServingView(new TreeMap<>());
 
   public ServingView {
-    reports = Map.copyOf(reports);
+    reports = Collections.unmodifiableMap(new TreeMap<>(reports));
   }
 
   /** Returns true unless the replica has reported that it cannot serve. */

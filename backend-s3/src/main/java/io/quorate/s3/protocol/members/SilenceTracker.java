@@ -2,9 +2,6 @@
 
 package io.quorate.s3.protocol.members;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Now;
 import java.util.List;
@@ -19,6 +16,8 @@ import java.util.TreeSet;
  * member expires even if no process runs for as long as {@code member-timeout}.
  */
 public final class SilenceTracker {
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
   private final Map<NodeId, Long> silentSinceNanos = new TreeMap<>();
   private final Set<NodeId> heardSinceTick = new TreeSet<>();
 
@@ -59,7 +58,7 @@ public final class SilenceTracker {
   public Map<NodeId, Long> silentMillis(Now now) {
     Map<NodeId, Long> millis = new TreeMap<>();
     silentSinceNanos.forEach(
-        (node, since) -> millis.put(node, NANOSECONDS.toMillis(now.monotonicNanos() - since)));
+        (node, since) -> millis.put(node, (now.monotonicNanos() - since) / NANOS_PER_MILLI));
     return millis;
   }
 
@@ -67,6 +66,6 @@ public final class SilenceTracker {
   public void adopt(Map<NodeId, Long> silentMillis, Now now) {
     silentSinceNanos.clear();
     silentMillis.forEach((node, millis) ->
-        silentSinceNanos.put(node, now.monotonicNanos() - MILLISECONDS.toNanos(millis)));
+        silentSinceNanos.put(node, now.monotonicNanos() - millis * NANOS_PER_MILLI));
   }
 }
