@@ -10,7 +10,8 @@ import java.util.UUID;
 /**
  * The event for a written or removed entry.
  *
- * @param woken the parked waiters that must renew, because the lock of this table is free
+ * @param woken the waiters that must renew, because the lock of this table is free or they are
+ *     overdue. Such an event repeats the current value
  */
 record Change(Table table, String key, Optional<Value> value, Set<UUID> woken) {
   static final Codec<Change> CODEC = Codec.of(Change.class);

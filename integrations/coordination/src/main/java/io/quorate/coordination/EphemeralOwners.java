@@ -68,6 +68,11 @@ final class EphemeralOwners {
     }
     scheduleCheck(entry.owner(), LeaseClock.NONE, clock, context);
 
+    if (owners.containsKey(entry.owner()) && owners.get(entry.owner()).recovered()) {
+      // Writes keep an owner alive too, and its client may never send a renewal.
+      removeEntries(entry.owner(), context);
+      owned = false;
+    }
     Owner owner =
         owners.computeIfAbsent(
             entry.owner(),
@@ -112,6 +117,10 @@ final class EphemeralOwners {
 
   void removeOwner(UUID id, ApplyContext context) {
     context.cancel(timer(id));
+    removeEntries(id, context);
+  }
+
+  private void removeEntries(UUID id, ApplyContext context) {
     Owner owner = owners.remove(id);
     if (owner != null) {
       owner.entries().stream()

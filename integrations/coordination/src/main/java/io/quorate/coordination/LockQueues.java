@@ -287,6 +287,11 @@ final class LockQueues {
     long deadlineNanos = clock.countDown(claim.lease(), claim.deadlineNanos());
     if (clock.elapsedNanos() < deadlineNanos) {
       put(lock, id, claim.with(deadlineNanos, claim.mark()), context);
+      boolean becomesOverdue = claim.deadlineNanos() == NONE && claim.mark() != Mark.WOKEN;
+      if (context.version() >= 3 && becomesOverdue && token(lock, id) == 0) {
+        // Its client may consider it parked, and no handover names a claim that has expired.
+        publishWoken(lock, Set.of(id), context);
+      }
       grant(lock, context);
     } else {
       release(lock, id, context);
@@ -320,15 +325,17 @@ final class LockQueues {
   }
 
   private void offer(String lock, UUID id, Claim claim, int skipped, ApplyContext context) {
-    Table table = Table.lock(lock);
     if (claim.mark() == Mark.PARKED) {
-      Set<UUID> woken = wake(lock, Math.max(1, skipped * WOKEN_PER_SKIPPED), context);
-      context.publish(
-          Change.CODEC.encode(new Change(table, Table.ONLY_KEY, Optional.empty(), woken)));
+      publishWoken(lock, wake(lock, Math.max(1, skipped * WOKEN_PER_SKIPPED), context), context);
     } else if (claim.mark() != Mark.WOKEN) {
       byte[] grant = Grant.CODEC.encode(new Grant(id, claim.owner(), nextToken(context)));
-      tables.write(table, Table.ONLY_KEY, grant, Optional.empty(), context);
+      tables.write(Table.lock(lock), Table.ONLY_KEY, grant, Optional.empty(), context);
     }
+  }
+
+  private void publishWoken(String lock, Set<UUID> woken, ApplyContext context) {
+    context.publish(
+        Change.CODEC.encode(new Change(Table.lock(lock), Table.ONLY_KEY, holder(lock), woken)));
   }
 
   /** Follows the clock, so that a recreated group continues above the tokens of the old one. */

@@ -245,6 +245,37 @@ class CoordinationStateMachineTest {
     assertThat(apply(new Command.Renew("lock", id(2)))).isPositive();
   }
 
+  @Test
+  void waiterIsWokenIfALateRenewalUndoesItsParking() {
+    context.upgrade(machine);
+    parkBehindAHolder(2);
+    apply(new Command.Renew("lock", id(2)));
+
+    holdFor(Duration.ofSeconds(4));
+
+    assertThat(woken()).containsExactly(id(2));
+    assertThat(Change.CODEC.decode(context.events().getLast()).value())
+        .as("watchers still see the holder")
+        .hasValueSatisfying(value -> assertThat(Grant.of(value).claim()).isEqualTo(id(1)));
+  }
+
+  @Test
+  void parkedWaiterIsWokenBeforeItExpires() {
+    context.upgrade(machine);
+    parkBehindAHolder(2);
+
+    holdFor(LeaseTiming.PARKED_RENEWAL.multipliedBy(2).plus(LEASE));
+
+    assertThat(woken()).containsExactly(id(2));
+  }
+
+  private void holdFor(Duration time) {
+    for (long seconds = 0; seconds < time.toSeconds(); seconds += 2) {
+      assertThat(apply(new Command.Renew("lock", id(1)))).isPositive();
+      context.pass(replica, Duration.ofSeconds(2));
+    }
+  }
+
   private void parkBehindAHolder(int lastClaim) {
     IntStream.rangeClosed(1, lastClaim).forEach(this::acquire);
     assertThat(apply(new Command.Park("lock", id(1)))).as("the holder is parked").isZero();
@@ -320,10 +351,24 @@ class CoordinationStateMachineTest {
     context.upgrade(machine);
     putEphemeral(1, "closed after the backup", "ann", true);
     recover();
-    putEphemeral(1, "new", "ann", true);
 
     assertThat(apply(new Command.RenewOwner(id(1)))).isZero();
     assertThat(entries()).isEmpty();
+  }
+
+  /** A client whose entries are short-lived may never send a renewal. */
+  @Test
+  void writeAfterARecoveryRemovesTheRevertedEntries() {
+    context.upgrade(machine);
+    long generation = putEphemeral(1, "closed after the backup", "ann", true);
+    putEphemeral(1, "open", "ann", true);
+    recover();
+
+    long next = putEphemeral(1, "open", "ann", true);
+
+    assertThat(entries()).containsOnlyKeys("open");
+    assertThat(next).isGreaterThan(generation);
+    assertThat(apply(new Command.RenewOwner(id(1)))).isEqualTo(next);
   }
 
   @Test
