@@ -39,9 +39,6 @@ public final class ClientHistoryCheck {
     }
   }
 
-  /** A linearizable read that does not call the state machine. */
-  private static final byte[] BARRIER = {1};
-
   private final NodeId self;
   private final ReplicaDoor replica;
   private @Nullable GroupIdentity expected;
@@ -90,7 +87,7 @@ public final class ClientHistoryCheck {
 
   /**
    * An index that the replica has not applied. It may only lag, or be a deposed leader, so it asks
-   * for a linearizable read. That read starts after the client has seen the index, and therefore
+   * for the end of the log. That read starts after the client has seen the index, and therefore
    * includes it unless the group was rolled back.
    */
   private final class Position implements Gateway.ReplySink {
@@ -109,7 +106,7 @@ public final class ClientHistoryCheck {
     @Nullable Refusal refusal(Need need) {
       if (rolledBack == null && !reading) {
         reading = true;
-        replica.ask(Gateway.Subject.MACHINE, BARRIER, this, 0);
+        replica.ask(Gateway.Subject.LOG_END, new byte[0], this, 0);
         replica.flush();
       }
       if (rolledBack != null || need != Need.LATEST_STATE) {

@@ -87,7 +87,9 @@ public interface Gateway {
      * The replica's {@code core.apply.MachineDescription}. If the request is not empty, the replica
      * first applies the whole log, which shows that its code matches the group's.
      */
-    MACHINE(9);
+    MACHINE(9),
+    /** An empty result whose index is at least that of any command that a replica has applied. */
+    LOG_END(10);
 
     private final int number;
 

@@ -2,6 +2,8 @@
 
 package io.quorate.core.runtime;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,8 +125,9 @@ public final class ProcessResources {
     due.forEach(Runnable::run);
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     List<Thread> alive = liveThreads();
-    while (!alive.isEmpty()
-        && alive.getFirst().join(Duration.ofNanos(deadlineNanos - System.nanoTime()))) {
+    while (!alive.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+      // Thread.join(Duration) would throw for a thread that is alive, but still being started.
+      NANOSECONDS.timedJoin(alive.getFirst(), deadlineNanos - System.nanoTime());
       alive = liveThreads();
     }
     return liveThreads().stream().map(Thread::getName).toList();

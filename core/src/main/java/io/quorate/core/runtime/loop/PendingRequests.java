@@ -47,6 +47,7 @@ public final class PendingRequests {
   private long nextId = 1;
   private int adminsGathered;
   private int readsGathered;
+  private long lastSlotAtRead;
   private AdminCommand.@Nullable TransferLeadership manualTransfer;
 
   public PendingRequests(
@@ -102,6 +103,7 @@ public final class PendingRequests {
         addToGroup(call, groups);
       }
     }
+    lastSlotAtRead = core.log().lastSlot();
     groups.forEach((consistency, group) -> {
       metrics.readRounds().increment();
       long id = nextId++;
@@ -122,11 +124,18 @@ public final class PendingRequests {
    */
   void answerReads(long readId, long slot, long freshUntilNanos, long maxEpoch) {
     List<PendingReadRequest> group = reads.remove(readId);
-    if (group != null) { // The lookup returns null if these reads have already timed out.
-      apply.offer(
-          new Task.Reads(
-              group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos, maxEpoch)));
+    if (group == null) {
+      return; // These reads have already timed out.
     }
+    boolean leads = maxEpoch != PendingReadRequest.ANY_EPOCH;
+    boolean awaitsLog =
+        leads
+            && slot < lastSlotAtRead
+            && group.stream().anyMatch(PendingReadRequest::needsWholeLog);
+    long minSlot = awaitsLog ? lastSlotAtRead : slot;
+    apply.offer(
+        new Task.Reads(
+            group, new PendingReadRequest.Preconditions(minSlot, 0, freshUntilNanos, maxEpoch)));
   }
 
   void rejectReads(long readId, Refusal refusal) {

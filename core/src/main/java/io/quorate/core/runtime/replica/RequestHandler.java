@@ -121,6 +121,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
                 (applier, now) -> applier.guard().own().encode(),
                 sink,
                 tag);
+        case LOG_END ->
+            read(ReadConsistency.LINEARIZABLE, EMPTY, PendingReadRequest.WHOLE_LOG, sink, tag);
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
         case MEMBERS -> members.handleQuery(sink, tag);

@@ -29,6 +29,18 @@ public record PendingReadRequest(
   public static final long ANY_EPOCH = Long.MAX_VALUE;
 
   /**
+   * The query of a read that must see every entry that any replica may have applied. With {@code
+   * s3.read-barrier = committed}, a follower can be ahead of the leader's linearizable reads.
+   */
+  public static final BiFunction<Applier, QueryContext, byte[]> WHOLE_LOG =
+      (applier, context) -> new byte[0];
+
+  /** Returns true if the query is {@link #WHOLE_LOG}. */
+  public boolean needsWholeLog() {
+    return WHOLE_LOG.equals(runtimeQuery);
+  }
+
+  /**
    * The conditions for serving a read.
    *
    * @param minSlot the slot that must be applied first
