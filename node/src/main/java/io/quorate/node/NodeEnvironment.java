@@ -228,8 +228,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   private void warnIfAddressDiffers() {
     Member self = members().membership().configuration().member(config.node());
     String listed = String.valueOf(config.members().get(config.node()));
-    String logged = self == null ? "" : self.address();
-    if (config.replica().listsOwnAddress() && !logged.isEmpty() && !logged.equals(listed)) {
+    if (config.replica().listsOwnAddress()
+        && self != null
+        && !self.address().isEmpty()
+        && !self.isAt(listed)) {
       LOG.warn(
           "{} of group {} listens at {}, but its log has the address {}. If the log is right,"
               + " update quorate.members and restart. Otherwise, check that 'quorate admin move'"
@@ -237,7 +239,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
           config.node(),
           config.group(),
           listed,
-          logged);
+          self.address());
     }
   }
 

@@ -357,7 +357,9 @@ final class DiscoveryRound {
     route.clearSuspicion();
     // The configured name of a load balancer is not a member, but it leads to one.
     boolean alias = match == Match.OTHER_NAME && current.merged && route.isConfigured();
-    if (informed && !listed.contains(route.node) && !alias) {
+    if (alias) {
+      table.addMembers(Map.of(route.node, route.address())); // A poll drops it while it is down.
+    } else if (informed && !listed.contains(route.node)) {
       table.remove(route);
     }
   }

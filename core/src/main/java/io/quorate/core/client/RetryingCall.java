@@ -306,7 +306,7 @@ final class RetryingCall<T> implements ReplySink {
       if (notApplied) {
         unresolved--;
       }
-      // A full disk may have been freed since an earlier attempt, but other errors would recur.
+      // A full disk may have been freed since an earlier attempt. Other errors are likely to recur.
       isFinal =
           (action == RefusalAction.SKIP ? tag == attempt : !action.retries())
               || (kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE);

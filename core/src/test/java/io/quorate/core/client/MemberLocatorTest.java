@@ -332,6 +332,24 @@ final class MemberLocatorTest {
   }
 
   @Test
+  void returnsToALoadBalancerThatWasDown() {
+    NodeId balancer = NodeId.of("lb");
+    listen("lb", N1, OURS);
+    var expected = ExpectedHistory.ofRemoteClient(Set.of("lb"), GroupIdentity.UNKNOWN);
+    locator = MemberLocator.remote(GROUP, Map.of(balancer, "lb"), true, this::connect, expected);
+    run(10_000);
+    listeners.remove("lb");
+    run(5_000);
+
+    listeners.clear();
+    listen("lb", N1, OURS);
+    fail(N1);
+    fail(N1);
+
+    assertThat(locator.nodes()).contains(balancer);
+  }
+
+  @Test
   void leavesALoadBalancerThatLeadsToAnotherMemberAtOnce() {
     logged.put(N3, "internal");
     listen("internal", N3, OURS);

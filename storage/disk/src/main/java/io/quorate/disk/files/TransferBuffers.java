@@ -12,13 +12,19 @@ import java.util.Deque;
  */
 final class TransferBuffers {
   private static final int DIRECT_BYTES = 128 << 10;
-  private static final int DIRECT_BUFFERS_MAX = 16;
+  private static final int DIRECT_BUFFERS = 16;
   private static final int HEAP_BYTES = 16 << 10;
 
   /** A stack, so that the next buffer is likely to be in the processor's cache. */
   private static final Deque<ByteBuffer> FREE = new ArrayDeque<>();
 
-  private static int allocated;
+  static {
+    // A later allocation would happen under load, when it is most likely to fail.
+    ByteBuffer all = ByteBuffer.allocateDirect(DIRECT_BUFFERS * DIRECT_BYTES);
+    for (int i = 0; i < DIRECT_BUFFERS; i++) {
+      FREE.push(all.slice(i * DIRECT_BYTES, DIRECT_BYTES));
+    }
+  }
 
   private TransferBuffers() {}
 
@@ -27,10 +33,6 @@ final class TransferBuffers {
    * returns a small heap buffer instead of waiting, because their disk may hang.
    */
   static synchronized ByteBuffer take() {
-    if (FREE.isEmpty() && allocated < DIRECT_BUFFERS_MAX) {
-      FREE.push(ByteBuffer.allocateDirect(DIRECT_BYTES));
-      allocated++;
-    }
     return FREE.isEmpty() ? ByteBuffer.allocate(HEAP_BYTES) : FREE.pop().clear();
   }
 
