@@ -19,6 +19,7 @@ import io.quorate.s3.codec.proto.PushHead;
 import io.quorate.s3.codec.proto.ReadIndexHead;
 import io.quorate.s3.codec.proto.ReadIndexReplyHead;
 import io.quorate.s3.codec.proto.S3Head;
+import io.quorate.s3.codec.proto.SilenceHead;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.message.S3Message.HandOver;
 import io.quorate.s3.message.S3Message.Heartbeat;
@@ -85,7 +86,10 @@ public final class S3Codec implements MessageCodec {
             .setCommitted(heartbeat.committed())
             .setMembers(heartbeat.members())
             .setLog(heartbeat.log());
-    heartbeat.silentMillis().forEach((node, millis) -> head.putSilentMillis(node.value(), millis));
+    heartbeat
+        .silentMillis()
+        .forEach((node, millis) ->
+            head.addSilences(SilenceHead.newBuilder().setNode(node.value()).setMillis(millis)));
     return head;
   }
 
@@ -144,8 +148,8 @@ public final class S3Codec implements MessageCodec {
 
   private static Map<NodeId, Long> decodeSilentMillis(HeartbeatHead head) throws MalformedMessage {
     Map<NodeId, Long> silentMillis = new TreeMap<>();
-    for (var member : head.getSilentMillisMap().entrySet()) {
-      silentMillis.put(decodeNodeId(member.getKey()), notNegative(member.getValue(), "silence"));
+    for (SilenceHead member : head.getSilencesList()) {
+      silentMillis.put(decodeNodeId(member.getNode()), notNegative(member.getMillis(), "silence"));
     }
     return silentMillis;
   }
