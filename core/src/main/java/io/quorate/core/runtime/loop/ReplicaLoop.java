@@ -237,7 +237,11 @@ public final class ReplicaLoop implements Actor {
       due = Math.min(due, Math.min(core.wakeUpNanos(), maintenance.idleDeadlineNanos(now)));
     }
     boolean wantsApplied =
-        backlogged || core.isAsleep() || commits.hasUnqueuedCommits() || needsIdentity;
+        backlogged
+            || core.isAsleep()
+            || commits.hasUnqueuedCommits()
+            || needsIdentity
+            || serving.isJoining();
     queue.setWakeOnApply(wantsApplied);
     boolean changedAsleep = core.takeStatusChanged();
     if (out.takeRoleChanged() || changedAsleep || now.monotonicNanos() >= statusDueNanos) {

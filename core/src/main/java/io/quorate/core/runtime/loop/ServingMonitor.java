@@ -51,6 +51,8 @@ public final class ServingMonitor {
   private final Map<NodeId, Long> expiryNanos = new TreeMap<>();
 
   private ServingState ownState = ServingState.SERVING;
+  private boolean joining;
+  private long reportedSlot;
   private @Nullable NodeId reportedLeader;
   private long nextReportNanos = Long.MIN_VALUE;
   private long nextHandoverNanos = Long.MIN_VALUE;
@@ -75,8 +77,13 @@ public final class ServingMonitor {
     ServingState current = state.get();
     boolean changed = current != ownState;
     ownState = current;
-    boolean repeats = current != ServingState.SERVING || isJoining();
-    boolean due = nowNanos >= nextReportNanos || !Objects.equals(role.leader(), reportedLeader);
+    Member member = members.latest().member(self);
+    joining = member != null && member.part() == Part.JOINING;
+    boolean repeats = current != ServingState.SERVING || joining;
+    boolean due =
+        nowNanos >= nextReportNanos
+            || !Objects.equals(role.leader(), reportedLeader)
+            || (joining && ownReport(core).slot() != reportedSlot);
     if (changed || (repeats && due)) {
       nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
       reportedLeader = role.leader();
@@ -85,13 +92,14 @@ public final class ServingMonitor {
     return Math.min(expire(core, nowNanos), repeats ? nextReportNanos : Long.MAX_VALUE);
   }
 
-  private boolean isJoining() {
-    Member member = members.latest().member(self);
-    return member != null && member.part() == Part.JOINING;
+  /** Returns true if the leader waits for this replica to apply entries, in order to promote it. */
+  boolean isJoining() {
+    return joining;
   }
 
   private void report(ReplicaCore core, RoleChange role, long nowNanos) {
     ServingReport report = ownReport(core);
+    reportedSlot = report.slot();
     record(self, report, core, nowNanos);
     NodeId leader = role.leader();
     if (role.role() == Role.LEADER) {
