@@ -148,8 +148,23 @@ final class Applications {
     return new ApplicationClient(fleet.world(), checker, reads, name, log, watches);
   }
 
+  /** Restarts the remote clients if one has had no chance to learn of any member that is up. */
+  void restartStrandedRemotes() {
+    if (!remoteLogs.keySet().stream().allMatch(this::knowsLiveMember)) {
+      restartRemotes();
+    }
+  }
+
   void expectProgress() {
     expected = checker.acknowledged();
+  }
+
+  private boolean knowsLiveMember(String client) {
+    GatewayDirectory directory = fleet.cluster().directoryOfClient(client);
+    // A member without a route has its name as its address.
+    return inventory.intact().stream()
+        .filter(SimNode::isLive)
+        .anyMatch(member -> !directory.address(member.id()).equals(member.id().value()));
   }
 
   boolean hasRemoteProgressed() {

@@ -185,6 +185,7 @@ public final class OperatorRun implements SimWorkload, AutoCloseable {
 
   @Override
   public void startLivenessCheck() {
+    parts().applications.restartStrandedRemotes();
     parts().applications.expectProgress();
     ifUser(SimWorkload::startLivenessCheck);
   }
