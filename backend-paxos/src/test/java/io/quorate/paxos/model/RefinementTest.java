@@ -2,18 +2,18 @@
 
 package io.quorate.paxos.model;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.paxos.backend.PaxosBackend;
 import io.quorate.paxos.world.PaxosConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 
 /** Checks that the Paxos specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
-  private static final String PROTOCOL = "io.quorate.paxos.protocol.";
 
   RefinementTest() {
     super("Paxos.tla", 2_000, 1, 500);
@@ -35,25 +35,22 @@ final class RefinementTest extends RefinementSuite {
   protected List<BrokenRule> brokenRules() {
     return List.of(
         new BrokenRule(
-            SourceMutant.named("send Accepted before fsync")
+            named("send Accepted before fsync")
                 .replace(
-                    PROTOCOL + "Acceptor",
+                    "Acceptor",
                     "log.release(new Outgoing(from, newAccepted(message.ballot(), 0)));",
                     "out.send(new Outgoing(from, newAccepted(message.ballot(), 0)));"),
             "to acknowledge"),
         new BrokenRule(
-            SourceMutant.named("propose the value from the lowest ballot")
+            named("propose the value from the lowest ballot")
                 .replace(
-                    PROTOCOL + "Proposer",
+                    "Proposer",
                     "one.in() >= other.in() ? one : other",
                     "one.in() <= other.in() ? one : other"),
             "to Take"),
         new BrokenRule(
-            SourceMutant.named("count the leader's entries before they are durable")
-                .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
-                    "node.equals(self) ? log.durable() : 0",
-                    "log.last()"),
+            named("count the leader's entries before they are durable")
+                .replace("FollowerTracker", "node.equals(self) ? log.durable() : 0", "log.last()"),
             "to Count"));
   }
 }

@@ -9,21 +9,17 @@ import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that random disaster scenarios detect each injected recovery bug. */
 final class DisasterRecoveryMutantsTest implements MutantSuite {
-
-  static final class DisasterSeeds implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.run(PaxosWorlds.swarm(), null, seed).failure();
-    }
+  private static @Nullable String disasterSeeds(long seed) {
+    return DisasterRecoverySimulation.run(PaxosWorlds.swarm(), null, seed).failure();
   }
 
   @Override
   public List<MutantCase> mutants() {
-    return DisasterRecoveryMutants.foundBy(DisasterSeeds.class, PaxosScenariosTest.class);
+    return DisasterRecoveryMutants.foundBy(
+        DisasterRecoveryMutantsTest::disasterSeeds, PaxosScenariosTest.class);
   }
 }

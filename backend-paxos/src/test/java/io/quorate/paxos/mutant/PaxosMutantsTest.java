@@ -2,7 +2,6 @@
 
 package io.quorate.paxos.mutant;
 
-import static io.quorate.sim.mutant.MutantCase.story;
 import static io.quorate.sim.mutant.SourceMutant.named;
 
 import io.quorate.paxos.protocol.AcceptTest;
@@ -21,7 +20,6 @@ import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
-import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.RuleMutants;
 import io.quorate.sim.mutant.RuntimeMutants;
@@ -29,595 +27,458 @@ import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.rule.Rule;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Checks that a test detects each Paxos mutant. */
 final class PaxosMutantsTest implements MutantSuite {
-  private static final String PROTOCOL = "io.quorate.paxos.protocol.";
-  private static final String LOG = PROTOCOL + "log.PaxosLog";
-  private static final String REPLICA = PROTOCOL + "PaxosReplica";
-  private static final String PROPOSER = PROTOCOL + "Proposer";
-  private static final String LEADER = PROTOCOL + "Leader";
-  private static final String SLEEP = "io.quorate.core.runtime.loop.SleepingCore";
-
-  /** Simulates frequent competing elections in a three-node group. */
-  static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Simulation storms =
-          Simulation.of(PaxosWorlds.swarm()).features("none").faults("election").nodes(3);
-      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
-    }
-  }
-
-  /** Simulates frequent competing elections in a five-node group. */
-  static final class FiveNodeElectionStorm implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Simulation storms =
-          Simulation.of(PaxosWorlds.swarm()).features("none").faults("election").nodes(5);
-      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
-    }
-  }
+  /** Simulates frequent competing elections. */
+  private static final Simulation ELECTION_STORM =
+      Simulation.of(PaxosWorlds.swarm())
+          .features("none")
+          .faults("election")
+          .time(Duration.ofSeconds(60));
 
   /** Loses synced writes while leader changes truncate the logs. */
-  static final class LostDiskWrites implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Simulation simulation =
-          Simulation.of(PaxosWorlds.swarm()).features("none").faults("disk-tail,takeover").nodes(3);
-      return simulation.time(Duration.ofSeconds(30)).seed(seed).run().failure();
-    }
-  }
+  private static final Simulation LOST_DISK_WRITES =
+      Simulation.of(PaxosWorlds.swarm())
+          .features("none")
+          .faults("disk-tail,takeover")
+          .nodes(3)
+          .time(Duration.ofSeconds(30));
 
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        story(
-            RuntimeMutants.ownClockTrusted(),
-            PaxosScenariosTest.class,
-            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
-            "ahead of the true time"),
-        story(
-            named("keep the backoff after an election")
-                .replace(
-                    "io.quorate.paxos.protocol.ElectionTimer",
-                    "onElected() {\n    timedOutAttempts = 0;",
-                    "onElected() {"),
-            DamagedLogScenariosTest.class,
-            "damagedLeaderWithoutASuccessorCampaignsPromptly",
-            "it leads again"),
-        story(
-            named("keep leading without a quorum of the proposed voters")
-                .replace(LEADER, "voters.test(node)", "true"),
-            PaxosScenariosTest.class,
-            "leaderThatCannotReachTheNewVotersIsReplaced",
-            "the other voters commit a write"),
-        story(
-            named("rely on a leaving voter to connect the proposed voters")
-                .replace("io.quorate.core.quorum.BlockedLeaderDetector", "&& quorumRemains", ""),
-            PaxosScenariosTest.class,
-            "leavingVoterDoesNotTakeOverIfNoQuorumWouldRemain",
-            "the ballot"),
-        story(
-            named("ignore a transfer after seeing a higher ballot")
-                .replace(
-                    PROPOSER,
-                    "startPhase1(true, now, out);",
-                    "if (highestSeenBallot <= log.promised()) startPhase1(true, now, out);"),
-            LeaseTest.class,
-            "takeOverIsValidOnlyForNextBallot",
-            "may have been abandoned"),
-        story(
-            named("let a transfer outrank a higher ballot")
-                .replace(PROPOSER, "overridesLease ? 0 :", ""),
-            LeaseTest.class,
-            "takeOverIsValidOnlyForNextBallot",
-            "may have a lease"),
+        RuntimeMutants.ownClockTrusted()
+            .failsTest(
+                PaxosScenariosTest.class,
+                "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+                "ahead of the true time"),
+        named("keep the backoff after an election")
+            .replace("ElectionTimer", "onElected() {\n    timedOutAttempts = 0;", "onElected() {")
+            .failsTest(
+                DamagedLogScenariosTest.class,
+                "damagedLeaderWithoutASuccessorCampaignsPromptly",
+                "it leads again"),
+        named("keep leading without a quorum of the proposed voters")
+            .replace("Leader", "voters.test(node)", "true")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "leaderThatCannotReachTheNewVotersIsReplaced",
+                "the other voters commit a write"),
+        named("rely on a leaving voter to connect the proposed voters")
+            .replace("BlockedLeaderDetector", "&& quorumRemains", "")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "leavingVoterDoesNotTakeOverIfNoQuorumWouldRemain",
+                "the ballot"),
+        named("ignore a transfer after seeing a higher ballot")
+            .replace(
+                "Proposer",
+                "startPhase1(true, now, out);",
+                "if (highestSeenBallot <= log.promised()) startPhase1(true, now, out);")
+            .failsTest(
+                LeaseTest.class, "takeOverIsValidOnlyForNextBallot", "may have been abandoned"),
+        named("let a transfer outrank a higher ballot")
+            .replace("Proposer", "overridesLease ? 0 :", "")
+            .failsTest(LeaseTest.class, "takeOverIsValidOnlyForNextBallot", "may have a lease"),
         // A leader ignores a corrupt entry that it has already applied, even though its followers
         // still need the entry.
-        story(
-            named(
-                    "stall followers until the next snapshot (rule: Transfer leadership if an entry"
-                        + " cannot be repaired)")
-                .replace(REPLICA, "lastUnneededSlot(now), now", "applied, now"),
-            DamagedLogScenariosTest.class,
-            "leaderWithUnrepairableEntryTransfersLeadership",
-            "the new member has caught up"),
-        story(
-            MembershipMutants.laggingVoterIgnored(),
-            PaxosScenariosTest.class,
-            "slowFollowerLagStaysBounded",
-            "lag of the slower follower"),
-        story(
-            MembershipMutants.compactPastSentSnapshot(),
-            PaxosLogCompactorTest.class,
-            "retainsLogAfterSentSnapshot",
-            "first retained slot"),
-        story(
-            MembershipMutants.snapshotMembersIgnored(),
-            AcceptTest.class,
-            "snapshotRestoresCorruptConfiguration",
-            "members after the snapshot"),
-        story(
-            named("accept below the promise (rule: Reject proposals below the promised ballot)")
-                .replace(REPLICA, "if (message.ballot() < log.promised()) {", "if (false) {")
-                .replace(
-                    REPLICA,
-                    "if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {",
-                    "if (message.ballot() > log.promised()) {")
-                .replace(LOG, "ballot >= promised, \"cannot accept", "true, \"cannot accept"),
-            AcceptTest.class,
-            "rejectsAcceptBelowPromisedBallot",
-            ""),
-        story(
-            named("promise before it is durable (rule: Persist before responding)")
-                .replace(
-                    LOG,
-                    "    promisedTo = to;\n    hardStateChanged = true;",
-                    "    promisedTo = to;"),
-            PromiseTest.class,
-            "promiseSurvivesRestart",
-            ""),
+        named(
+                "stall followers until the next snapshot (rule: Transfer leadership if an entry"
+                    + " cannot be repaired)")
+            .replace("PaxosReplica", "lastUnneededSlot(now), now", "applied, now")
+            .failsTest(
+                DamagedLogScenariosTest.class,
+                "leaderWithUnrepairableEntryTransfersLeadership",
+                "the new member has caught up"),
+        MembershipMutants.laggingVoterIgnored()
+            .failsTest(
+                PaxosScenariosTest.class,
+                "slowFollowerLagStaysBounded",
+                "lag of the slower follower"),
+        MembershipMutants.compactPastSentSnapshot()
+            .failsTest(
+                PaxosLogCompactorTest.class, "retainsLogAfterSentSnapshot", "first retained slot"),
+        MembershipMutants.snapshotMembersIgnored()
+            .failsTest(
+                AcceptTest.class,
+                "snapshotRestoresCorruptConfiguration",
+                "members after the snapshot"),
+        named("accept below the promise (rule: Reject proposals below the promised ballot)")
+            .replace("PaxosReplica", "if (message.ballot() < log.promised()) {", "if (false) {")
+            .replace(
+                "PaxosReplica",
+                "if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {",
+                "if (message.ballot() > log.promised()) {")
+            .replace("PaxosLog", "ballot >= promised, \"cannot accept", "true, \"cannot accept")
+            .failsTest(AcceptTest.class, "rejectsAcceptBelowPromisedBallot", ""),
+        named("promise before it is durable (rule: Persist before responding)")
+            .replace(
+                "PaxosLog",
+                "    promisedTo = to;\n    hardStateChanged = true;",
+                "    promisedTo = to;")
+            .failsTest(PromiseTest.class, "promiseSurvivesRestart", ""),
         // A restart loses the entries accepted after a gap.
-        story(
-            named("forget votes at a restart (rule: Persist before responding)")
-                .replace(
-                    LOG,
-                    "hard.outOfOrderEntries().forEach(each ->"
-                        + " outOfOrderEntries.put(each.entry().slot(), each));",
-                    ""),
-            AcceptTest.class,
-            "reportsBufferedVoteAfterRestart",
-            ""),
-        story(
-            named("promise a ballot to two proposers (rule: One proposer per ballot)")
-                .replace(
-                    PROTOCOL + "Acceptor",
-                    "from.equals(log.promisedTo()) && !state.isLeader()",
-                    "!state.isLeader()"),
-            PromiseTest.class,
-            "promisesBallotToOnlyOneProposer",
-            ""),
-        story(
-            RuleMutants.without(Rule.HIGHEST_BALLOT),
-            ProposerTest.class,
-            "proposesValueWithHighestBallot",
-            ""),
-        story(
-            named(
-                    "count acceptances of different ballots together (rule: Count votes within one"
-                        + " ballot)")
-                .replace(
-                    REPLICA, "peer == null || message.ballot() != log.promised()", "peer == null"),
-            LeaderTest.class,
-            "doesNotCombineVotesFromDifferentBallots",
-            ""),
-        story(
-            named("fetch again after every response")
-                .replace(PROPOSER, "hasNewValue || log.commit() > before", "true"),
-            ProposerTest.class,
-            "repeatedFetchResponseCausesNoFurtherFetch",
-            "further requests"),
-        story(
-            named("keep leading with a damaged undecided entry")
-                .replace(LEADER, "isBlockedByDamage(now))", "false)"),
-            ProposerTest.class,
-            "leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry",
-            "the role of the blocked leader"),
-        story(
-            named("repair only from voters")
-                .replace(
-                    "io.quorate.core.quorum.LogRepair",
-                    "members().forEach(member -> others.add(member.node()))",
-                    "voters().forEach(others::add)"),
-            DamagedLogScenariosTest.class,
-            "repairsVotersFromALearner",
-            "the repaired voters"),
-        story(
-            named("leave a gap (rule: Fill gaps with no-ops)")
-                .replace(
-                    PROPOSER,
-                    "      Entry value = values.get(slot);\n      if (value == null) {",
-                    "      Entry value = values.get(slot);\n"
-                        + "      if (vote == null) {\n"
-                        + "        break;\n"
-                        + "      }\n"
-                        + "      if (value == null) {"),
-            ProposerTest.class,
-            "fillsGapWithNoOp",
-            ""),
-        story(
-            named("apply a slot before an earlier one (rule: Apply in order)")
-                .replace(
-                    LEADER,
-                    "node -> hasAccepted(node, slot) ? 1 : 0",
-                    "node -> hasAccepted(node, log.last()) ? 1 : 0"),
-            LeaderTest.class,
-            "slotsAreDecidedInAnyOrderAndAppliedInOrder",
-            "the first slot is undecided"),
-        story(
-            named("allow disjoint quorums (rule: Make the quorums of both phases intersect)")
-                .replace(
-                    PROTOCOL + "Quorums",
-                    "Math.max(voters / 2 + 1, voters - phase2Size(voters) + 1)",
-                    "voters / 2 + 1"),
-            ProposerTest.class,
-            "smallerAcceptQuorumRequiresMorePromises",
-            "three of five promises"),
-        story(
-            named(
-                    "commit a value from another ballot (rule: Learn only what was accepted in the"
-                        + " leader's ballot)")
-                .replace(
-                    PROTOCOL + "Learner",
-                    "Math.min(commit, log.acceptedThrough(leaderBallot))",
-                    "Math.min(commit, log.last())"),
-            AcceptTest.class,
-            "doesNotCommitValueFromEarlierBallot",
-            ""),
-        story(
-            named(
-                    "promise while recovering (rule: Do not promise a ballot until recovery"
-                        + " completes)")
-                .replace(
-                    REPLICA,
-                    "if (!state.isIntact()) {\n      return \"the acceptor",
-                    "if (false) {\n      return \"the acceptor"),
-            PromiseTest.class,
-            "recoveringAcceptorDoesNotPromise",
-            ""),
+        named("forget votes at a restart (rule: Persist before responding)")
+            .replace(
+                "PaxosLog",
+                "hard.outOfOrderEntries().forEach(each ->"
+                    + " outOfOrderEntries.put(each.entry().slot(), each));",
+                "")
+            .failsTest(AcceptTest.class, "reportsBufferedVoteAfterRestart", ""),
+        named("promise a ballot to two proposers (rule: One proposer per ballot)")
+            .replace(
+                "Acceptor",
+                "from.equals(log.promisedTo()) && !state.isLeader()",
+                "!state.isLeader()")
+            .failsTest(PromiseTest.class, "promisesBallotToOnlyOneProposer", ""),
+        RuleMutants.without(Rule.HIGHEST_BALLOT)
+            .failsTest(ProposerTest.class, "proposesValueWithHighestBallot", ""),
+        named(
+                "count acceptances of different ballots together (rule: Count votes within one"
+                    + " ballot)")
+            .replace(
+                "PaxosReplica",
+                "peer == null || message.ballot() != log.promised()",
+                "peer == null")
+            .failsTest(LeaderTest.class, "doesNotCombineVotesFromDifferentBallots", ""),
+        named("fetch again after every response")
+            .replace("Proposer", "hasNewValue || log.commit() > before", "true")
+            .failsTest(
+                ProposerTest.class,
+                "repeatedFetchResponseCausesNoFurtherFetch",
+                "further requests"),
+        named("keep leading with a damaged undecided entry")
+            .replace("Leader", "isBlockedByDamage(now))", "false)")
+            .failsTest(
+                ProposerTest.class,
+                "leaderStepsDownIfNoAcceptorRepairsAnUndecidedEntry",
+                "the role of the blocked leader"),
+        named("repair only from voters")
+            .replace(
+                "LogRepair",
+                "members().forEach(member -> others.add(member.node()))",
+                "voters().forEach(others::add)")
+            .failsTest(
+                DamagedLogScenariosTest.class, "repairsVotersFromALearner", "the repaired voters"),
+        named("leave a gap (rule: Fill gaps with no-ops)")
+            .replace(
+                "Proposer",
+                "      Entry value = values.get(slot);\n      if (value == null) {",
+                "      Entry value = values.get(slot);\n"
+                    + "      if (vote == null) {\n"
+                    + "        break;\n"
+                    + "      }\n"
+                    + "      if (value == null) {")
+            .failsTest(ProposerTest.class, "fillsGapWithNoOp", ""),
+        named("apply a slot before an earlier one (rule: Apply in order)")
+            .replace(
+                "Leader",
+                "node -> hasAccepted(node, slot) ? 1 : 0",
+                "node -> hasAccepted(node, log.last()) ? 1 : 0")
+            .failsTest(
+                LeaderTest.class,
+                "slotsAreDecidedInAnyOrderAndAppliedInOrder",
+                "the first slot is undecided"),
+        named("allow disjoint quorums (rule: Make the quorums of both phases intersect)")
+            .replace(
+                "Quorums",
+                "Math.max(voters / 2 + 1, voters - phase2Size(voters) + 1)",
+                "voters / 2 + 1")
+            .failsTest(
+                ProposerTest.class,
+                "smallerAcceptQuorumRequiresMorePromises",
+                "three of five promises"),
+        named(
+                "commit a value from another ballot (rule: Learn only what was accepted in the"
+                    + " leader's ballot)")
+            .replace(
+                "Learner",
+                "Math.min(commit, log.acceptedThrough(leaderBallot))",
+                "Math.min(commit, log.last())")
+            .failsTest(AcceptTest.class, "doesNotCommitValueFromEarlierBallot", ""),
+        named(
+                "promise while recovering (rule: Do not promise a ballot until recovery"
+                    + " completes)")
+            .replace(
+                "PaxosReplica",
+                "if (!state.isIntact()) {\n      return \"the acceptor",
+                "if (false) {\n      return \"the acceptor")
+            .failsTest(PromiseTest.class, "recoveringAcceptorDoesNotPromise", ""),
         // A proposer ignores the voters of an accepted but undecided configuration.
-        story(
-            named(
-                    "send Prepare only to the old voters (rule: Require a phase 1 quorum in every"
-                        + " active configuration)")
-                .replace(PROPOSER, "          known = false;", "          known = true;"),
-            ProposerTest.class,
-            "preparesVotersOfAcceptedConfiguration",
-            ""),
-        story(
-            named(
-                    "discard a corrupt value too early (rule: Discard only entries that never"
-                        + " reached a quorum)")
-                .replace(
-                    PROPOSER, "} else if (mayBeDecided(current, vote)) {", "} else if (false) {"),
-            ProposerTest.class,
-            "discardsCorruptValueThatNoQuorumAccepted",
-            "n3 may have a copy"),
-        story(
-            named("count a vote before it is durable (rule: Persist before responding)")
-                .replace(
-                    "io.quorate.core.quorum.FollowerTracker",
-                    "node.equals(self) ? log.durable() : 0",
-                    "log.last()"),
-            LeaderTest.class,
-            "ownVoteCountsOnlyWhenDurable",
-            ""),
-        story(
-            named(
-                    "commit a membership change accepted after a gap (rule: Commit a membership"
-                        + " change only after a quorum has all preceding entries)")
-                .replace(LEADER, "log.configurations().at(slot).slot() == slot", "false"),
-            LeaderTest.class,
-            "removalWaitsUntilRemainingVotersHaveTheLog",
-            "only n1"),
-        story(
-            named(
-                    "wait for voters that have left (rule: Require only the new voters for the"
-                        + " final configuration)")
-                .replace(
-                    PROTOCOL + "log.ActiveConfigurations",
-                    "return views.get(i).slot();",
-                    "return 0;"),
-            PaxosScenariosTest.class,
-            "theNewVotersNeedNoOldOne",
-            ""),
+        named(
+                "send Prepare only to the old voters (rule: Require a phase 1 quorum in every"
+                    + " active configuration)")
+            .replace("Proposer", "          known = false;", "          known = true;")
+            .failsTest(ProposerTest.class, "preparesVotersOfAcceptedConfiguration", ""),
+        named(
+                "discard a corrupt value too early (rule: Discard only entries that never"
+                    + " reached a quorum)")
+            .replace("Proposer", "} else if (mayBeDecided(current, vote)) {", "} else if (false) {")
+            .failsTest(
+                ProposerTest.class,
+                "discardsCorruptValueThatNoQuorumAccepted",
+                "n3 may have a copy"),
+        named("count a vote before it is durable (rule: Persist before responding)")
+            .replace("FollowerTracker", "node.equals(self) ? log.durable() : 0", "log.last()")
+            .failsTest(LeaderTest.class, "ownVoteCountsOnlyWhenDurable", ""),
+        named(
+                "commit a membership change accepted after a gap (rule: Commit a membership"
+                    + " change only after a quorum has all preceding entries)")
+            .replace("Leader", "log.configurations().at(slot).slot() == slot", "false")
+            .failsTest(LeaderTest.class, "removalWaitsUntilRemainingVotersHaveTheLog", "only n1"),
+        named(
+                "wait for voters that have left (rule: Require only the new voters for the"
+                    + " final configuration)")
+            .replace("ActiveConfigurations", "return views.get(i).slot();", "return 0;")
+            .failsTest(PaxosScenariosTest.class, "theNewVotersNeedNoOldOne", ""),
         // The replica's own ballots stay too low, so no leader is elected if only it can lead.
-        story(
-            named("forget a ballot that was refused")
-                .replace(REPLICA, "proposer.observeBallot(request.ballot());", ""),
-            ProposerTest.class,
-            "exceedsBallotOfRejectedLaggingProposer",
-            "must exceed"),
-        story(
-            fetchedVotesLearned(),
-            ProposerTest.class,
-            "promiseFromOtherAcceptorDoesNotCommitFetchedEntries",
-            "not the decided value"),
+        named("forget a ballot that was refused")
+            .replace("PaxosReplica", "proposer.observeBallot(request.ballot());", "")
+            .failsTest(ProposerTest.class, "exceedsBallotOfRejectedLaggingProposer", "must exceed"),
+        fetchedVotesLearned()
+            .failsTest(
+                ProposerTest.class,
+                "promiseFromOtherAcceptorDoesNotCommitFetchedEntries",
+                "not the decided value"),
         // The proposer uses the newer commit slot to commit entries that were undecided when the
         // acceptor sent them.
-        story(
-            named(
-                    "replace a promise (rule: Commit a fetched entry only if its sender has"
-                        + " committed it)")
-                .replace(
-                    PROPOSER,
-                    "current.promises.putIfAbsent(from, promise);",
-                    "current.promises.put(from, promise);"),
-            ProposerTest.class,
-            "duplicatePromiseDoesNotCommitFetchedEntries",
-            "before it learned"),
-        story(
-            stalePromiseCounted(),
-            StalePromiseTest.class,
-            "lostPromiseDoesNotCountForLaterAttempt",
-            "without the committed"),
+        named(
+                "replace a promise (rule: Commit a fetched entry only if its sender has"
+                    + " committed it)")
+            .replace(
+                "Proposer",
+                "current.promises.putIfAbsent(from, promise);",
+                "current.promises.put(from, promise);")
+            .failsTest(
+                ProposerTest.class,
+                "duplicatePromiseDoesNotCommitFetchedEntries",
+                "before it learned"),
+        stalePromiseCounted()
+            .failsTest(
+                StalePromiseTest.class,
+                "lostPromiseDoesNotCountForLaterAttempt",
+                "without the committed"),
         // Without the preceding entry, the proposer lacks the hash that it needs to append a no-op.
-        story(
-            named("give up if an entry is only on disk")
-                .replace(PROPOSER, "loadPredecessor(slot, out);", ""),
-            ProposerTest.class,
-            "loadsPredecessorToReplaceCorruptValue",
-            "the read of slot 1"),
-        story(
-            named("own a ballot without its values")
-                .replace(PROPOSER, "log.promise(current.ballot, null);", ""),
-            ProposerTest.class,
-            "loadsPredecessorToReplaceCorruptValue",
-            "the owner of the aborted ballot"),
-        story(
-            named(
-                    "re-propose a value that breaks the hash chain (rule: Discard values that break"
-                        + " the hash chain)")
-                .replace(PROPOSER, "if (breaksChain(value, values)) {", "if (false) {")
-                .replace(
-                    LOG,
-                    "      return links && accept(",
-                    """
-                    if (!links && slot == last() + 1) {
-                      append(Entry.seal(value.frame().clone(), value.kind(), slot, promised,
-                          entries.nextIndex(), value.count(), timeNanos(now), entries.lastHash()));
-                      return true;
-                    }
-                    return links && accept(
-                    """),
-            ProposerTest.class,
-            "discardsStaleValueAfterGap",
-            "stale value after the gap"),
-        story(
-            lostTruncationTrusted(),
-            LostTruncationTest.class,
-            "doesNotAcknowledgeOrCommitRevertedEntry",
-            "the replaced entry"),
-        story(
-            named(
-                    "trust the commit marker after a lost tail (rule: Ignore stored log metadata"
-                        + " after lost writes)")
-                .replace(
-                    LOG,
-                    "dataLossState.isWhole() ? entries.everCommitted() : commit()",
-                    "entries.everCommitted()"),
-            LostTruncationTest.class,
-            "overwritesRevertedEntryBelowCommitMarker",
-            "the leader's log"),
+        named("give up if an entry is only on disk")
+            .replace("Proposer", "loadPredecessor(slot, out);", "")
+            .failsTest(
+                ProposerTest.class, "loadsPredecessorToReplaceCorruptValue", "the read of slot 1"),
+        named("own a ballot without its values")
+            .replace("Proposer", "log.promise(current.ballot, null);", "")
+            .failsTest(
+                ProposerTest.class,
+                "loadsPredecessorToReplaceCorruptValue",
+                "the owner of the aborted ballot"),
+        named(
+                "re-propose a value that breaks the hash chain (rule: Discard values that break"
+                    + " the hash chain)")
+            .replace("Proposer", "if (breaksChain(value, values)) {", "if (false) {")
+            .replace(
+                "PaxosLog",
+                "      return links && accept(",
+                """
+                if (!links && slot == last() + 1) {
+                  append(Entry.seal(value.frame().clone(), value.kind(), slot, promised,
+                      entries.nextIndex(), value.count(), timeNanos(now), entries.lastHash()));
+                  return true;
+                }
+                return links && accept(
+                """)
+            .failsTest(
+                ProposerTest.class, "discardsStaleValueAfterGap", "stale value after the gap"),
+        lostTruncationTrusted()
+            .failsTest(
+                LostTruncationTest.class,
+                "doesNotAcknowledgeOrCommitRevertedEntry",
+                "the replaced entry"),
+        named(
+                "trust the commit marker after a lost tail (rule: Ignore stored log metadata"
+                    + " after lost writes)")
+            .replace(
+                "PaxosLog",
+                "dataLossState.isWhole() ? entries.everCommitted() : commit()",
+                "entries.everCommitted()")
+            .failsTest(
+                LostTruncationTest.class,
+                "overwritesRevertedEntryBelowCommitMarker",
+                "the leader's log"),
         // An acceptor sends a proposer overwritten entries that reappeared because its disk lost
         // writes.
-        story(
-            named(
-                    "answer a Fetch after a lost tail (rule: Ignore stored log metadata after lost"
-                        + " writes)")
-                .replace(
-                    REPLICA,
-                    "from.equals(log.promisedTo()) && state.isIntact()",
-                    "from.equals(log.promisedTo())"),
-            LostTruncationTest.class,
-            "doesNotSendRevertedEntryToProposer",
-            "n2 considers"),
-        story(
-            named(
-                    "report the ballot that created an entry (rule: Report the latest ballot in"
-                        + " which each value was accepted)")
-                .replace(
-                    LOG,
-                    "Math.max(entries.lastEpoch(), prefix == null",
-                    "Math.max(epochAt(slot), prefix == null"),
-            AcceptTest.class,
-            "reportsGapFillingEntryInAcknowledgedBallot",
-            "ballot 4"),
+        named(
+                "answer a Fetch after a lost tail (rule: Ignore stored log metadata after lost"
+                    + " writes)")
+            .replace(
+                "PaxosReplica",
+                "from.equals(log.promisedTo()) && state.isIntact()",
+                "from.equals(log.promisedTo())")
+            .failsTest(
+                LostTruncationTest.class, "doesNotSendRevertedEntryToProposer", "n2 considers"),
+        named(
+                "report the ballot that created an entry (rule: Report the latest ballot in"
+                    + " which each value was accepted)")
+            .replace(
+                "PaxosLog",
+                "Math.max(entries.lastEpoch(), prefix == null",
+                "Math.max(epochAt(slot), prefix == null")
+            .failsTest(AcceptTest.class, "reportsGapFillingEntryInAcknowledgedBallot", "ballot 4"),
         // An acceptor forgets an entry's accepted ballot as soon as the entry is committed, before
         // the new commit slot is durable.
-        story(
-            named(
-                    "drop renewals at a commit (rule: Report the latest ballot in which each value"
-                        + " was accepted)")
-                .replace(
-                    LOG,
-                    "entries.commitTo(slot);",
-                    "entries.commitTo(slot); acceptedPrefixes.headMap(slot, true).clear();"),
-            AcceptTest.class,
-            "voteKeepsBallotAfterCommitMarkerLoss",
-            ""),
+        named(
+                "drop renewals at a commit (rule: Report the latest ballot in which each value"
+                    + " was accepted)")
+            .replace(
+                "PaxosLog",
+                "entries.commitTo(slot);",
+                "entries.commitTo(slot); acceptedPrefixes.headMap(slot, true).clear();")
+            .failsTest(AcceptTest.class, "voteKeepsBallotAfterCommitMarkerLoss", ""),
         // Installing a snapshot discards the ballots in which the entries after the snapshot were
         // accepted.
-        story(
-            named(
-                    "drop renewals at a snapshot (rule: Report the latest ballot in which each"
-                        + " value was accepted)")
-                .replace(
-                    LOG,
-                    "if (!entries.beginBehind(received)) {",
-                    "if (!entries.beginBehind(received) || true) {"),
-            AcceptTest.class,
-            "voteKeepsBallotAfterSnapshotReplacesCorruptEntry",
-            ""),
-        story(
-            named(
-                    "ignore the voters of a snapshot (rule: Require a phase 1 quorum in every"
-                        + " active configuration)")
-                .replace(
-                    PROPOSER, "if (current.configurationsSlot != log.commit()) {", "if (false) {"),
-            ProposerTest.class,
-            "preparesVotersOfSnapshotReceivedInPhase1",
-            "no longer a voter"),
-        story(
-            named(
-                    "follow a deposed leader (rule: Reject earlier leaders after learning committed"
-                        + " entries)")
-                .replace(
-                    PROPOSER,
-                    "log.promise(Math.max(log.promised(), current.ballot - 1), null);",
-                    ""),
-            ProposerTest.class,
-            "rejectsDeposedLeaderAfterLearningLaterCommit",
-            "slots that n2 never proposed"),
+        named(
+                "drop renewals at a snapshot (rule: Report the latest ballot in which each"
+                    + " value was accepted)")
+            .replace(
+                "PaxosLog",
+                "if (!entries.beginBehind(received)) {",
+                "if (!entries.beginBehind(received) || true) {")
+            .failsTest(AcceptTest.class, "voteKeepsBallotAfterSnapshotReplacesCorruptEntry", ""),
+        named(
+                "ignore the voters of a snapshot (rule: Require a phase 1 quorum in every"
+                    + " active configuration)")
+            .replace(
+                "Proposer", "if (current.configurationsSlot != log.commit()) {", "if (false) {")
+            .failsTest(
+                ProposerTest.class,
+                "preparesVotersOfSnapshotReceivedInPhase1",
+                "no longer a voter"),
+        named(
+                "follow a deposed leader (rule: Reject earlier leaders after learning committed"
+                    + " entries)")
+            .replace(
+                "Proposer", "log.promise(Math.max(log.promised(), current.ballot - 1), null);", "")
+            .failsTest(
+                ProposerTest.class,
+                "rejectsDeposedLeaderAfterLearningLaterCommit",
+                "slots that n2 never proposed"),
         // A replica recovers from disk loss without a reply from a joining member.
-        story(
-            named(
-                    "ask only the voters for their ballots (rule: Do not promise a ballot until"
-                        + " recovery completes)")
-                .replace(
-                    PROTOCOL + "AcceptorRecovery",
-                    "member.part() != Part.LEARNER",
-                    "member.part().votes()"),
-            PromiseTest.class,
-            "recoveryQueriesJoiningMember",
-            "n4 may hold"),
+        named(
+                "ask only the voters for their ballots (rule: Do not promise a ballot until"
+                    + " recovery completes)")
+            .replace("AcceptorRecovery", "member.part() != Part.LEARNER", "member.part().votes()")
+            .failsTest(PromiseTest.class, "recoveryQueriesJoiningMember", "n4 may hold"),
         // The only voter and the acceptor that it removed block each other.
-        story(
-            named("refuse the remaining voter for its commit marker")
-                .replace(REPLICA, "!mustRelyOnProposer", "true"),
-            PromiseTest.class,
-            "removedAcceptorPromisesAProposerThatLacksOnlyItsCommitMarker",
-            "no other replica can lead"),
-        story(
-            named("hide an abandoned ballot (rule: Ignore promises from earlier phase 1 attempts)")
-                .replace(
-                    PROPOSER,
-                    "Math.max(log.promised(), highestRequested)",
-                    "Math.max(log.promised(), campaign == null ? 0 : highestRequested)"),
-            ProposerTest.class,
-            "reportsAbandonedBallotToRecoveringReplica",
-            ""),
-        story(
-            attemptIgnored(),
-            StalePromiseTest.class,
-            "lostPromiseDoesNotElectRestartedProposer",
-            "without the committed"),
+        named("refuse the remaining voter for its commit marker")
+            .replace("PaxosReplica", "!mustRelyOnProposer", "true")
+            .failsTest(
+                PromiseTest.class,
+                "removedAcceptorPromisesAProposerThatLacksOnlyItsCommitMarker",
+                "no other replica can lead"),
+        named("hide an abandoned ballot (rule: Ignore promises from earlier phase 1 attempts)")
+            .replace(
+                "Proposer",
+                "Math.max(log.promised(), highestRequested)",
+                "Math.max(log.promised(), campaign == null ? 0 : highestRequested)")
+            .failsTest(ProposerTest.class, "reportsAbandonedBallotToRecoveringReplica", ""),
+        attemptIgnored()
+            .failsTest(
+                StalePromiseTest.class,
+                "lostPromiseDoesNotElectRestartedProposer",
+                "without the committed"),
         // A proposer commits undecided entries that it fetched in an earlier attempt, based on the
         // commit slot in a newer promise.
-        story(
-            named(
-                    "commit an old FetchResponse (rule: Commit a fetched entry only if its sender"
-                        + " has committed it)")
-                .replace(
-                    PROPOSER, "Math.min(promise.commit(), response.commit())", "promise.commit()"),
-            ProposerTest.class,
-            "doesNotCommitEntriesFetchedForEarlierAttempt",
-            "earlier attempt"),
-        story(
-            named("ask each member once (rule: Query peers twice when recovering from disk loss)")
-                .replace(
-                    PROTOCOL + "AcceptorRecovery",
-                    "pendingPeers.removeAll(confirmedPeers);",
-                    "pendingPeers.removeAll(respondedPeers);"),
-            TwoLostDisksTest.class,
-            "recoveryFindsBallotKnownToOnlyOnePeer",
-            "does not hold"),
-        story(
-            named("count an answer twice (rule: Query peers twice when recovering from disk loss)")
-                .replace(
-                    PROTOCOL + "AcceptorRecovery",
-                    "} else if (round == respondedPeers.size()) {",
-                    "} else {"),
-            PromiseTest.class,
-            "duplicateReplyDoesNotCountForSecondRound",
-            "only once"),
-        story(
-            named("reset the backoff after a rejection (rule: Back off until a leader is known)")
-                .replace(
-                    PROTOCOL + "ElectionTimer",
-                    "Math.max(timedOutAttempts, attempts)",
-                    "timedOutAttempts"),
-            SlowElectionTest.class,
-            "competingProposersElectALeaderOverSlowLinks",
-            "a leader is elected"),
+        named(
+                "commit an old FetchResponse (rule: Commit a fetched entry only if its sender"
+                    + " has committed it)")
+            .replace(
+                "Proposer", "Math.min(promise.commit(), response.commit())", "promise.commit()")
+            .failsTest(
+                ProposerTest.class,
+                "doesNotCommitEntriesFetchedForEarlierAttempt",
+                "earlier attempt"),
+        named("ask each member once (rule: Query peers twice when recovering from disk loss)")
+            .replace(
+                "AcceptorRecovery",
+                "pendingPeers.removeAll(confirmedPeers);",
+                "pendingPeers.removeAll(respondedPeers);")
+            .failsTest(
+                TwoLostDisksTest.class, "recoveryFindsBallotKnownToOnlyOnePeer", "does not hold"),
+        named("count an answer twice (rule: Query peers twice when recovering from disk loss)")
+            .replace("AcceptorRecovery", "} else if (round == respondedPeers.size()) {", "} else {")
+            .failsTest(PromiseTest.class, "duplicateReplyDoesNotCountForSecondRound", "only once"),
+        named("reset the backoff after a rejection (rule: Back off until a leader is known)")
+            .replace("ElectionTimer", "Math.max(timedOutAttempts, attempts)", "timedOutAttempts")
+            .failsTest(
+                SlowElectionTest.class,
+                "competingProposersElectALeaderOverSlowLinks",
+                "a leader is elected"),
         // Another proposer can take every ballot during the backoff.
-        story(
-            named("wait after every rejection (rule: Retry an outdated ballot at once)")
-                .replace(PROPOSER, "timer.attempts() > 1 && !timer.hasAttemptTimedOut()", "false"),
-            ProposerTest.class,
-            "laterAttemptRetriesOnceWithoutWaiting",
-            "outdated ballot"),
+        named("wait after every rejection (rule: Retry an outdated ballot at once)")
+            .replace("Proposer", "timer.attempts() > 1 && !timer.hasAttemptTimedOut()", "false")
+            .failsTest(
+                ProposerTest.class, "laterAttemptRetriesOnceWithoutWaiting", "outdated ballot"),
         // Replicas that return from a partition can depose the leader.
-        story(
-            named("retry after an unanswered attempt")
-                .replace(
-                    PROPOSER,
-                    "timer.attempts() > 1 && !timer.hasAttemptTimedOut()",
-                    "timer.attempts() > 1"),
-            ProposerTest.class,
-            "proposerWaitsForALeaderAfterAPartition",
-            "FOLLOWER"),
-        story(
-            named("lead without being a voter (rule: Allow only voters to become leader)")
-                .replace(
-                    PROPOSER,
-                    "membersAfter(lastKeptSlot, values).isVoter",
-                    "log.activeConfigurations().largest().isVoter"),
-            ProposerTest.class,
-            "removedProposerDoesNotBecomeLeader",
-            "recovered without n1"),
-        story(
-            named(
-                    "keep the lease after a leadership transfer (rule: Drop the lease on a"
-                        + " leadership transfer)")
-                .replace("io.quorate.core.quorum.LeaderCoordinator", "rounds.disableLease();", ""),
-            LeaseTest.class,
-            "leadershipTransferEndsLease",
-            ""),
-        story(
-            named(
-                    "forget a granted lease on restart (rule: Wait for lease expiry before"
-                        + " promising)")
-                .replace(
-                    PROPOSER,
-                    "state.recordLeaderContact(now.monotonicNanos());\n    }\n    timer.restart",
-                    "}\n    timer.restart"),
-            LeaseTest.class,
-            "restartedAcceptorWaitsForLeaseExpiry",
-            ""),
+        named("retry after an unanswered attempt")
+            .replace(
+                "Proposer",
+                "timer.attempts() > 1 && !timer.hasAttemptTimedOut()",
+                "timer.attempts() > 1")
+            .failsTest(ProposerTest.class, "proposerWaitsForALeaderAfterAPartition", "FOLLOWER"),
+        named("lead without being a voter (rule: Allow only voters to become leader)")
+            .replace(
+                "Proposer",
+                "membersAfter(lastKeptSlot, values).isVoter",
+                "log.activeConfigurations().largest().isVoter")
+            .failsTest(
+                ProposerTest.class, "removedProposerDoesNotBecomeLeader", "recovered without n1"),
+        named(
+                "keep the lease after a leadership transfer (rule: Drop the lease on a"
+                    + " leadership transfer)")
+            .replace("LeaderCoordinator", "rounds.disableLease();", "")
+            .failsTest(LeaseTest.class, "leadershipTransferEndsLease", ""),
+        named(
+                "forget a granted lease on restart (rule: Wait for lease expiry before"
+                    + " promising)")
+            .replace(
+                "Proposer",
+                "state.recordLeaderContact(now.monotonicNanos());\n    }\n    timer.restart",
+                "}\n    timer.restart")
+            .failsTest(LeaseTest.class, "restartedAcceptorWaitsForLeaseExpiry", ""),
         // An acceptor takes any Prepare of the leader as its resignation.
-        story(
-            named(
-                    "promise the leader a ballot during its lease (rule: Wait for lease expiry"
-                        + " before promising)")
-                .replace(
-                    REPLICA,
-                    "from.equals(state.leader()) && !config.leases().reads()",
-                    "from.equals(state.leader())"),
-            LeaseTest.class,
-            "latePrepareOfLeaderDoesNotEndLease",
-            ""),
-        story(
-            MembershipMutants.learnersVote(),
-            PaxosScenariosTest.class,
-            "learnersHaveNoVote",
-            "only one of three voters has the entry"),
+        named(
+                "promise the leader a ballot during its lease (rule: Wait for lease expiry"
+                    + " before promising)")
+            .replace(
+                "PaxosReplica",
+                "from.equals(state.leader()) && !config.leases().reads()",
+                "from.equals(state.leader())")
+            .failsTest(LeaseTest.class, "latePrepareOfLeaderDoesNotEndLease", ""),
+        MembershipMutants.learnersVote()
+            .failsTest(
+                PaxosScenariosTest.class,
+                "learnersHaveNoVote",
+                "only one of three voters has the entry"),
         // These mutants fail only with a rare message order or fault.
-        new MutantCase(
-            lostTruncationTrusted(), new Worlds(LostDiskWrites.class, 6, 150), "committed"),
-        new MutantCase(
-            fetchedVotesLearned(),
-            new Worlds(FiveNodeElectionStorm.class, 1, 100),
-            "values were committed without being chosen"),
-        new MutantCase(stalePromiseCounted(), new Worlds(ThreeNodeElectionStorm.class, 1, 150), ""),
+        lostTruncationTrusted().failsSeeds(LOST_DISK_WRITES, 6, 150, "committed"),
+        fetchedVotesLearned()
+            .failsSeeds(
+                ELECTION_STORM.nodes(5), 1, 100, "values were committed without being chosen"),
+        stalePromiseCounted().failsSeeds(ELECTION_STORM.nodes(3), 1, 150, ""),
         // A recovering acceptor answers no heartbeats, which matters for sleep.
-        story(
-            named("ignore an offer to sleep").replace(SLEEP, "recovering.add(from);", ""),
-            PaxosScenariosTest.class,
-            "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
-            "the group sleeps"),
-        story(
-            named("count a recovering acceptor toward the quorum")
-                .replace(
-                    SLEEP,
-                    "!overdue.contains(peer) && !recovering.contains(peer)",
-                    "!overdue.contains(peer)"),
-            PaxosScenariosTest.class,
-            "aRecoveringReplicaDoesNotCompleteTheQuorumOfASleepingLeader",
-            "the leader steps down"));
+        named("ignore an offer to sleep")
+            .replace("SleepingCore", "recovering.add(from);", "")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "aGroupSleepsUntilTheVoterThatBlocksARecoveryReturns",
+                "the group sleeps"),
+        named("count a recovering acceptor toward the quorum")
+            .replace(
+                "SleepingCore",
+                "!overdue.contains(peer) && !recovering.contains(peer)",
+                "!overdue.contains(peer)")
+            .failsTest(
+                PaxosScenariosTest.class,
+                "aRecoveringReplicaDoesNotCompleteTheQuorumOfASleepingLeader",
+                "the leader steps down"));
   }
 
   /**
@@ -629,7 +490,7 @@ final class PaxosMutantsTest implements MutantSuite {
             "commit fetched votes (rule: Commit a fetched entry only if its sender has committed"
                 + " it)")
         .replace(
-            PROPOSER,
+            "Proposer",
             "promise == null ? 0 : Math.min(promise.commit(), response.commit())",
             "commitOf(promiseWithHighestCommit(current))");
   }
@@ -640,9 +501,9 @@ final class PaxosMutantsTest implements MutantSuite {
    */
   private static SourceMutant stalePromiseCounted() {
     return named("count a stale promise (rule: Ignore promises from earlier phase 1 attempts)")
-        .replace(PROPOSER, "promise.attempt() != current.attempt", "false")
+        .replace("Proposer", "promise.attempt() != current.attempt", "false")
         .replace(
-            PROPOSER,
+            "Proposer",
             "Math.max(log.promised(), highestRequested)",
             "Math.max(log.promised(), campaign == null ? 0 : highestRequested)");
   }
@@ -655,11 +516,11 @@ final class PaxosMutantsTest implements MutantSuite {
     return named(
             "trust the log after a lost tail (rule: Ignore stored log metadata after lost writes)")
         .replace(
-            LOG,
+            "PaxosLog",
             "dataLossState.isWhole() ? hard.acceptedPrefixes() : List.<AcceptedPrefix>of()",
             "hard.acceptedPrefixes()")
         .replace(
-            LOG,
+            "PaxosLog",
             "dataLossState.isWhole() ? entries.everCommitted() : commit()",
             "entries.everCommitted()");
   }
@@ -670,6 +531,6 @@ final class PaxosMutantsTest implements MutantSuite {
    */
   private static SourceMutant attemptIgnored() {
     return named("ignore the attempt (rule: Ignore promises from earlier phase 1 attempts)")
-        .replace(PROPOSER, "promise.attempt() != current.attempt", "false");
+        .replace("Proposer", "promise.attempt() != current.attempt", "false");
   }
 }

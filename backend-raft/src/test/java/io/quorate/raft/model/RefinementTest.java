@@ -2,13 +2,14 @@
 
 package io.quorate.raft.model;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.world.RaftConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 
@@ -35,30 +36,30 @@ final class RefinementTest extends RefinementSuite {
   protected List<BrokenRule> brokenRules() {
     return List.of(
         new BrokenRule(
-            SourceMutant.named("acknowledge before sync")
+            named("acknowledge before sync")
                 .replace(
                     AppendHandler.class,
                     "log.release(new Outgoing(from, newAppendOk(",
                     "out.send(new Outgoing(from, newAppendOk("),
             "to acknowledge"),
         new BrokenRule(
-            SourceMutant.named("count the leader's entries before they are durable")
+            named("count the leader's entries before they are durable")
                 .replace(
-                    "io.quorate.raft.protocol.LeaderState",
+                    "LeaderState",
                     "follower == null ? log.durable()",
                     "follower == null ? log.last()"),
             "to AdvanceCommit"),
         new BrokenRule(
-            SourceMutant.named("count entries of earlier terms")
+            named("count entries of earlier terms")
                 .replace(
-                    "io.quorate.raft.protocol.LeaderState",
+                    "LeaderState",
                     "reached <= log.commit() || log.termAt(reached) != log.term()",
                     "reached <= log.commit()"),
             "to AdvanceCommit"),
         new BrokenRule(
-            SourceMutant.named("vote for shorter logs")
+            named("vote for shorter logs")
                 .replace(
-                    "io.quorate.raft.protocol.election.LeaderElection",
+                    "election.LeaderElection",
                     "log.isCandidateUpToDate(lastSlot, lastTerm)",
                     "true"),
             "to OnRequestVote"));

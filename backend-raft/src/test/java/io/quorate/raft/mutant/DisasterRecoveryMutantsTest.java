@@ -2,6 +2,8 @@
 
 package io.quorate.raft.mutant;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.raft.world.RaftWorlds;
@@ -9,34 +11,29 @@ import io.quorate.sim.contract.DisasterRecoverySimulation;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that random disaster scenarios detect each injected recovery bug. */
 final class DisasterRecoveryMutantsTest implements MutantSuite {
-
-  static final class DisasterSeeds implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.run(RaftWorlds.swarm(), null, seed).failure();
-    }
+  private static @Nullable String disasterSeeds(long seed) {
+    return DisasterRecoverySimulation.run(RaftWorlds.swarm(), null, seed).failure();
   }
 
   @Override
   public List<MutantCase> mutants() {
     List<MutantCase> all =
         new ArrayList<>(
-            DisasterRecoveryMutants.foundBy(DisasterSeeds.class, RaftScenariosTest.class));
+            DisasterRecoveryMutants.foundBy(
+                DisasterRecoveryMutantsTest::disasterSeeds, RaftScenariosTest.class));
     all.add(
-        MutantCase.story(
-            SourceMutant.named("order survivors by the length of their logs")
-                .replace(ForcedRecovery.class, "backend.logEpoch(endingAt(recovered, head))", "0"),
-            RaftScenariosTest.class,
-            "deposedLeaderWithLongerLogIsNotChosen",
-            "lacks the acknowledged write"));
+        named("order survivors by the length of their logs")
+            .replace(ForcedRecovery.class, "backend.logEpoch(endingAt(recovered, head))", "0")
+            .failsTest(
+                RaftScenariosTest.class,
+                "deposedLeaderWithLongerLogIsNotChosen",
+                "lacks the acknowledged write"));
     return all;
   }
 }

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Simulations that detect mutants. Each maps a seed to a failure message, or null if it passes. */
@@ -39,149 +38,120 @@ final class MutantSimulations {
   private MutantSimulations() {}
 
   /** Runs a random configuration under random faults. */
-  static final class RandomFaults implements LongFunction<@Nullable String> {
-    private final Simulation simulation =
-        Simulation.of(RaftSimBackendFactory.backend()).features("none").time(Duration.ofSeconds(6));
-
-    @Override
-    public @Nullable String apply(long seed) {
-      return simulation.seed(seed).run().failure();
-    }
-  }
+  static final Simulation RANDOM_FAULTS =
+      Simulation.of(RaftSimBackendFactory.backend()).features("none").time(Duration.ofSeconds(6));
 
   /** Forces repeated leader changes in a randomly configured group. */
-  static final class LeaderChurn implements LongFunction<@Nullable String> {
-    private final Simulation simulation =
-        Simulation.of(RaftWorlds.swarm())
-            .features("none")
-            .time(Duration.ofSeconds(60))
-            .faults("takeover");
-
-    @Override
-    public @Nullable String apply(long seed) {
-      return simulation.seed(seed).run().failure();
-    }
-  }
+  static final Simulation LEADER_CHURN =
+      Simulation.of(RaftWorlds.swarm())
+          .features("none")
+          .time(Duration.ofSeconds(60))
+          .faults("takeover");
 
   /** Isolates the leader from its peers while read-heavy clients can still reach it. */
-  static final class IsolatedLeader implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Safeguards noCheckQuorum = new Safeguards(true, false, false, 0.01);
-      List<Fault> faults = new ArrayList<>();
-      for (long at = 500; at < 8_000; at += 2_000) {
-        faults.add(new Fault(FaultKind.ISOLATE, at * MILLI, "leader", "-", 0, 1_500 * MILLI));
-      }
-      return new SimulationSetup(
-              RaftConfig.defaults().with(noCheckQuorum),
-              ClusterOptions.calm(3),
-              8_000 * MILLI,
-              workload(0.95, 0))
-          .failure(seed, faults);
+  static @Nullable String isolatedLeader(long seed) {
+    Safeguards noCheckQuorum = new Safeguards(true, false, false, 0.01);
+    List<Fault> faults = new ArrayList<>();
+    for (long at = 500; at < 8_000; at += 2_000) {
+      faults.add(new Fault(FaultKind.ISOLATE, at * MILLI, "leader", "-", 0, 1_500 * MILLI));
     }
+    return new SimulationSetup(
+            RaftConfig.defaults().with(noCheckQuorum),
+            ClusterOptions.calm(3),
+            8_000 * MILLI,
+            workload(0.95, 0))
+        .failure(seed, faults);
   }
 
   /**
    * Runs the sample scenario for Figure 8 of the paper. The seed determines the elected leaders.
    */
-  static final class FigureEight implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Path script = Path.of(System.getProperty("quorate.root"), "samples/rules/own-term.txt");
-      try {
-        return Simulation.of(RaftWorlds.swarm())
-            .run(
-                SimScript.parse(
-                    Files.readString(script), OptionalLong.of(seed), OptionalLong.empty()))
-            .failure();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  static @Nullable String figureEight(long seed) {
+    Path script = Path.of(System.getProperty("quorate.root"), "samples/rules/own-term.txt");
+    try {
+      return Simulation.of(RaftWorlds.swarm())
+          .run(
+              SimScript.parse(
+                  Files.readString(script), OptionalLong.of(seed), OptionalLong.empty()))
+          .failure();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   /** Corrupts both copies of a committed entry that the third replica never received. */
-  static final class TwoCorruptCopies implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
-      Scenario s = Scenario.of(raft).seed(seed).start();
-      s.puts(1, 5, 0);
-      SimNode late = s.follower(1);
-      s.crash(late);
-      s.puts(1, 1, 0);
-      // Run only briefly, so that the replicas crash before they persist the commit marker.
-      s.run(Duration.ofMillis(20));
-      long slot = s.leader().disk().lastSlot();
-      for (SimNode node : s.cluster().nodes()) {
-        if (node != late) {
-          s.crash(node);
-          node.disk().rotEntry(slot, 900);
-        }
+  static @Nullable String twoCorruptCopies(long seed) {
+    SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
+    Scenario s = Scenario.of(raft).seed(seed).start();
+    s.puts(1, 5, 0);
+    SimNode late = s.follower(1);
+    s.crash(late);
+    s.puts(1, 1, 0);
+    // Run only briefly, so that the replicas crash before they persist the commit marker.
+    s.run(Duration.ofMillis(20));
+    long slot = s.leader().disk().lastSlot();
+    for (SimNode node : s.cluster().nodes()) {
+      if (node != late) {
+        s.crash(node);
+        node.disk().rotEntry(slot, 900);
       }
-      s.cluster().nodes().forEach(s::restart);
-      s.world().runUntil(s.world().now() + 20_000 * MILLI);
-      return s.world().failure();
     }
+    s.cluster().nodes().forEach(s::restart);
+    s.world().runUntil(s.world().now() + 20_000 * MILLI);
+    return s.world().failure();
   }
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Crashes the only running follower during an fsync, or while it sends messages after the fsync.
    */
-  static final class CrashDuringSync implements LongFunction<@Nullable String> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    @Override
-    public @Nullable String apply(long seed) {
-      SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
-      try {
-        Scenario s = Scenario.of(raft).seed(seed).start();
-        s.puts(1, 2, 0);
-        SimNode absent = s.follower(1);
-        s.crash(absent);
-        List<Pending> writes = new ArrayList<>();
-        for (int effects = 1; effects <= 6; effects++) {
-          s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
-          SimNode leader = s.leader();
-          SimNode follower =
-              s.cluster().nodes().stream()
-                  .filter(node -> node != leader && node != absent)
-                  .findFirst()
-                  .orElseThrow();
-          writes.add(s.client(effects).add(7, 1));
-          s.crashWithin(follower, effects);
-          s.until(() -> !follower.isUp(), TIMEOUT, "the power fails");
-          s.run(Duration.ofMillis(20));
-          s.restart(follower);
-          writes.forEach(s::await);
-        }
-        s.restart(absent);
-        s.check();
-        return null;
-      } catch (AssertionError e) {
-        return e.getMessage();
+  static @Nullable String crashDuringSync(long seed) {
+    SimBackend raft = SimBackend.of("raft", r -> new RaftBackend(RaftConfig.defaults()));
+    try {
+      Scenario s = Scenario.of(raft).seed(seed).start();
+      s.puts(1, 2, 0);
+      SimNode absent = s.follower(1);
+      s.crash(absent);
+      List<Pending> writes = new ArrayList<>();
+      for (int effects = 1; effects <= 6; effects++) {
+        s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
+        SimNode leader = s.leader();
+        SimNode follower =
+            s.cluster().nodes().stream()
+                .filter(node -> node != leader && node != absent)
+                .findFirst()
+                .orElseThrow();
+        writes.add(s.client(effects).add(7, 1));
+        s.crashWithin(follower, effects);
+        s.until(() -> !follower.isUp(), TIMEOUT, "the power fails");
+        s.run(Duration.ofMillis(20));
+        s.restart(follower);
+        writes.forEach(s::await);
       }
+      s.restart(absent);
+      s.check();
+      return null;
+    } catch (AssertionError e) {
+      return e.getMessage();
     }
   }
 
   /** Transfers leadership repeatedly over links with occasional long delays. */
-  static final class LeadershipTransfers implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      RaftConfig longLease =
-          RaftConfig.defaults()
-              .with(timing(1_000, 2_000))
-              .with(new Safeguards(true, true, true, 0.01));
-      ClusterOptions calm = ClusterOptions.calm(3);
-      LinkProfile heldUp = new LinkProfile(100_000, 100_000, 0.05, 300 * MILLI, 0, 0, true, 0);
-      ClusterOptions cluster = cluster(heldUp, calm.syncLeastNanos(), calm.syncMeanNanos());
-      String failure =
-          new SimulationSetup(longLease, cluster, 20_000 * MILLI, workload(0.8, 200 * MILLI))
-              .failure(seed, List.of());
-      // Report only failures of lease reads, because the network delays in this simulation exceed
-      // the staleness limit of bounded reads.
-      return failure != null && failure.contains("Lease[") ? failure : null;
-    }
+  static @Nullable String leadershipTransfers(long seed) {
+    RaftConfig longLease =
+        RaftConfig.defaults()
+            .with(timing(1_000, 2_000))
+            .with(new Safeguards(true, true, true, 0.01));
+    ClusterOptions calm = ClusterOptions.calm(3);
+    LinkProfile heldUp = new LinkProfile(100_000, 100_000, 0.05, 300 * MILLI, 0, 0, true, 0);
+    ClusterOptions cluster = cluster(heldUp, calm.syncLeastNanos(), calm.syncMeanNanos());
+    String failure =
+        new SimulationSetup(longLease, cluster, 20_000 * MILLI, workload(0.8, 200 * MILLI))
+            .failure(seed, List.of());
+    // Report only failures of lease reads, because the network delays in this simulation exceed
+    // the staleness limit of bounded reads.
+    return failure != null && failure.contains("Lease[") ? failure : null;
   }
 
   /** The configuration, duration and workload of a simulation. */

@@ -2,13 +2,14 @@
 
 package io.quorate.s3.mutant;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.s3.backup.BackupCleanupTest;
 import io.quorate.s3.backup.S3BackupStore;
 import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.BlockingObjectStoreClientTest;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 
 /**
@@ -21,26 +22,26 @@ final class BackupMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        MutantCase.story(
-            SourceMutant.named("wait for the oldest request before sending another")
-                .replace(
-                    BlockingObjectStoreClient.class,
-                    "awaitAny(inFlight.keySet())",
-                    "inFlight.keySet().iterator().next()"),
-            BlockingObjectStoreClientTest.class,
-            "slowResponseDoesNotDelayTheOtherRequests",
-            "the order of the reads"),
-        MutantCase.story(
-            SourceMutant.named("delete the parts after the manifest was sent")
-                .replace(S3BackupStore.class, SENT, ""),
-            BackupCleanupTest.class,
-            "backupInterruptedDuringManifestWriteKeepsItsParts",
-            "manifest and part"),
-        MutantCase.story(
-            SourceMutant.named("delete the snapshot after the root was sent")
-                .replace("io.quorate.s3.backup.NewLog", SENT, ""),
-            BackupCleanupTest.class,
-            "restoreInterruptedDuringRootWriteKeepsItsSnapshot",
-            "root, manifest and part"));
+        named("wait for the oldest request before sending another")
+            .replace(
+                BlockingObjectStoreClient.class,
+                "awaitAny(inFlight.keySet())",
+                "inFlight.keySet().iterator().next()")
+            .failsTest(
+                BlockingObjectStoreClientTest.class,
+                "slowResponseDoesNotDelayTheOtherRequests",
+                "the order of the reads"),
+        named("delete the parts after the manifest was sent")
+            .replace(S3BackupStore.class, SENT, "")
+            .failsTest(
+                BackupCleanupTest.class,
+                "backupInterruptedDuringManifestWriteKeepsItsParts",
+                "manifest and part"),
+        named("delete the snapshot after the root was sent")
+            .replace("NewLog", SENT, "")
+            .failsTest(
+                BackupCleanupTest.class,
+                "restoreInterruptedDuringRootWriteKeepsItsSnapshot",
+                "root, manifest and part"));
   }
 }

@@ -2,13 +2,14 @@
 
 package io.quorate.s3.refinement;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.s3.backend.S3Backend;
 import io.quorate.s3.world.S3BucketInvariant;
 import io.quorate.s3.world.S3ConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 
@@ -36,17 +37,17 @@ final class RefinementTest extends RefinementSuite {
   protected List<BrokenRule> brokenRules() {
     return List.of(
         new BrokenRule(
-            SourceMutant.named("acknowledge out of order")
+            named("acknowledge out of order")
                 .replace(
-                    "io.quorate.s3.protocol.append.AppendPipeline",
+                    "AppendPipeline",
                     "while (!closed && oldest != null && oldest.durable && oldest.slot < fencedAt)"
                         + " {",
                     "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
             "to commit"),
         new BrokenRule(
-            SourceMutant.named("trust a fence marker without reading the root")
+            named("trust a fence marker without reading the root")
                 .replace(
-                    "io.quorate.s3.protocol.EpochEndResolver",
+                    "EpochEndResolver",
                     "    confirming = true;\n",
                     "    if (!confirming) { resolveAt(fencedAt, now, out); return; }\n"),
             "to Resolve"));

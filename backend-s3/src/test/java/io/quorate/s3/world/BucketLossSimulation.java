@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +32,12 @@ public final class BucketLossSimulation {
   private static final ObjectKeys KEYS = BucketLossOracle.KEYS;
 
   /** Returns the failure of a seed, or null if it passes. */
-  public static final class Runner implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      try {
-        new BucketLossSimulation(seed).run();
-        return null;
-      } catch (AssertionError e) {
-        return e.getMessage();
-      }
+  public static @Nullable String failure(long seed) {
+    try {
+      new BucketLossSimulation(seed).run();
+      return null;
+    } catch (AssertionError e) {
+      return e.getMessage();
     }
   }
 

@@ -2,12 +2,12 @@
 
 package io.quorate.vsr.model;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.backend.VsrBackend;
 import io.quorate.vsr.world.VsrConfigGenerator;
 import java.util.List;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the VSR specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
-  private static final String LOG_SELECTOR = "io.quorate.vsr.protocol.viewchange.LogSelector";
 
   RefinementTest() {
     super("Vsr.tla", 2_000, 2, 150);
@@ -43,41 +42,38 @@ final class RefinementTest extends RefinementSuite {
   protected List<BrokenRule> brokenRules() {
     return List.of(
         new BrokenRule(
-            SourceMutant.named("choose the log by length")
+            named("choose the log by length")
                 .replace(
-                    LOG_SELECTOR,
+                    "LogSelector",
                     "if (change.lastNormalView() == latest) {",
                     "if (change.lastNormalView() <= latest) {")
                 .replace(
-                    LOG_SELECTOR,
+                    "LogSelector",
                     "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
                     "true,"),
             "to Choose"),
         new BrokenRule(
-            SourceMutant.named("acknowledge before sync")
+            named("acknowledge before sync")
                 .replace(
-                    "io.quorate.core.entries.EntryLog",
+                    "EntryLog",
                     "out.persist(write, released);",
                     "out.persist(write, List.of());\n    released.forEach(out::send);"),
             "to "),
         new BrokenRule(
-            SourceMutant.named("commit before a quorum")
+            named("commit before a quorum")
                 .replace(
-                    "io.quorate.vsr.protocol.Primary",
+                    "Primary",
                     "long reached = group.quorumValue(peers::match);",
                     "long reached = log.durable();"),
             "to AdvanceCommit"),
         new BrokenRule(
-            SourceMutant.named("resume as primary after a restart")
+            named("resume as primary after a restart")
                 .replace(
-                    "io.quorate.vsr.protocol.viewchange.ViewChange",
+                    "ViewChange",
                     "stepDown(\"restarted as the primary of view \" + log.view(), now, out);",
                     "collector.chosen = true; state.transitionTo(ViewStatus.VIEW_CHANGE, null,"
                         + " \"\"); reportRole(out);")
-                .replace(
-                    "io.quorate.vsr.protocol.viewchange.DoViewChangeCollector",
-                    "private boolean chosen;",
-                    "boolean chosen;"),
+                .replace("DoViewChangeCollector", "private boolean chosen;", "boolean chosen;"),
             "to OnPrepare")); // The model has no primary in view 0.
   }
 }

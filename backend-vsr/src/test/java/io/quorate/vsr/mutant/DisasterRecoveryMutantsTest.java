@@ -2,40 +2,35 @@
 
 package io.quorate.vsr.mutant;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.sim.contract.DisasterRecoverySimulation;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.protocol.group.GroupConfiguration;
 import io.quorate.vsr.scenario.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that random disaster scenarios detect each injected recovery bug. */
 final class DisasterRecoveryMutantsTest implements MutantSuite {
-
-  static final class DisasterSeeds implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return DisasterRecoverySimulation.run(VsrWorlds.swarm(), null, seed).failure();
-    }
+  private static @Nullable String disasterSeeds(long seed) {
+    return DisasterRecoverySimulation.run(VsrWorlds.swarm(), null, seed).failure();
   }
 
   @Override
   public List<MutantCase> mutants() {
     List<MutantCase> all =
         new ArrayList<>(
-            DisasterRecoveryMutants.foundBy(DisasterSeeds.class, VsrScenariosTest.class));
+            DisasterRecoveryMutants.foundBy(
+                DisasterRecoveryMutantsTest::disasterSeeds, VsrScenariosTest.class));
     all.add(
-        new MutantCase(
-            SourceMutant.named("keep a restored group in the first configuration term")
-                .replace(GroupConfiguration.class, "if (view < VIEW_RANGE_SIZE ||", "if (true ||"),
-            new MutantCase.Worlds(DisasterSeeds.class, 1, 10),
-            "timed out after"));
+        named("keep a restored group in the first configuration term")
+            .replace(GroupConfiguration.class, "if (view < VIEW_RANGE_SIZE ||", "if (true ||")
+            .failsSeeds(DisasterRecoveryMutantsTest::disasterSeeds, 1, 10, "timed out after"));
     return all;
   }
 }

@@ -2,13 +2,11 @@
 
 package io.quorate.vsr.mutant;
 
-import static io.quorate.sim.mutant.MutantCase.story;
 import static io.quorate.sim.mutant.SourceMutant.named;
 
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MembershipMutants;
 import io.quorate.sim.mutant.MutantCase;
-import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.RuleMutants;
@@ -33,537 +31,444 @@ import io.quorate.vsr.scenario.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a test or the simulator detects each VSR mutant. The mutants also remove internal
  * assertions that would catch the bug, so that the simulator must detect the wrong behavior itself.
  */
 final class VsrMutantsTest implements MutantSuite {
-  private static final String PROTOCOL = "io.quorate.vsr.protocol.";
-  private static final String REPLICA = PROTOCOL + "VsrReplica";
-  private static final String PRIMARY = PROTOCOL + "Primary";
-  private static final String VIEW_CHANGE = PROTOCOL + "viewchange.ViewChange";
-  private static final String COLLECTOR = PROTOCOL + "viewchange.DoViewChangeCollector";
-  private static final String LOG = PROTOCOL + "log.VsrLog";
-
   /** Runs a random configuration under random faults. */
-  static final class RandomFaults implements LongFunction<@Nullable String> {
-    private final Simulation simulation =
-        Simulation.of(VsrWorlds.swarm()).features("none").time(Duration.ofSeconds(6));
-
-    @Override
-    public @Nullable String apply(long seed) {
-      return simulation.seed(seed).run().failure();
-    }
-  }
+  private static final Simulation RANDOM_FAULTS =
+      Simulation.of(VsrWorlds.swarm()).features("none").time(Duration.ofSeconds(6));
 
   /** Forces repeated view changes in a randomly configured group. */
-  static final class LeaderChurn implements LongFunction<@Nullable String> {
-    private final Simulation simulation =
-        Simulation.of(VsrWorlds.swarm())
-            .features("none")
-            .time(Duration.ofSeconds(60))
-            .faults("takeover");
-
-    @Override
-    public @Nullable String apply(long seed) {
-      return simulation.seed(seed).run().failure();
-    }
-  }
+  private static final Simulation LEADER_CHURN =
+      Simulation.of(VsrWorlds.swarm())
+          .features("none")
+          .time(Duration.ofSeconds(60))
+          .faults("takeover");
 
   /** Runs random faults for the default duration of {@code quorate sim}. */
-  static final class LongRandomFaults implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      Simulation simulation = Simulation.of(VsrWorlds.swarm()).features("none");
-      return simulation.time(Duration.ofSeconds(60)).seed(seed).run().failure();
-    }
-  }
+  private static final Simulation LONG_RANDOM_FAULTS =
+      Simulation.of(VsrWorlds.swarm()).features("none").time(Duration.ofSeconds(60));
 
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        story(
-            RuntimeMutants.ownClockTrusted(),
-            VsrScenariosTest.class,
-            "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
-            "ahead of the true time"),
-        new MutantCase(
-            commitMarkerBelieved(),
-            new Worlds(LongRandomFaults.class, 242, 150),
-            "is excluded from the quorum"),
+        RuntimeMutants.ownClockTrusted()
+            .failsTest(
+                VsrScenariosTest.class,
+                "aLeaderThatStartedTwoDaysAheadKeepsTheTime",
+                "ahead of the true time"),
+        commitMarkerBelieved()
+            .failsSeeds(LONG_RANDOM_FAULTS, 242, 150, "is excluded from the quorum"),
         // The target is the superblock's list of missing ops.
-        story(
-            named(
-                    "keep the target after a lost tail (rule: Ignore stored log metadata after lost"
-                        + " writes)")
-                .replace(
-                    LOG,
-                    "entries.ignoreCommitMarker();",
-                    "entries.ignoreCommitMarker();\n      restoreTarget(found.target());"),
-            LostTruncationTest.class,
-            "discardsTargetThatConflictsWithLog",
-            "conflicts with the stored log"),
-        story(
-            commitMarkerBelieved(),
-            DamagedLogScenariosTest.class,
-            "aLostTruncationIsRepairedFromPeers",
-            "is excluded from the quorum"),
+        named(
+                "keep the target after a lost tail (rule: Ignore stored log metadata after lost"
+                    + " writes)")
+            .replace(
+                "VsrLog",
+                "entries.ignoreCommitMarker();",
+                "entries.ignoreCommitMarker();\n      restoreTarget(found.target());")
+            .failsTest(
+                LostTruncationTest.class,
+                "discardsTargetThatConflictsWithLog",
+                "conflicts with the stored log"),
+        commitMarkerBelieved()
+            .failsTest(
+                DamagedLogScenariosTest.class,
+                "aLostTruncationIsRepairedFromPeers",
+                "is excluded from the quorum"),
         // A former primary sends its backups ops that it had truncated, but that reappeared because
         // its disk lost writes.
-        story(
-            named(
-                    "supply ops as the primary after a lost tail (rule: Ignore stored log metadata"
-                        + " after lost writes)")
-                .replace(REPLICA, "log.isRecovering() && group.isPrimaryOf(log.view())", "false"),
-            LostTruncationTest.class,
-            "recoveringPrimarySendsNoOpsInItsOwnView",
-            "previously truncated ops"),
-        story(
-            named("let a learner wait for the primary of its own view")
-                .replace(REPLICA, "message instanceof Commit && !group.isVoter(self)", "false"),
-            MemberChangeTest.class,
-            "learnerInALaterViewNotifiesThePrimary",
-            "the notification of the primary"),
-        story(
-            MembershipMutants.laggingVoterIgnored(),
-            VsrScenariosTest.class,
-            "slowFollowerLagStaysBounded",
-            "lag of the slower follower"),
-        story(
-            MembershipMutants.compactPastSentSnapshot(),
-            StateTransferTest.class,
-            "retainsLogAfterSentSnapshot",
-            "first retained slot"),
-        member(
-            MembershipMutants.allVotersRemovedAtOnce(),
-            "theOnlyVoterIsReplaced",
-            "the original voter is removed"),
-        story(
-            MembershipMutants.snapshotMembersIgnored(),
-            OpRepairTest.class,
-            "snapshotRestoresCorruptConfiguration",
-            "members after the snapshot"),
-        story(
-            named(
-                    "start a view with a stale configuration (rule: Repair damaged configuration"
-                        + " ops before starting a view)")
-                .replace(COLLECTOR, "!log.membersUnread()", "true"),
-            OpRepairTest.class,
-            "doesNotStartViewWithCorruptConfiguration",
-            "StartView"),
-        member(
-            MembershipMutants.learnersVote(),
-            "learnersHaveNoVote",
-            "only one of three voters has the entry"),
-        member(
-            MembershipMutants.removedReplicaKeepsRunning(),
-            "whoWasRemovedDisturbsNobody",
-            "the removed replica stops"),
+        named(
+                "supply ops as the primary after a lost tail (rule: Ignore stored log metadata"
+                    + " after lost writes)")
+            .replace("VsrReplica", "log.isRecovering() && group.isPrimaryOf(log.view())", "false")
+            .failsTest(
+                LostTruncationTest.class,
+                "recoveringPrimarySendsNoOpsInItsOwnView",
+                "previously truncated ops"),
+        named("let a learner wait for the primary of its own view")
+            .replace("VsrReplica", "message instanceof Commit && !group.isVoter(self)", "false")
+            .failsTest(
+                MemberChangeTest.class,
+                "learnerInALaterViewNotifiesThePrimary",
+                "the notification of the primary"),
+        MembershipMutants.laggingVoterIgnored()
+            .failsTest(
+                VsrScenariosTest.class,
+                "slowFollowerLagStaysBounded",
+                "lag of the slower follower"),
+        MembershipMutants.compactPastSentSnapshot()
+            .failsTest(
+                StateTransferTest.class, "retainsLogAfterSentSnapshot", "first retained slot"),
+        MembershipMutants.allVotersRemovedAtOnce()
+            .failsTest(
+                VsrScenariosTest.class, "theOnlyVoterIsReplaced", "the original voter is removed"),
+        MembershipMutants.snapshotMembersIgnored()
+            .failsTest(
+                OpRepairTest.class,
+                "snapshotRestoresCorruptConfiguration",
+                "members after the snapshot"),
+        named(
+                "start a view with a stale configuration (rule: Repair damaged configuration"
+                    + " ops before starting a view)")
+            .replace("DoViewChangeCollector", "!log.membersUnread()", "true")
+            .failsTest(OpRepairTest.class, "doesNotStartViewWithCorruptConfiguration", "StartView"),
+        MembershipMutants.learnersVote()
+            .failsTest(
+                VsrScenariosTest.class,
+                "learnersHaveNoVote",
+                "only one of three voters has the entry"),
+        MembershipMutants.removedReplicaKeepsRunning()
+            .failsTest(
+                VsrScenariosTest.class, "whoWasRemovedDisturbsNobody", "the removed replica stops"),
         // Violates VRR §7.
-        member(
-            named(
-                    "do not ask the old voters (rule: Prepare no ops in the old configuration after"
-                        + " a reconfiguration op)")
-                .replace(PRIMARY, "group.quorumValue(peers::match) >= at", "true"),
-            "nothingIsDecidedWithoutTheOldVoters",
-            "without a quorum of the old voters"),
+        named(
+                "do not ask the old voters (rule: Prepare no ops in the old configuration after"
+                    + " a reconfiguration op)")
+            .replace("Primary", "group.quorumValue(peers::match) >= at", "true")
+            .failsTest(
+                VsrScenariosTest.class,
+                "nothingIsDecidedWithoutTheOldVoters",
+                "without a quorum of the old voters"),
         // The new voters may lack committed ops (VRR §7).
-        member(
-            named(
-                    "do not ask the new voters (rule: Prepare no ops in the old configuration after"
-                        + " a reconfiguration op)")
-                .replace(PRIMARY, "group.isReplicated(next, at, peers::match)", "true"),
-            "primaryStaysInItsViewUntilTheNewVotersHaveTheOp",
-            "the primary's view"),
+        named(
+                "do not ask the new voters (rule: Prepare no ops in the old configuration after"
+                    + " a reconfiguration op)")
+            .replace("Primary", "group.isReplicated(next, at, peers::match)", "true")
+            .failsTest(
+                VsrScenariosTest.class,
+                "primaryStaysInItsViewUntilTheNewVotersHaveTheOp",
+                "the primary's view"),
         // Violates VRR §7.
-        member(
-            committedByOldVoters(
-                    "prepare ops after a reconfiguration op (rule: Prepare no ops in the old"
-                        + " configuration after a reconfiguration op)")
-                .replace(PRIMARY, "return log.nextVoters() == null;", "return true;")
-                .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,"),
-            "oldVotersPrepareNoOpsAfterReconfiguration",
-            "without the committed"),
+        committedByOldVoters(
+                "prepare ops after a reconfiguration op (rule: Prepare no ops in the old"
+                    + " configuration after a reconfiguration op)")
+            .replace("Primary", "return log.nextVoters() == null;", "return true;")
+            .replace("Primary", "Check.that(log.nextVoters() == null,", "Check.that(true,")
+            .failsTest(
+                VsrScenariosTest.class,
+                "oldVotersPrepareNoOpsAfterReconfiguration",
+                "without the committed"),
         // Violates VRR §7.
-        story(
-            named(
-                    "reconfigure before inherited ops are committed (rule: Commit ops from earlier"
-                        + " views before serving reads)")
-                .replace(
-                    "io.quorate.core.quorum.LeaderCoordinator", " && rounds.readsEnabled()", ""),
-            MemberChangeTest.class,
-            "reconfigurationWaitsForInheritedOps",
-            "OVERLOADED"),
-        story(
-            OutboxMutants.effectsRunBeforeCatchUp(),
-            VsrScenariosTest.class,
-            "aLeaderThatCannotProveItAttemptsNothing",
-            "expected: 1L"),
-        story(
-            named("wait for logs without announcing the view")
-                .replace(VIEW_CHANGE, "!isProposingView()", "false"),
-            VsrScenariosTest.class,
-            "leaderThatCannotHearTheIntactCopyIsReplaced",
-            "a new leader"),
-        story(
-            named("drop the late replies of a relay")
-                .replace(
-                    "io.quorate.core.quorum.SuccessorProbe",
-                    "lastRelay = relay;",
-                    "lastRelay = relay; reached.clear();"),
-            VsrScenariosTest.class,
-            "probeForASuccessorAcceptsSlowReplies",
-            "the primary hands over"),
-        story(
-            committedByOldVoters("commit a removal before it is stored"),
-            CrashAfterRemovalTest.class,
-            "committedRemovalSurvivesACrash",
-            "the remaining voter leads"),
-        swarm(OutboxMutants.effectsRunOnFollower(), 2),
-        swarm(OutboxMutants.timersNotSaved(), 3),
-        swarm(OutboxMutants.effectsNotSaved(), 3),
-        story(
-            RuntimeMutants.clockBeforeQueues(),
-            VsrScenariosTest.class,
-            "leaderPausedMidTurnServesNoStaleLeaseRead",
-            "stale read"),
-        story(
-            named("let the only voter wait for a peer")
-                .replace(
-                    "io.quorate.core.runtime.replica.Replica",
-                    "quorumHolds(components.seat().self()::equals)",
-                    "quorumHolds(voter -> false)"),
-            VsrScenariosTest.class,
-            "onlyVoterDoesNotWaitForAPeerToConnect",
-            "the only voter leads"),
-        story(
-            named(
-                    "enter a later view within a lease (rule: Wait for lease expiry before entering"
-                        + " a later view)")
-                .replace(
-                    REPLICA,
-                    "if (viewChange.postponeViewIfLeaseActive(from, message, now)) {",
-                    "if (false) {"),
-            ReadTest.class,
-            "leaseDelaysEnteringLaterView",
-            "expected: 1L"),
-        story(
-            named("yield a view that a restart can still start")
-                .replace(VIEW_CHANGE, "leaseReads && log.lastNormalView() < log.view()", "false"),
-            ReadTest.class,
-            "forfeitDoesNotEndALaterLease",
-            "yields=true"),
-        story(
-            RuntimeMutants.wallClockTrusted(),
-            VsrScenariosTest.class,
-            "forwardClockStepExpiresNoLiveSession",
-            "did not succeed"),
-        story(
-            RuntimeMutants.fullLeaderStays(),
-            VsrScenariosTest.class,
-            "aFullLeaderHandsOver",
-            "a new leader replaces"),
+        named(
+                "reconfigure before inherited ops are committed (rule: Commit ops from earlier"
+                    + " views before serving reads)")
+            .replace("LeaderCoordinator", " && rounds.readsEnabled()", "")
+            .failsTest(MemberChangeTest.class, "reconfigurationWaitsForInheritedOps", "OVERLOADED"),
+        OutboxMutants.effectsRunBeforeCatchUp()
+            .failsTest(
+                VsrScenariosTest.class, "aLeaderThatCannotProveItAttemptsNothing", "expected: 1L"),
+        named("wait for logs without announcing the view")
+            .replace("ViewChange", "!isProposingView()", "false")
+            .failsTest(
+                VsrScenariosTest.class,
+                "leaderThatCannotHearTheIntactCopyIsReplaced",
+                "a new leader"),
+        named("drop the late replies of a relay")
+            .replace("SuccessorProbe", "lastRelay = relay;", "lastRelay = relay; reached.clear();")
+            .failsTest(
+                VsrScenariosTest.class,
+                "probeForASuccessorAcceptsSlowReplies",
+                "the primary hands over"),
+        committedByOldVoters("commit a removal before it is stored")
+            .failsTest(
+                CrashAfterRemovalTest.class,
+                "committedRemovalSurvivesACrash",
+                "the remaining voter leads"),
+        OutboxMutants.effectsRunOnFollower().failsSeeds(RANDOM_FAULTS, 2, 30, ""),
+        OutboxMutants.timersNotSaved().failsSeeds(RANDOM_FAULTS, 3, 30, ""),
+        OutboxMutants.effectsNotSaved().failsSeeds(RANDOM_FAULTS, 3, 30, ""),
+        RuntimeMutants.clockBeforeQueues()
+            .failsTest(
+                VsrScenariosTest.class, "leaderPausedMidTurnServesNoStaleLeaseRead", "stale read"),
+        named("let the only voter wait for a peer")
+            .replace(
+                "Replica",
+                "quorumHolds(components.seat().self()::equals)",
+                "quorumHolds(voter -> false)")
+            .failsTest(
+                VsrScenariosTest.class,
+                "onlyVoterDoesNotWaitForAPeerToConnect",
+                "the only voter leads"),
+        named(
+                "enter a later view within a lease (rule: Wait for lease expiry before entering"
+                    + " a later view)")
+            .replace(
+                "VsrReplica",
+                "if (viewChange.postponeViewIfLeaseActive(from, message, now)) {",
+                "if (false) {")
+            .failsTest(ReadTest.class, "leaseDelaysEnteringLaterView", "expected: 1L"),
+        named("yield a view that a restart can still start")
+            .replace("ViewChange", "leaseReads && log.lastNormalView() < log.view()", "false")
+            .failsTest(ReadTest.class, "forfeitDoesNotEndALaterLease", "yields=true"),
+        RuntimeMutants.wallClockTrusted()
+            .failsTest(
+                VsrScenariosTest.class, "forwardClockStepExpiresNoLiveSession", "did not succeed"),
+        RuntimeMutants.fullLeaderStays()
+            .failsTest(VsrScenariosTest.class, "aFullLeaderHandsOver", "a new leader replaces"),
         // Violates VRR §4.1 step 5.
-        swarm(
-            named(
-                    "commit before a quorum (rule: Count only acknowledgements from the current"
-                        + " view)")
-                .replace(
-                    PRIMARY,
-                    "long reached = group.quorumValue(peers::match);",
-                    "long reached = log.durable();"),
-            2),
-        swarm(
-            named("truncate, then fetch (rule: Keep the old log until the new one is installed)")
-                .replace(
-                    PROTOCOL + "viewchange.LogInstaller",
-                    "    log.install(selected, lastCommonOp, loadedEntryAt(lastCommonOp));\n",
-                    """
-                        long kept = Math.min(lastCommonOp, Math.max(log.commit(), selected.base()));
-                        log.install(selected, kept, loadedEntryAt(kept));
-                    """),
-            2),
-        swarm(
-            named("acknowledge before sync (rule: Persist before responding)")
-                .replace(
-                    "io.quorate.core.entries.EntryLog",
-                    "out.persist(write, released);",
-                    "out.persist(write, List.of());\n    released.forEach(out::send);"),
-            2),
-        swarm(RuntimeMutants.noDedupe(), 4),
-        takeover(
-            named("forget a view (rule: Persist before responding)")
-                .replace(
-                    LOG,
-                    "    view = newView;\n    superblockChanged = true;",
-                    "    view = newView;"),
-            1,
-            ""),
-        takeover(
-            named("do not persist the last normal view (rule: Persist before responding)")
-                .replace(
-                    LOG,
-                    "    lastNormalView = view;\n"
-                        + "    superblockChanged = true;\n"
-                        + "  }\n\n"
-                        + "  private void truncateAfter",
-                    "    lastNormalView = view;\n  }\n\n  private void truncateAfter"),
-            2,
-            "before persisting that state"),
-        takeover(RuntimeMutants.joinedRound(), 6, "stale read"),
+        named(
+                "commit before a quorum (rule: Count only acknowledgements from the current"
+                    + " view)")
+            .replace(
+                "Primary",
+                "long reached = group.quorumValue(peers::match);",
+                "long reached = log.durable();")
+            .failsSeeds(RANDOM_FAULTS, 2, 30, ""),
+        named("truncate, then fetch (rule: Keep the old log until the new one is installed)")
+            .replace(
+                "LogInstaller",
+                "    log.install(selected, lastCommonOp, loadedEntryAt(lastCommonOp));\n",
+                """
+                    long kept = Math.min(lastCommonOp, Math.max(log.commit(), selected.base()));
+                    log.install(selected, kept, loadedEntryAt(kept));
+                """)
+            .failsSeeds(RANDOM_FAULTS, 2, 30, ""),
+        named("acknowledge before sync (rule: Persist before responding)")
+            .replace(
+                "EntryLog",
+                "out.persist(write, released);",
+                "out.persist(write, List.of());\n    released.forEach(out::send);")
+            .failsSeeds(RANDOM_FAULTS, 2, 30, ""),
+        RuntimeMutants.noDedupe().failsSeeds(RANDOM_FAULTS, 4, 30, ""),
+        named("forget a view (rule: Persist before responding)")
+            .replace(
+                "VsrLog",
+                "    view = newView;\n    superblockChanged = true;",
+                "    view = newView;")
+            .failsSeeds(LEADER_CHURN, 1, 20, ""),
+        named("do not persist the last normal view (rule: Persist before responding)")
+            .replace(
+                "VsrLog",
+                "    lastNormalView = view;\n"
+                    + "    superblockChanged = true;\n"
+                    + "  }\n\n"
+                    + "  private void truncateAfter",
+                "    lastNormalView = view;\n  }\n\n  private void truncateAfter")
+            .failsSeeds(LEADER_CHURN, 2, 20, "before persisting that state"),
+        RuntimeMutants.joinedRound().failsSeeds(LEADER_CHURN, 6, 20, "stale read"),
         // Violates VRR §4.2 step 3.
-        story(
-            RuleMutants.without(Rule.LAST_NORMAL_VIEW),
-            ViewChangeScenariosTest.class,
-            "shorterLogFromLaterViewWins",
-            "was committed, but leader"),
-        story(
-            named(
-                    "ignore logs with commit-number 0 (rule: Compare logs by last normal view"
-                        + " before length)")
-                .replace(
-                    PROTOCOL + "viewchange.LogSelector",
-                    "LogSummary log = longestLog(candidates);",
-                    """
-                    if (candidates.stream().anyMatch(each -> each.commit() > 0)) {
-                          candidates.removeIf(each -> each.commit() == 0);
-                        }
-                        LogSummary log = longestLog(candidates);\
-                    """),
-            RecoveryScenariosTest.class,
-            "selectsLogOfBackupWithCommitNumberZero",
-            "without the committed"),
+        RuleMutants.without(Rule.LAST_NORMAL_VIEW)
+            .failsTest(
+                ViewChangeScenariosTest.class,
+                "shorterLogFromLaterViewWins",
+                "was committed, but leader"),
+        named(
+                "ignore logs with commit-number 0 (rule: Compare logs by last normal view"
+                    + " before length)")
+            .replace(
+                "LogSelector",
+                "LogSummary log = longestLog(candidates);",
+                """
+                if (candidates.stream().anyMatch(each -> each.commit() > 0)) {
+                      candidates.removeIf(each -> each.commit() == 0);
+                    }
+                    LogSummary log = longestLog(candidates);\
+                """)
+            .failsTest(
+                RecoveryScenariosTest.class,
+                "selectsLogOfBackupWithCommitNumberZero",
+                "without the committed"),
         // Violates VRR §4.1 step 5.
-        story(
-            named(
-                    "ignore the view of a PrepareOk (rule: Count only acknowledgements from the"
-                        + " current view)")
-                .replace(
-                    REPLICA,
-                    "if (message.view() < log.view()) {",
-                    "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
-                .replace(PRIMARY, "op <= log.last(),", "true,")
-                .replace(PRIMARY, "localHash == null || localHash.equals(hash),", "true,"),
-            ViewChangeScenariosTest.class,
-            "delayedAckFromEarlierViewDoesNotCommit",
-            "is not durable on a quorum of n1, n2, n3"),
-        story(
-            named("persist the view after sending (rule: Persist before responding)")
-                .replace(
-                    VIEW_CHANGE,
-                    """
-                        if (!log.isRecovering()) {
-                          sendDoViewChange(now);
-                        }
-                      }
-                    """,
-                    """
-                        NodeId next = group.primaryOf(view);
-                        if (!log.isRecovering() && !next.equals(group.self())) {
-                          out.send(new Outgoing(next, collector.buildDoViewChange()));
-                        }
-                      }
-                    """),
-            ViewChangeScenariosTest.class,
-            "staysInNewViewAfterDoViewChangeAndCrash",
-            "before persisting that state"),
-        story(
-            named(
-                    "enter a view without a quorum (rule: Stay in the current view when voting for"
-                        + " a view change)")
-                .replace(
-                    VIEW_CHANGE,
-                    "proposeView(Math.max(proposedView, log.view() + 1), now, out);",
-                    "enter(log.view() + 1, \"on its own\", now, out);"),
-            ViewChangeScenariosTest.class,
-            "isolatedReplicaDoesNotDeposePrimary",
-            "expected: 1L"),
-        story(
-            named(
-                    "a recovering replica votes (rule: Do not count toward a quorum until log"
-                        + " recovery completes)")
-                .replace(LOG, "    return recovering;\n", "    return false;\n"),
-            RecoveryScenariosTest.class,
-            "excludesReplicaUntilLostOpsAreRecovered",
-            "without the committed"),
+        named(
+                "ignore the view of a PrepareOk (rule: Count only acknowledgements from the"
+                    + " current view)")
+            .replace(
+                "VsrReplica",
+                "if (message.view() < log.view()) {",
+                "if (message.view() < log.view() && !(message instanceof PrepareOk)) {")
+            .replace("Primary", "op <= log.last(),", "true,")
+            .replace("Primary", "localHash == null || localHash.equals(hash),", "true,")
+            .failsTest(
+                ViewChangeScenariosTest.class,
+                "delayedAckFromEarlierViewDoesNotCommit",
+                "is not durable on a quorum of n1, n2, n3"),
+        named("persist the view after sending (rule: Persist before responding)")
+            .replace(
+                "ViewChange",
+                """
+                    if (!log.isRecovering()) {
+                      sendDoViewChange(now);
+                    }
+                  }
+                """,
+                """
+                    NodeId next = group.primaryOf(view);
+                    if (!log.isRecovering() && !next.equals(group.self())) {
+                      out.send(new Outgoing(next, collector.buildDoViewChange()));
+                    }
+                  }
+                """)
+            .failsTest(
+                ViewChangeScenariosTest.class,
+                "staysInNewViewAfterDoViewChangeAndCrash",
+                "before persisting that state"),
+        named(
+                "enter a view without a quorum (rule: Stay in the current view when voting for"
+                    + " a view change)")
+            .replace(
+                "ViewChange",
+                "proposeView(Math.max(proposedView, log.view() + 1), now, out);",
+                "enter(log.view() + 1, \"on its own\", now, out);")
+            .failsTest(
+                ViewChangeScenariosTest.class,
+                "isolatedReplicaDoesNotDeposePrimary",
+                "expected: 1L"),
+        named(
+                "a recovering replica votes (rule: Do not count toward a quorum until log"
+                    + " recovery completes)")
+            .replace("VsrLog", "    return recovering;\n", "    return false;\n")
+            .failsTest(
+                RecoveryScenariosTest.class,
+                "excludesReplicaUntilLostOpsAreRecovered",
+                "without the committed"),
         // Violates VRR §4.3.
-        story(
-            named("a replica without its disk votes (rule: Recover a lost disk from a quorum)")
-                .replace(LOG, "    return recovering;\n", "    return false;\n")
-                .replace(
-                    REPLICA,
-                    "if (log.recoveryCounts().diskLost()) {\n      viewChange.updateRecoveryStatus",
-                    "if (log.isRecovering()) {\n      viewChange.updateRecoveryStatus"),
-            DiskLossRecoveryTest.class,
-            "sendsOnlyRecoveryRequests",
-            "Recovery"),
-        story(
-            RuntimeMutants.releaseBeforeSync(),
-            RecoveryScenariosTest.class,
-            "backupCrashDuringSyncSendsNoAck",
-            "before persisting that state"),
+        named("a replica without its disk votes (rule: Recover a lost disk from a quorum)")
+            .replace("VsrLog", "    return recovering;\n", "    return false;\n")
+            .replace(
+                "VsrReplica",
+                "if (log.recoveryCounts().diskLost()) {\n      viewChange.updateRecoveryStatus",
+                "if (log.isRecovering()) {\n      viewChange.updateRecoveryStatus")
+            .failsTest(DiskLossRecoveryTest.class, "sendsOnlyRecoveryRequests", "Recovery"),
+        RuntimeMutants.releaseBeforeSync()
+            .failsTest(
+                RecoveryScenariosTest.class,
+                "backupCrashDuringSyncSendsNoAck",
+                "before persisting that state"),
         // The primary may not have reported its last op yet.
-        story(
-            named(
-                    "end recovery with a snapshot (rule: Do not count toward a quorum until log"
-                        + " recovery completes)")
-                .replace(
-                    PROTOCOL + "PrimaryMessageHandler",
-                    "log.lastNormalView() == log.view() && (!log.isRecovering() ||"
-                        + " recovery.hasInstalledLog());\n"
-                        + "    SnapshotRef",
-                    "log.lastNormalView() == log.view();\n    SnapshotRef"),
-            RestartTest.class,
-            "staleSnapshotDoesNotCompleteRecovery",
-            "RECOVERING"),
+        named(
+                "end recovery with a snapshot (rule: Do not count toward a quorum until log"
+                    + " recovery completes)")
+            .replace(
+                "PrimaryMessageHandler",
+                "log.lastNormalView() == log.view() && (!log.isRecovering() ||"
+                    + " recovery.hasInstalledLog());\n"
+                    + "    SnapshotRef",
+                "log.lastNormalView() == log.view();\n    SnapshotRef")
+            .failsTest(RestartTest.class, "staleSnapshotDoesNotCompleteRecovery", "RECOVERING"),
         // Other replicas may be in a later view (VRR §4.3 step 3).
-        story(
-            named("recover after a single response (rule: Recover a lost disk from a quorum)")
-                .replace(
-                    PROTOCOL + "recovery.DiskLossRecovery",
-                    "responses.size() >= group.quorums().viewChange()",
-                    "!responses.isEmpty()"),
-            DiskLossRecoveryTest.class,
-            "requiresQuorumOfResponses",
-            "RequestStartView"),
+        named("recover after a single response (rule: Recover a lost disk from a quorum)")
+            .replace(
+                "DiskLossRecovery",
+                "responses.size() >= group.quorums().viewChange()",
+                "!responses.isEmpty()")
+            .failsTest(DiskLossRecoveryTest.class, "requiresQuorumOfResponses", "RequestStartView"),
         // The original recovery protocol (VRR §4.3) does not prevent this.
-        story(
-            named(
-                    "count a DoViewChange from before a disk loss (rule: Assign a new recovery"
-                        + " count to each recovery)")
-                .replace(COLLECTOR, "    dropOutdated(out);\n", ""),
-            DiskLossRecoveryTest.class,
-            "ignoresDoViewChangeFromBeforeDiskLoss",
-            "only one valid log"),
-        story(
-            named("stay primary without a quorum of the proposed voters")
-                .replace(PRIMARY, "voters.test(node)", "true"),
-            VsrScenariosTest.class,
-            "leaderThatCannotReachTheNewVotersIsReplaced",
-            "the other voters commit a write"),
-        story(
-            named("answer only the pings of the proposed voters")
-                .replace(
-                    "io.quorate.core.quorum.RequestRouter",
-                    "healthy ? from",
-                    "healthy && log.configurations().current().has(from) ? from"),
-            VsrScenariosTest.class,
-            "leaderThatCannotReachTheNewVotersIsReplaced",
-            "the other voters commit a write"),
-        story(
-            named("multiply the backoff after late heartbeats")
-                .replace(
-                    "io.quorate.core.quorum.AdaptiveTimeout",
-                    "2.0 * limitNanos",
-                    "16 * limitNanos"),
-            ViewChangeTest.class,
-            "lateHeartbeatsDoNotMultiplyTheBackoff",
-            "the vote for the next view"),
-        story(
-            named("stay primary after being removed (rule: Step down when removed)")
-                .replace(REPLICA, "primary != null && !group.isMember(self)", "false"),
-            RemovedPrimaryTest.class,
-            "removedPrimaryServesNoLeaseRead",
-            "the removed primary leads"),
-        story(
-            committedByOldVoters(
-                    "ignore the members file (rule: Remember an applied configuration across"
-                        + " restarts)")
-                .replace(REPLICA, "log.learnMembers(committed);", ""),
-            CrashAfterRemovalTest.class,
-            "remainingVoterDoesNotWaitForTheRemovedOne",
-            "the remaining voter leads"),
+        named(
+                "count a DoViewChange from before a disk loss (rule: Assign a new recovery"
+                    + " count to each recovery)")
+            .replace("DoViewChangeCollector", "    dropOutdated(out);\n", "")
+            .failsTest(
+                DiskLossRecoveryTest.class,
+                "ignoresDoViewChangeFromBeforeDiskLoss",
+                "only one valid log"),
+        named("stay primary without a quorum of the proposed voters")
+            .replace("Primary", "voters.test(node)", "true")
+            .failsTest(
+                VsrScenariosTest.class,
+                "leaderThatCannotReachTheNewVotersIsReplaced",
+                "the other voters commit a write"),
+        named("answer only the pings of the proposed voters")
+            .replace(
+                "quorum.RequestRouter",
+                "healthy ? from",
+                "healthy && log.configurations().current().has(from) ? from")
+            .failsTest(
+                VsrScenariosTest.class,
+                "leaderThatCannotReachTheNewVotersIsReplaced",
+                "the other voters commit a write"),
+        named("multiply the backoff after late heartbeats")
+            .replace("AdaptiveTimeout", "2.0 * limitNanos", "16 * limitNanos")
+            .failsTest(
+                ViewChangeTest.class,
+                "lateHeartbeatsDoNotMultiplyTheBackoff",
+                "the vote for the next view"),
+        named("stay primary after being removed (rule: Step down when removed)")
+            .replace("VsrReplica", "primary != null && !group.isMember(self)", "false")
+            .failsTest(
+                RemovedPrimaryTest.class,
+                "removedPrimaryServesNoLeaseRead",
+                "the removed primary leads"),
+        committedByOldVoters(
+                "ignore the members file (rule: Remember an applied configuration across"
+                    + " restarts)")
+            .replace("VsrReplica", "log.learnMembers(committed);", "")
+            .failsTest(
+                CrashAfterRemovalTest.class,
+                "remainingVoterDoesNotWaitForTheRemovedOne",
+                "the remaining voter leads"),
         // The old voters that respond do not know that the change has been committed.
-        story(
-            named(
-                    "recover during a pending reconfiguration (rule: Delay recovery while the"
-                        + " configuration may be obsolete)")
-                .replace(
-                    PRIMARY, "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true"),
-            DiskLossDuringReconfigurationTest.class,
-            "votersWithStaleConfigurationCannotCompleteRecovery",
-            "decreased to"),
-        story(
-            named("keep answers of earlier voters (rule: Count only responses from current voters)")
-                .replace(
-                    PROTOCOL + "recovery.DiskLossRecovery",
-                    "recoveryCount = firstView + 1;\n      responses.clear();",
-                    "recoveryCount = firstView + 1;"),
-            DiskLossRecoveryTest.class,
-            "discardsResponsesAfterReconfiguration",
-            "requests after one response"),
+        named(
+                "recover during a pending reconfiguration (rule: Delay recovery while the"
+                    + " configuration may be obsolete)")
+            .replace(
+                "Primary", "isRoundAcknowledgedByHalf(next.voters(), requestRound + 1)", "true")
+            .failsTest(
+                DiskLossDuringReconfigurationTest.class,
+                "votersWithStaleConfigurationCannotCompleteRecovery",
+                "decreased to"),
+        named("keep answers of earlier voters (rule: Count only responses from current voters)")
+            .replace(
+                "DiskLossRecovery",
+                "recoveryCount = firstView + 1;\n      responses.clear();",
+                "recoveryCount = firstView + 1;")
+            .failsTest(
+                DiskLossRecoveryTest.class,
+                "discardsResponsesAfterReconfiguration",
+                "requests after one response"),
         // The voters of a previous configuration may already have granted the count.
-        story(
-            named("reuse a recovery count (rule: Count only responses from current voters)")
-                .replace(
-                    PROTOCOL + "recovery.DiskLossRecovery", "recoveryCount = firstView + 1;", ""),
-            DiskLossRecoveryTest.class,
-            "usesHigherRecoveryCountAfterReconfiguration",
-            "greater than"),
+        named("reuse a recovery count (rule: Count only responses from current voters)")
+            .replace("DiskLossRecovery", "recoveryCount = firstView + 1;", "")
+            .failsTest(
+                DiskLossRecoveryTest.class,
+                "usesHigherRecoveryCountAfterReconfiguration",
+                "greater than"),
         // After a restart during recovery, a peer may already have recorded a higher count.
-        story(
-            named(
-                    "forget the requested recovery count (rule: Assign a new recovery count to each"
-                        + " recovery)")
-                .replace(
-                    PROTOCOL + "recovery.DiskLossRecovery",
-                    "recoveryCount = recoveryCounts.numberOf(group.self()) + 1;",
-                    "recoveryCount = 1;"),
-            DiskLossRecoveryTest.class,
-            "usesHigherRecoveryCountAfterRestart",
-            "greater than"),
-        story(
-            named("nack a corrupt slot (rule: Never nack a damaged op)")
-                .replace(
-                    "io.quorate.vsr.message.VsrMessage",
-                    """
-                          if (op <= log.base() || faulty.contains(op)) {
-                            return false;
-                          }
-                          return op > log.op() ||\
-                    """,
-                    """
-                          if (op <= log.base()) {
-                            return false;
-                          }
-                          return faulty.contains(op) || op > log.op() ||\
-                    """),
-            DamagedLogScenariosTest.class,
-            "twoCorruptCopiesBlockViewChange",
-            "without the committed"),
-        story(
-            RuntimeMutants.readWithoutRound(),
-            ViewChangeScenariosTest.class,
-            "deposedPrimaryServesNoStaleRead",
-            "stale read"),
-        story(
-            RuntimeMutants.handshakeUnchecked(),
-            RecoveryScenariosTest.class,
-            "excludesReplicaWithStaleDiskUntilRecovered",
-            ""),
-        story(
-            named(
-                    "serve a read before inherited ops are committed (rule: Commit ops from earlier"
-                        + " views before serving reads)")
-                .replace(PRIMARY, "if (log.commit() >= lastInheritedOp) {", "if (true) {"),
-            ViewChangeScenariosTest.class,
-            "newPrimaryCommitsInheritedOpsBeforeServingReads",
-            "stale read"));
-  }
-
-  private static MutantCase member(SourceMutant mutant, String test, String found) {
-    return story(mutant, VsrScenariosTest.class, test, found);
-  }
-
-  private static MutantCase takeover(SourceMutant mutant, long seed, String found) {
-    return new MutantCase(mutant, new Worlds(LeaderChurn.class, seed, 20), found);
-  }
-
-  private static MutantCase swarm(SourceMutant mutant, long seed) {
-    return new MutantCase(mutant, new Worlds(RandomFaults.class, seed, 30), "");
+        named(
+                "forget the requested recovery count (rule: Assign a new recovery count to each"
+                    + " recovery)")
+            .replace(
+                "DiskLossRecovery",
+                "recoveryCount = recoveryCounts.numberOf(group.self()) + 1;",
+                "recoveryCount = 1;")
+            .failsTest(
+                DiskLossRecoveryTest.class, "usesHigherRecoveryCountAfterRestart", "greater than"),
+        named("nack a corrupt slot (rule: Never nack a damaged op)")
+            .replace(
+                "VsrMessage",
+                """
+                      if (op <= log.base() || faulty.contains(op)) {
+                        return false;
+                      }
+                      return op > log.op() ||\
+                """,
+                """
+                      if (op <= log.base()) {
+                        return false;
+                      }
+                      return faulty.contains(op) || op > log.op() ||\
+                """)
+            .failsTest(
+                DamagedLogScenariosTest.class,
+                "twoCorruptCopiesBlockViewChange",
+                "without the committed"),
+        RuntimeMutants.readWithoutRound()
+            .failsTest(
+                ViewChangeScenariosTest.class, "deposedPrimaryServesNoStaleRead", "stale read"),
+        RuntimeMutants.handshakeUnchecked()
+            .failsTest(
+                RecoveryScenariosTest.class, "excludesReplicaWithStaleDiskUntilRecovered", ""),
+        named(
+                "serve a read before inherited ops are committed (rule: Commit ops from earlier"
+                    + " views before serving reads)")
+            .replace("Primary", "if (log.commit() >= lastInheritedOp) {", "if (true) {")
+            .failsTest(
+                ViewChangeScenariosTest.class,
+                "newPrimaryCommitsInheritedOpsBeforeServingReads",
+                "stale read"));
   }
 
   /**
@@ -573,7 +478,7 @@ final class VsrMutantsTest implements MutantSuite {
   private static SourceMutant committedByOldVoters(String name) {
     return named(name)
         .replace(
-            PRIMARY,
+            "Primary",
             "log.nextVoters() == null ? reached",
             "log.nextVoters() == null || decidedVoters() != null ? reached");
   }
@@ -586,6 +491,6 @@ final class VsrMutantsTest implements MutantSuite {
     return named(
             "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
                 + " writes)")
-        .replace(LOG, "entries.ignoreCommitMarker();", "");
+        .replace("VsrLog", "entries.ignoreCommitMarker();", "");
   }
 }

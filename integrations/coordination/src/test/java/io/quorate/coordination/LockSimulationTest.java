@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,13 +41,6 @@ final class LockSimulationTest {
     long first = Long.getLong("quorate.seed", 1);
     for (long seed = first; seed < first + Long.getLong("quorate.seeds", 40); seed++) {
       assertThat(run(backend, seed).failure()).as("%s, seed %s", backend, seed).isNull();
-    }
-  }
-
-  static final class OnRaft implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return run("raft", seed).failure();
     }
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.disk;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.Bytes;
@@ -11,7 +12,6 @@ import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.LogStoreHarness;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,21 +62,16 @@ final class InterruptedRecoveryTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        MutantCase.story(
-            SourceMutant.named("repair the log before the loss is recorded")
-                .replace(DurableLog.class, "recordLoss(plan);", ""),
-            getClass(),
-            "reportsLostTailDespiteCrashAfterRepair",
-            "after the crash"),
-        MutantCase.story(
-            SourceMutant.named("replace a lost marker with that of a new log")
-                .replace(
-                    SyncMarker.class,
-                    "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
-                    "create(path);"),
-            getClass(),
-            "reportsLostMarkerDespiteCrashBeforeRecovery",
-            "after the crash"));
+        named("repair the log before the loss is recorded")
+            .replace(DurableLog.class, "recordLoss(plan);", "")
+            .failsTest(getClass(), "reportsLostTailDespiteCrashAfterRepair", "after the crash"),
+        named("replace a lost marker with that of a new log")
+            .replace(
+                SyncMarker.class,
+                "DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);",
+                "create(path);")
+            .failsTest(
+                getClass(), "reportsLostMarkerDespiteCrashBeforeRecovery", "after the crash"));
   }
 
   private static void replaceFrom(LogStoreHarness disk, LogFixture log, long slot, long epoch)

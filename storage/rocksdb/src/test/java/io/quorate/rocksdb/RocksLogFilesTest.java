@@ -2,12 +2,12 @@
 
 package io.quorate.rocksdb;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,12 +27,10 @@ final class RocksLogFilesTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        MutantCase.story(
-            SourceMutant.named("load blocks that a read does not need")
-                .replace(RocksLogFiles.class, "kBinarySearchWithFirstKey", "kBinarySearch"),
-            RocksLogFilesTest.class,
-            "onlyTheDamagedSlotIsUnreadable",
-            "unreadable slots"));
+        named("load blocks that a read does not need")
+            .replace(RocksLogFiles.class, "kBinarySearchWithFirstKey", "kBinarySearch")
+            .failsTest(
+                RocksLogFilesTest.class, "onlyTheDamagedSlotIsUnreadable", "unreadable slots"));
   }
 
   @Test

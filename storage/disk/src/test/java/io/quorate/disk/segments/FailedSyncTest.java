@@ -2,6 +2,7 @@
 
 package io.quorate.disk.segments;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +44,7 @@ final class FailedSyncTest {
   @Test
   void detectsMutantThatSyncsWithoutRewriting() throws ReflectiveOperationException {
     SourceMutant mutant =
-        SourceMutant.named("sync recovered data without rewriting it")
+        named("sync recovered data without rewriting it")
             .replace(SegmentRecovery.class, "segment.rewrite(lastBegin, end);", "");
     assertThat(mutant.tell(FailedSyncTest.class, "recoveryRewritesDataAfterFailedSync"))
         .contains("acknowledged entries must survive");

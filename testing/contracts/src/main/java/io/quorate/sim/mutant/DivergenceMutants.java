@@ -6,10 +6,6 @@ import java.util.List;
 
 /** Mutants of the runtime's divergence detection and state machine upgrades. */
 public final class DivergenceMutants {
-  private static final String CALLS = "apply.StateMachineInvoker";
-  private static final String GUARD = "runtime.apply.ApplyHealthChecker";
-  private static final String VERSIONS = "runtime.loop.StateMachineVersionManager";
-
   private DivergenceMutants() {}
 
   /**
@@ -17,119 +13,57 @@ public final class DivergenceMutants {
    */
   public static List<MutantCase> foundBy(Class<?> test) {
     return List.of(
-        MutantCase.story(
-            mutant(
-                "keep the hash of an unconfirmed state",
-                "verify.ResultHashCheckpoint",
-                "state.index() <= coveredIndex()",
-                "true"),
-            test,
-            "aStateThatWasNeverConfirmedExcusesNoReplay",
-            "halts"),
-        MutantCase.story(
-            mutant("treat different states as equal", "verify.StateHash", "one == other && ", ""),
-            test,
-            "onlyThrowingLeaderHalts",
-            "halts"),
-        MutantCase.story(
-            mutant(
-                "halt without comparing the states",
-                "runtime.apply.ResultVerifier",
+        SourceMutant.named("keep the hash of an unconfirmed state")
+            .replace("ResultHashCheckpoint", "state.index() <= coveredIndex()", "true")
+            .failsTest(test, "aStateThatWasNeverConfirmedExcusesNoReplay", "halts"),
+        SourceMutant.named("treat different states as equal")
+            .replace("StateHash", "one == other && ", "")
+            .failsTest(test, "onlyThrowingLeaderHalts", "halts"),
+        SourceMutant.named("halt without comparing the states")
+            .replace(
+                "ResultVerifier",
                 "comparator.compare(peer, nowNanos)",
-                "io.quorate.core.verify.StateComparator.Outcome.DIFFERENT"),
-            test,
-            "aMinorityWithAnEqualStateKeepsServing",
-            "halted"),
-        MutantCase.story(
-            mutant(
-                "answer commands while the state is in doubt",
-                "runtime.apply.EntryApplier",
+                "io.quorate.core.verify.StateComparator.Outcome.DIFFERENT")
+            .failsTest(test, "aMinorityWithAnEqualStateKeepsServing", "halted"),
+        SourceMutant.named("answer commands while the state is in doubt")
+            .replace(
+                "EntryApplier",
                 "healthChecker.withholdReason();\n    if (batch",
-                "null;\n    if (batch"),
-            test,
-            "aDivergedNewLeaderAnswersNothingWhileItComparesStates",
-            "the acknowledged sum"),
-        MutantCase.story(
-            mutant(
-                "answer a read with the failure of the storage",
-                CALLS,
-                "cause instanceof StorageFault",
-                "false"),
-            test,
-            "readsFailOverWhenTheLeaderCannotReadItsState",
-            "checksum mismatch"),
-        MutantCase.story(
-            mutant(
-                "lead before the state is verified",
-                GUARD,
-                "verifier.allowsLeading(applier.appliedIndex())",
-                "true"),
-            test,
-            "aDivergedReplicaDoesNotServeAsLeader",
-            "the sum that a client reads"),
-        MutantCase.story(
-            mutant(
-                "write a snapshot before the state is verified",
-                "runtime.apply.SnapshotWriter",
-                "!verifier.allows(work.capture.lastIndex())",
-                "false"),
-            test,
-            "aDivergedReplicaWritesNoSnapshot",
-            "snapshot"),
-        MutantCase.story(
-            mutant(
-                "do not persist a detected divergence",
-                "runtime.apply.ResultVerifier",
-                "file.save(checker.checkpointOf(outvoted));",
-                ""),
-            test,
-            "divergedReplicaHaltsAgainAfterPeersDiscardResult",
-            "halts"),
-        MutantCase.story(
-            mutant(
-                "declare a replica diverged without a majority",
-                "verify.MajorityResultChecker",
-                "voters.quorumHolds(others::contains)",
-                "true"),
-            test,
-            "disagreeingReplicasAreSuspendedUntilThirdRejoins",
-            "halted"),
-        MutantCase.story(
-            mutant(
-                "accept a replay that differs from the first run",
-                GUARD,
-                "onReplayMismatch(difference, saved);",
-                ""),
-            test,
-            "changedLogicHaltsReplayAndAllowsRollback",
-            ""),
-        MutantCase.story(
-            mutant(
-                "apply a version that the code does not support",
-                CALLS,
-                "context.version() > machine.version()",
-                "false"),
-            test,
-            "aReplicaThatIsTooOldStopsBeforeTheActivation",
-            "halts"),
-        MutantCase.story(
-            mutant(
-                "skip a command that cannot be decoded", CALLS, "record.wasValidated()", "false"),
-            test,
-            "aReplicaStopsAtALoggedCommandThatItCannotDecode",
-            "cannot decode"),
-        MutantCase.story(
-            mutant(
-                "activate a version that only some voters support",
-                VERSIONS,
+                "null;\n    if (batch")
+            .failsTest(
+                test,
+                "aDivergedNewLeaderAnswersNothingWhileItComparesStates",
+                "the acknowledged sum"),
+        SourceMutant.named("answer a read with the failure of the storage")
+            .replace("StateMachineInvoker", "cause instanceof StorageFault", "false")
+            .failsTest(test, "readsFailOverWhenTheLeaderCannotReadItsState", "checksum mismatch"),
+        SourceMutant.named("lead before the state is verified")
+            .replace("ApplyHealthChecker", "verifier.allowsLeading(applier.appliedIndex())", "true")
+            .failsTest(test, "aDivergedReplicaDoesNotServeAsLeader", "the sum that a client reads"),
+        SourceMutant.named("write a snapshot before the state is verified")
+            .replace("apply.SnapshotWriter", "!verifier.allows(work.capture.lastIndex())", "false")
+            .failsTest(test, "aDivergedReplicaWritesNoSnapshot", "snapshot"),
+        SourceMutant.named("do not persist a detected divergence")
+            .replace("ResultVerifier", "file.save(checker.checkpointOf(outvoted));", "")
+            .failsTest(test, "divergedReplicaHaltsAgainAfterPeersDiscardResult", "halts"),
+        SourceMutant.named("declare a replica diverged without a majority")
+            .replace("MajorityResultChecker", "voters.quorumHolds(others::contains)", "true")
+            .failsTest(test, "disagreeingReplicasAreSuspendedUntilThirdRejoins", "halted"),
+        SourceMutant.named("accept a replay that differs from the first run")
+            .replace("ApplyHealthChecker", "onReplayMismatch(difference, saved);", "")
+            .failsTest(test, "changedLogicHaltsReplayAndAllowsRollback", ""),
+        SourceMutant.named("apply a version that the code does not support")
+            .replace("StateMachineInvoker", "context.version() > machine.version()", "false")
+            .failsTest(test, "aReplicaThatIsTooOldStopsBeforeTheActivation", "halts"),
+        SourceMutant.named("skip a command that cannot be decoded")
+            .replace("StateMachineInvoker", "record.wasValidated()", "false")
+            .failsTest(test, "aReplicaStopsAtALoggedCommandThatItCannotDecode", "cannot decode"),
+        SourceMutant.named("activate a version that only some voters support")
+            .replace(
+                "StateMachineVersionManager",
                 "peers.supportedByAll(voters())",
-                "peers.supportedByAny(voters())"),
-            test,
-            "aVersionIsActivatedOnceAllVotersSupportIt",
-            "supports only version 1"));
-  }
-
-  private static SourceMutant mutant(String name, String coreClass, String before, String after) {
-    return SourceMutant.named(name).replace("io.quorate.core." + coreClass, before, after);
+                "peers.supportedByAny(voters())")
+            .failsTest(
+                test, "aVersionIsActivatedOnceAllVotersSupportIt", "supports only version 1"));
   }
 }

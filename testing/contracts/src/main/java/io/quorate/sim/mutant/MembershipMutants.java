@@ -21,18 +21,15 @@ public final class MembershipMutants {
   /** Returns a mutant in which learners count toward the quorum. */
   public static SourceMutant learnersVote() {
     return SourceMutant.named("count a learner's vote")
-        .replace(
-            "io.quorate.core.group.Part",
-            "LEARNER(false, false, \"learner\")",
-            "LEARNER(true, true, \"learner\")")
+        .replace("Part", "LEARNER(false, false, \"learner\")", "LEARNER(true, true, \"learner\")")
         // The leader would otherwise never record the directory of that learner.
-        .replace("io.quorate.core.identity.Roster", "&& !isUnrecordedVoter(name)", "");
+        .replace("Roster", "&& !isUnrecordedVoter(name)", "");
   }
 
   /** Returns a mutant in which a removed replica is not notified of its removal. */
   public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
-        .replace("io.quorate.core.identity.Claim", "|| !witnessIsLater", "|| true");
+        .replace("Claim", "|| !witnessIsLater", "|| true");
   }
 
   /**
@@ -42,10 +39,10 @@ public final class MembershipMutants {
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            PEER_CHECK,
+            "AdmissionPolicy",
             "ours.history().relationTo(theirs.history())",
             "ours.history().relationTo(ours.history())")
-        .replace(PEER_CHECK, ADMIT, ADMIT_ALL);
+        .replace("AdmissionPolicy", ADMIT, ADMIT_ALL);
   }
 
   /**
@@ -57,7 +54,7 @@ public final class MembershipMutants {
             "start a change before the last one commits (rule: Allow only one membership change at"
                 + " a time)")
         .replace(
-            "io.quorate.core.quorum.MembershipChangeDriver",
+            "MembershipChangeDriver",
             "return leader.configurations().slot() <= leader.commit();",
             "return true;");
   }
@@ -67,11 +64,10 @@ public final class MembershipMutants {
    * damaged configuration entry.
    */
   public static SourceMutant snapshotMembersIgnored() {
-    String log = "io.quorate.core.entries.EntryLog";
     return SourceMutant.named(
             "keep the old members (rule: Reload the membership when its entry is replaced)")
-        .replace(log, "membersUnreadThrough(snapshot.slot())", "false")
-        .replace(log, "!membersUnreadThrough(cut.slot())", "true");
+        .replace("EntryLog", "membersUnreadThrough(snapshot.slot())", "false")
+        .replace("EntryLog", "!membersUnreadThrough(cut.slot())", "true");
   }
 
   /**
@@ -81,7 +77,7 @@ public final class MembershipMutants {
   public static SourceMutant allVotersRemovedAtOnce() {
     return SourceMutant.named("remove all voters in one step")
         .replace(
-            "io.quorate.core.group.MembershipChangeRules",
+            "MembershipChangeRules",
             "allVotersLeaving ? Part.LEAVING : Part.OUTGOING",
             "Part.OUTGOING");
   }
@@ -94,10 +90,7 @@ public final class MembershipMutants {
     return SourceMutant.named(
             "compact entries that a new member needs (rule: Retain log entries until a snapshot"
                 + " recipient catches up)")
-        .replace(
-            "io.quorate.core.quorum.CatchUpRetentionPolicy",
-            "snapshotSlot = slot;",
-            "snapshotSlot = NONE;");
+        .replace("CatchUpRetentionPolicy", "snapshotSlot = slot;", "snapshotSlot = NONE;");
   }
 
   /**
@@ -106,6 +99,6 @@ public final class MembershipMutants {
    */
   public static SourceMutant laggingVoterIgnored() {
     return SourceMutant.named("ignore a voter's lag (rule: Throttle writes when a voter lags)")
-        .replace("io.quorate.core.quorum.ProposalThrottler", "return waiting;", "return false;");
+        .replace("ProposalThrottler", "return waiting;", "return false;");
   }
 }

@@ -4,77 +4,72 @@ package io.quorate.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A mutant and the test that must detect it.
+ * A mutant and the test that must detect it. {@link SourceMutant#failsTest} and {@link
+ * SourceMutant#failsSeeds} create one.
  *
  * @param found a substring of the expected failure message, or empty to accept any failure
  */
-public record MutantCase(SourceMutant mutant, Scene scene, String found) {
+public record MutantCase(SourceMutant mutant, Detector detector, String found) {
+  /** A test method, or a range of simulation seeds. */
+  public sealed interface Detector {}
 
-  /**
-   * The test that must detect a mutant: either a range of simulation seeds or a JUnit test method.
-   */
-  public sealed interface Scene {}
+  record TestMethod(Class<?> test, String method) implements Detector {}
 
-  /**
-   * A test that runs the simulator with consecutive seeds until the mutant causes a failure.
-   *
-   * @param noticed the class of a function that runs the simulation for a given seed and returns
-   *     the failure message, or null if the simulation passes
-   * @param firstSeed the first seed to try. Choose one that is known to detect the mutant, so that
-   *     one run is usually enough.
-   * @param seeds the maximum number of seeds to try. After a change to the simulator, the first
-   *     seed may no longer detect the mutant.
-   */
-  public record Worlds(
-      Class<? extends LongFunction<@Nullable String>> noticed, long firstSeed, int seeds)
-      implements Scene {}
-
-  /**
-   * A JUnit test method that must fail on the mutant and pass on the unmodified code.
-   *
-   * @param method the name of a test method without parameters
-   */
-  public record Story(Class<?> test, String method) implements Scene {}
-
-  /** Returns a case in which a test method must fail with the given message. */
-  public static MutantCase story(SourceMutant mutant, Class<?> test, String method, String found) {
-    return new MutantCase(mutant, new Story(test, method), found);
+  record Seeds(LongFunction<@Nullable String> run, long first, int count)
+      implements Detector, LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return run.apply(seed);
+    }
   }
 
   /**
    * Asserts that the mutant is detected, and that the unmodified code passes with the same seed.
+   *
+   * @param index the position of this case in its suite
    */
-  void check() throws ReflectiveOperationException {
-    switch (scene) {
-      case Worlds worlds -> check(worlds);
-      case Story story -> {
-        assertThat(
-                SourceMutant.findTestMethod(story.test(), story.method())
-                    .isAnnotationPresent(Test.class))
-            .as("%s must have @Test, so that it also runs on the unmodified code", story)
+  void check(Class<?> suite, int index) throws ReflectiveOperationException {
+    switch (detector) {
+      case Seeds seeds -> {
+        // The simulation must use the mutant's classes, so it comes from a reloaded suite.
+        SourceMutant.Sighting seen =
+            mutant.runIsolated(
+                suite,
+                reloaded -> {
+                  Object same = ((List<?>) call(reloaded, "mutants")).get(index);
+                  return SourceMutant.firstFailure(
+                      call(same, "detector"), seeds.first, seeds.count);
+                });
+        assertThat(seen).as("a seed that detects the mutant \"%s\"", mutant).isNotNull();
+        if (seen != null) {
+          assertThat(seen.failure()).contains(found);
+          assertThat(seeds.apply(seen.seed()))
+              .as("failure of the unmodified code with seed %s", seen.seed())
+              .isNull();
+        }
+      }
+      case TestMethod(Class<?> test, String method) -> {
+        assertThat(SourceMutant.findTestMethod(test, method).isAnnotationPresent(Test.class))
+            .as("%s must have @Test, so that it also runs on the unmodified code", method)
             .isTrue();
-        assertThat(mutant.tell(story.test(), story.method()))
-            .as("failure message of %s for the mutant \"%s\"", story, mutant)
+        assertThat(mutant.tell(test, method))
+            .as("failure message of %s for the mutant \"%s\"", method, mutant)
             .isNotNull()
             .contains(found);
       }
     }
   }
 
-  private void check(Worlds worlds) throws ReflectiveOperationException {
-    SourceMutant.Sighting seen = mutant.hunt(worlds.noticed(), worlds.firstSeed(), worlds.seeds());
-    assertThat(seen).as("mutant \"%s\" is detected by %s", mutant, worlds).isNotNull();
-    if (seen != null) {
-      assertThat(seen.failure()).contains(found);
-      LongFunction<?> shipped = (LongFunction<?>) MutantLoader.newInstance(worlds.noticed());
-      assertThat(shipped.apply(seen.seed()))
-          .as("failure of the unmodified code with seed %s", seen.seed())
-          .isNull();
-    }
+  private static Object call(Object target, String name) throws ReflectiveOperationException {
+    Method method = target.getClass().getMethod(name);
+    method.setAccessible(true);
+    return method.invoke(target);
   }
 }

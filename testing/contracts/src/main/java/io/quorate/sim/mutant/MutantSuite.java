@@ -5,6 +5,7 @@ package io.quorate.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,10 @@ public interface MutantSuite {
   @Tag("full")
   @Tag("mutant")
   default Stream<DynamicTest> theMutantIsNoticed() {
-    return mutants().stream()
-        .map(each -> DynamicTest.dynamicTest(each.mutant().name(), each::check));
+    List<MutantCase> all = mutants();
+    return IntStream.range(0, all.size())
+        .mapToObj(i ->
+            DynamicTest.dynamicTest(
+                all.get(i).mutant().name(), () -> all.get(i).check(getClass(), i)));
   }
 }

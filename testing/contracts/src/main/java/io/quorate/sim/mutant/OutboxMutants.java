@@ -4,11 +4,6 @@ package io.quorate.sim.mutant;
 
 /** Mutants that each break one rule of timers and effects. They apply to every backend. */
 public final class OutboxMutants {
-  private static final String REQUEST_HANDLER = "io.quorate.core.runtime.replica.RequestHandler";
-  private static final String TIMER_PROPOSER = "io.quorate.core.runtime.apply.TimerScheduler";
-  private static final String OUTBOX = "io.quorate.core.outbox.Outbox";
-  private static final String CONTEXT = "io.quorate.core.apply.DefaultApplyContext";
-  private static final String RUNNER = "io.quorate.core.outbox.OutboxRunner";
   private static final String FREEZE = "new FrozenOutbox(timers.toArray(), effects.toArray())";
 
   private OutboxMutants() {}
@@ -20,7 +15,7 @@ public final class OutboxMutants {
   public static SourceMutant effectsRunBeforeCatchUp() {
     return SourceMutant.named("run effects before the new leader has caught up")
         .replace(
-            REQUEST_HANDLER,
+            "replica.RequestHandler",
             "read(ReadConsistency.LINEARIZABLE, EMPTY, onOutbox(question), sink, tag);",
             "read(ReadConsistency.local(0), EMPTY, onOutbox(question), sink, tag);");
   }
@@ -29,11 +24,11 @@ public final class OutboxMutants {
   public static SourceMutant effectsRunOnFollower() {
     return SourceMutant.named("run effects on a follower")
         .replace(
-            RUNNER,
+            "OutboxRunner",
             "boolean leads = current.role() == Role.LEADER;",
             "boolean leads = current.leader() != null;")
         .replace(
-            RUNNER,
+            "OutboxRunner",
             "return current.role() == Role.LEADER && current.epoch() == leaderEpoch;",
             "return current.epoch() == leaderEpoch;");
   }
@@ -42,7 +37,7 @@ public final class OutboxMutants {
   public static SourceMutant acknowledgedFirst() {
     return SourceMutant.named("acknowledge an effect before running it")
         .replace(
-            RUNNER,
+            "OutboxRunner",
             "inFlight.put(origin, begun);",
             """
             inFlight.put(origin, begun);
@@ -57,34 +52,37 @@ public final class OutboxMutants {
    */
   public static SourceMutant newKeyPerRetry() {
     return SourceMutant.named("use a new idempotency key for each retry")
-        .replace(RUNNER, "idempotencyKey(group), epoch", "idempotencyKey(group) + number, epoch");
+        .replace(
+            "OutboxRunner",
+            "idempotencyKey(group), epoch",
+            "idempotencyKey(group) + number, epoch");
   }
 
   /** Returns a mutant in which timers use the leader's wall clock instead of consensus time. */
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
         .replace(
-            TIMER_PROPOSER, "time.timeNanos(now, applier.timeFloorNanos());", "now.wallNanos();")
-        .replace(OUTBOX, "if (timer.dueNanos() > timeNanos) {", "if (false) {");
+            "TimerScheduler", "time.timeNanos(now, applier.timeFloorNanos());", "now.wallNanos();")
+        .replace("Outbox", "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 
   /** Returns a mutant in which snapshots omit pending timers. */
   public static SourceMutant timersNotSaved() {
     return SourceMutant.named("omit timers from snapshots")
-        .replace(OUTBOX, FREEZE, "new FrozenOutbox(new Timer[0], effects.toArray())");
+        .replace("Outbox", FREEZE, "new FrozenOutbox(new Timer[0], effects.toArray())");
   }
 
   /** Returns a mutant in which snapshots omit pending effects. */
   public static SourceMutant effectsNotSaved() {
     return SourceMutant.named("omit effects from snapshots")
-        .replace(OUTBOX, FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");
+        .replace("Outbox", FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");
   }
 
   /** Returns a mutant in which a command that throws keeps its timers and effects. */
   public static SourceMutant failedCommandKeepsEffects() {
     return SourceMutant.named("keep the timers and effects of a command that throws")
         .replace(
-            CONTEXT,
+            "DefaultApplyContext",
             "outbox.rollBack(/* keepScheduled= */ record.kind() == CommandKind.TIMER);",
             "");
   }
@@ -92,6 +90,6 @@ public final class OutboxMutants {
   /** Returns a mutant in which a command that throws keeps its events. */
   public static SourceMutant failedCommandKeepsEvents() {
     return SourceMutant.named("keep the events of a command that throws")
-        .replace(CONTEXT, "uncommittedEvents.discard();", "");
+        .replace("DefaultApplyContext", "uncommittedEvents.discard();", "");
   }
 }

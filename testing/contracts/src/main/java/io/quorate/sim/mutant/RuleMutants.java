@@ -14,8 +14,6 @@ import java.util.Map;
  * --without} and the lab, which can disable a rule at run time.
  */
 public final class RuleMutants {
-  private static final String PIPELINE = "io.quorate.s3.protocol.append.AppendPipeline";
-
   private RuleMutants() {}
 
   /** Returns a mutant that disables the rule. */
@@ -55,12 +53,12 @@ public final class RuleMutants {
     return switch (rule) {
       case OWN_TERM ->
           to.replace(
-              "io.quorate.raft.protocol.LeaderState",
+              "raft.protocol.LeaderState",
               "reached <= log.commit() || log.termAt(reached) != log.term()",
               "reached <= log.commit() || (!" + off + " && log.termAt(reached) != log.term())");
       case LAST_TERM ->
           to.replace(
-              "io.quorate.raft.protocol.log.RaftLog",
+              "RaftLog",
               "    return otherLastTerm > lastTerm()",
               "    if ("
                   + off
@@ -68,23 +66,23 @@ public final class RuleMutants {
                   + "    return otherLastTerm > lastTerm()");
       case LAST_NORMAL_VIEW ->
           to.replace(
-                  "io.quorate.vsr.protocol.viewchange.LogSelector",
+                  "LogSelector",
                   "if (change.lastNormalView() == latest) {",
                   "if (change.lastNormalView() == latest || " + off + ") {")
               .replace(
-                  "io.quorate.vsr.protocol.viewchange.LogSelector",
+                  "LogSelector",
                   "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
                   off
                       + " || end < longest.base()"
                       + " || longest.viewAt(end) == change.log().lastView(),");
       case HIGHEST_BALLOT ->
           to.replace(
-              "io.quorate.paxos.protocol.Proposer",
+              "Proposer",
               "one.in() >= other.in() ? one : other",
               off + " || one.in() >= other.in() ? one : other");
       case SYNC ->
           to.replace(
-              "io.quorate.core.entries.EntryLog",
+              "EntryLog",
               "    out.persist(write, released);",
               "    boolean early = "
                   + off
@@ -93,7 +91,7 @@ public final class RuleMutants {
                   + "    if (early) { released.forEach(out::send); }");
       case READ_BACK ->
           to.replace(
-              PIPELINE,
+              "AppendPipeline",
               "      case ObjectResult.Conflict conflict ->\n",
               "      case ObjectResult.PreconditionFailed failed when "
                   + off
@@ -104,20 +102,20 @@ public final class RuleMutants {
                   + "      case ObjectResult.Conflict conflict ->\n");
       case NO_GAPS ->
           to.replace(
-              PIPELINE,
+              "AppendPipeline",
               "oldest != null && oldest.durable && oldest.slot < fencedAt) {",
               "oldest != null && ("
                   + off
                   + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < fencedAt)) {");
       case SEAL ->
           to.replace(
-                  "io.quorate.s3.protocol.election.EpochFencer",
+                  "EpochFencer",
                   "new ObjectRequest.Create(target.key, target.marker),",
                   off
                       + " ? new ObjectRequest.Get(target.key, null)"
                       + " : new ObjectRequest.Create(target.key, target.marker),")
               .replace(
-                  "io.quorate.s3.protocol.election.EpochFencer",
+                  "EpochFencer",
                   "            scheduleResend(target, requests.backoffNanos(target.attempts),"
                       + " then);",
                   "if (%s) { target.fenced = true; processCompletedAttempts(then, effects); } else {"

@@ -4,10 +4,6 @@ package io.quorate.sim.mutant;
 
 /** Mutants of the shared runtime that the tests of several backends must detect. */
 public final class RuntimeMutants {
-  private static final String ROUNDS = "io.quorate.core.quorum.ReadIndexTracker";
-
-  private static final String CLOCK = "io.quorate.core.time.ConsensusClock";
-
   private RuntimeMutants() {}
 
   /**
@@ -17,7 +13,7 @@ public final class RuntimeMutants {
   public static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before draining the queues")
         .replace(
-            "io.quorate.core.runtime.loop.ReplicaLoop",
+            "ReplicaLoop",
             "public long turn(Now read) {",
             "public long turn(Now read) { gather();");
   }
@@ -25,17 +21,14 @@ public final class RuntimeMutants {
   /** Returns a mutant in which consensus time jumps with the leader's wall clock. */
   public static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
-        .replace(
-            "io.quorate.core.runtime.loop.ReplicaLoop",
-            "turnAt(steady, lateNanos)",
-            "turnAt(read, lateNanos)");
+        .replace("ReplicaLoop", "turnAt(steady, lateNanos)", "turnAt(read, lateNanos)");
   }
 
   /** Returns a mutant in which a replica trusts the wall clock with which it starts. */
   public static SourceMutant ownClockTrusted() {
     return SourceMutant.named("trust the local clock (rule: Take the time from a majority)")
         .replace(
-            CLOCK,
+            "ConsensusClock",
             "MajorityTime.find(votes, count, toleranceNanos, timeNanos)",
             "OptionalLong.of(ownNanos)");
   }
@@ -43,16 +36,13 @@ public final class RuntimeMutants {
   /** Returns a mutant in which a leader that is behind the majority jumps to its time. */
   public static SourceMutant jumpWithinEpoch() {
     return SourceMutant.named("catch up as the leader (rule: Never jump within an epoch)")
-        .replace(CLOCK, "    if (role.epoch() != ledEpoch) {", "    if (true) {");
+        .replace("ConsensusClock", "    if (role.epoch() != ledEpoch) {", "    if (true) {");
   }
 
   /** Returns a mutant in which a retried command is executed twice. */
   public static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
-        .replace(
-            "io.quorate.core.session.SessionTable",
-            "if (state != EntryState.NOTHING) {",
-            "if (false) {");
+        .replace("SessionTable", "if (state != EntryState.NOTHING) {", "if (false) {");
   }
 
   /**
@@ -62,7 +52,7 @@ public final class RuntimeMutants {
   public static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
         .replace(
-            "io.quorate.core.runtime.storage.LogWriter",
+            "LogWriter",
             "    store.write(group);\n",
             "    sender.flush();\n    store.write(group);\n");
   }
@@ -76,7 +66,7 @@ public final class RuntimeMutants {
             "confirm a read with a round already in flight (rule: Confirm leadership after a read"
                 + " arrives)")
         .replace(
-            ROUNDS,
+            "ReadIndexTracker",
             "queued.add(new PendingRead(null, readId));",
             "(inFlight.isEmpty() ? queued : inFlight).add(new PendingRead(null, readId));");
   }
@@ -87,7 +77,7 @@ public final class RuntimeMutants {
             "serve a read without a heartbeat round (rule: Confirm leadership after a read"
                 + " arrives)")
         .replace(
-            ROUNDS,
+            "ReadIndexTracker",
             "case ReadConsistency.Linearizable linearizable -> false;",
             "case ReadConsistency.Linearizable linearizable -> true;");
   }
@@ -99,14 +89,12 @@ public final class RuntimeMutants {
   public static SourceMutant fullLeaderStays() {
     return SourceMutant.named("keep leading with a full disk")
         .replace(
-            "io.quorate.core.quorum.FullDiskTracker",
-            "return quorumHasSpace && full.contains(self);",
-            "return false;");
+            "FullDiskTracker", "return quorumHasSpace && full.contains(self);", "return false;");
   }
 
   /** Returns a mutant in which a member that has lost its data rejoins without being detected. */
   public static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
-        .replace("io.quorate.core.identity.Claim", "claim.checkCopy();", "null;");
+        .replace("Claim", "claim.checkCopy();", "null;");
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.mutant;
 
+import io.quorate.sim.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -69,13 +70,43 @@ public final class SourceMutant {
   }
 
   /**
-   * Returns a copy of this mutant with an additional replacement, for a class that is not
-   * accessible to the test.
+   * Returns a copy of this mutant with an additional replacement.
+   *
+   * @param className the simple name of a top-level class, with as much of its package as makes it
+   *     unique on the class path
    */
   public SourceMutant replace(String className, String before, String after) {
     List<Replacement> more = new ArrayList<>(replacements);
     more.add(new Replacement(className, before, after));
     return new SourceMutant(name, List.copyOf(more));
+  }
+
+  /**
+   * Returns a case in which a test must fail on this mutant, and pass on the unmodified code.
+   *
+   * @param method the name of a test method without parameters
+   * @param found a substring of the expected failure message
+   */
+  public MutantCase failsTest(Class<?> test, String method, String found) {
+    return new MutantCase(this, new MutantCase.TestMethod(test, method), found);
+  }
+
+  /** Returns a case in which a simulation must fail on this mutant with one of some seeds. */
+  public MutantCase failsSeeds(Simulation simulation, long first, int count, String found) {
+    return failsSeeds(seed -> simulation.seed(seed).run().failure(), first, count, found);
+  }
+
+  /**
+   * Returns a case in which a run must fail on this mutant with one of some consecutive seeds.
+   *
+   * @param run returns the failure message of a seed, or null if it passes
+   * @param first a seed that is known to detect the mutant, so that one run is usually enough
+   * @param count the maximum number of seeds to try. After a change to the simulator, the first
+   *     seed may no longer detect the mutant.
+   */
+  public MutantCase failsSeeds(
+      LongFunction<@Nullable String> run, long first, int count, String found) {
+    return new MutantCase(this, new MutantCase.Seeds(run, first, count), found);
   }
 
   /** Returns a short description of the injected bug. */
@@ -87,11 +118,9 @@ public final class SourceMutant {
   public Map<String, String> sources() {
     Map<String, String> sources = new TreeMap<>();
     for (Replacement replacement : replacements) {
-      String source = sources.get(replacement.className());
-      if (source == null) {
-        source = read(replacement);
-      }
-      sources.put(replacement.className(), applyReplacement(source, replacement));
+      String className = SourceTree.resolve(replacement.className());
+      String source = sources.computeIfAbsent(className, this::read);
+      sources.put(className, applyReplacement(source, replacement));
     }
     return sources;
   }
@@ -107,18 +136,17 @@ public final class SourceMutant {
    */
   public @Nullable Sighting hunt(
       Class<? extends LongFunction<@Nullable String>> simulation, long firstSeed, int seeds) {
-    return runIsolated(
-        simulation,
-        object -> {
-          LongFunction<?> tried = (LongFunction<?>) object;
-          for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            Object failure = tried.apply(seed);
-            if (failure != null) {
-              return new Sighting(seed, failure.toString());
-            }
-          }
-          return null;
-        });
+    return runIsolated(simulation, object -> firstFailure(object, firstSeed, seeds));
+  }
+
+  static @Nullable Sighting firstFailure(Object simulation, long firstSeed, int seeds) {
+    for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+      Object failure = ((LongFunction<?>) simulation).apply(seed);
+      if (failure != null) {
+        return new Sighting(seed, failure.toString());
+      }
+    }
+    return null;
   }
 
   /** Finds a test method that the class declares or inherits. */
@@ -155,7 +183,7 @@ public final class SourceMutant {
         });
   }
 
-  private <R extends @Nullable Object> R runIsolated(
+  <R extends @Nullable Object> R runIsolated(
       Class<?> entryPoint, MutantLoader.InstanceAction<R> action) {
     Map<String, byte[]> compiled = InMemoryCompiler.compile(name, sources());
     try (MutantLoader loader = new MutantLoader(compiled)) {
@@ -206,8 +234,8 @@ public final class SourceMutant {
             .collect(Collectors.joining("\\s*")));
   }
 
-  private String read(Replacement replacement) {
-    String path = "src/main/java/" + replacement.className().replace('.', '/') + ".java";
+  private String read(String className) {
+    String path = "src/main/java/" + className.replace('.', '/') + ".java";
     Path file = SourceTree.moduleWith(path).resolve(path);
     try {
       return Files.readString(file);

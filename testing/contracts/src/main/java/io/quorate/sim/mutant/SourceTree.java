@@ -2,12 +2,14 @@
 
 package io.quorate.sim.mutant;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the sources of Quorate, for tests that read them. */
 public final class SourceTree {
@@ -52,5 +54,47 @@ public final class SourceTree {
         .filter(module -> Files.exists(module.resolve(file)))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no Maven module contains the file " + file));
+  }
+
+  /**
+   * Returns the full name of the only class on the class path whose name ends with {@code name}.
+   */
+  static String resolve(String name) {
+    List<String> found =
+        Index.CLASSES.stream()
+            .filter(each -> ("." + each).endsWith("." + name))
+            .filter(each ->
+                SourceTree.class.getResource("/" + each.replace('.', '/') + ".class") != null)
+            .toList();
+    if (found.size() != 1) {
+      throw new AssertionError("expected one class named " + name + ", found " + found);
+    }
+    return found.getFirst();
+  }
+
+  private static final class Index {
+    static final List<String> CLASSES =
+        modules().stream()
+            .map(module -> module.resolve("src/main/java"))
+            .filter(Files::isDirectory)
+            .flatMap(Index::classesIn)
+            .toList();
+
+    private static Stream<String> classesIn(Path sources) {
+      try (Stream<Path> files =
+          Files.find(sources, Integer.MAX_VALUE, (_, file) -> file.isRegularFile())) {
+        return files
+            .map(file ->
+                sources
+                    .relativize(file)
+                    .toString()
+                    .replace(".java", "")
+                    .replace(File.separatorChar, '.'))
+            .toList()
+            .stream();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.sim.disk;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -131,7 +132,7 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void storeThatTrustsPageCacheIsDetected() {
     SourceMutant mutant =
-        SourceMutant.named("trust the page cache after a failed sync")
+        named("trust the page cache after a failed sync")
             .replace(SimLogStore.class, "disk.persistCachedWrites();", "");
     assertThat(mutant.tell(SimLogStoreTest.class, "recoveryRewritesEntriesAfterFailedSync"))
         .contains("last slot after power loss");

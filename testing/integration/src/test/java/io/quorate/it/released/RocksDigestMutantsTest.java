@@ -2,10 +2,11 @@
 
 package io.quorate.it.released;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
+
 import io.quorate.core.apply.RocksDigestSelector;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.util.List;
 
 /** Checks that the tests detect a command that gets another digest in a replay. */
@@ -13,17 +14,17 @@ final class RocksDigestMutantsTest implements MutantSuite {
   @Override
   public List<MutantCase> mutants() {
     return List.of(
-        MutantCase.story(
-            SourceMutant.named("prefer the local setting to the recorded digest")
-                .replace(RocksDigestSelector.class, ": recorded;", ": assumed.orElse(recorded);"),
-            RocksDigestSelectorTest.class,
-            "eachCommandKeepsItsDefinition",
-            "uses of the history"),
-        MutantCase.story(
-            SourceMutant.named("let the application catch the refusal of a digest")
-                .replace(RocksDigestSelector.class, "active.refused = true;", ""),
-            RocksDigestSelectorTest.class,
-            "applicationCannotCatchTheRefusal",
-            "to raise a throwable"));
+        named("prefer the local setting to the recorded digest")
+            .replace(RocksDigestSelector.class, ": recorded;", ": assumed.orElse(recorded);")
+            .failsTest(
+                RocksDigestSelectorTest.class,
+                "eachCommandKeepsItsDefinition",
+                "uses of the history"),
+        named("let the application catch the refusal of a digest")
+            .replace(RocksDigestSelector.class, "active.refused = true;", "")
+            .failsTest(
+                RocksDigestSelectorTest.class,
+                "applicationCannotCatchTheRefusal",
+                "to raise a throwable"));
   }
 }

@@ -2,33 +2,23 @@
 
 package io.quorate.it.testkit;
 
+import static io.quorate.sim.mutant.SourceMutant.named;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
-import io.quorate.sim.mutant.SourceMutant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the simulator detects a runtime that trusts the application's snapshot code. */
 class SnapshotCodeMutantsTest implements MutantSuite {
-  private static final String APPLY = "io.quorate.core.apply.";
-
-  static final class Runs implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long seed) {
-      return simulation("raft").seed(seed).run().failure();
-    }
-  }
 
   private static Simulation simulation(String backend) {
     return Simulation.of(backend)
@@ -58,43 +48,27 @@ class SnapshotCodeMutantsTest implements MutantSuite {
 
   @Override
   public List<MutantCase> mutants() {
-    MutantCase.Worlds runs = new MutantCase.Worlds(Runs.class, 1, 60);
     return List.of(
-        new MutantCase(
-            SourceMutant.named("report only the buffered bytes as available")
-                .replace(
-                    APPLY + "StateInputStream",
-                    "(int) Math.min(Integer.MAX_VALUE, remaining())",
-                    "source.available()"),
-            runs,
-            "restore() of the state machine"),
-        new MutantCase(
-            SourceMutant.named("discard the bytes that a restore leaves unread")
-                .replace(APPLY + "SnapshotCalls", "requireTrailer(in, length, version);", ""),
-            runs,
-            "state"),
-        new MutantCase(
-            SourceMutant.named("forget a write error that the state machine hides")
-                .replace(APPLY + "StateOutputStream", "failure.record(e);", ""),
-            runs,
-            "although a write had failed"),
-        new MutantCase(
-            SourceMutant.named("forget a write to a closed stream")
-                .replace(APPLY + "StateOutputStream", "refusedWrite = true;", ""),
-            runs,
-            "although a write had failed"),
-        new MutantCase(
-            SourceMutant.named("do not watch the snapshot code")
-                .replace(
-                    "io.quorate.core.runtime.replica.Replica",
-                    "applier.setSnapshotMonitor(watchdog);",
-                    ""),
-            runs,
-            "although its snapshot hangs"),
-        new MutantCase(
-            SourceMutant.named("keep the interrupt that a command leaves")
-                .replace(APPLY + "StateMachineInvoker", "thread.restore();", ""),
-            runs,
-            "has reached its next call"));
+        named("report only the buffered bytes as available")
+            .replace(
+                "StateInputStream",
+                "(int) Math.min(Integer.MAX_VALUE, remaining())",
+                "source.available()")
+            .failsSeeds(simulation("raft"), 1, 60, "restore() of the state machine"),
+        named("discard the bytes that a restore leaves unread")
+            .replace("SnapshotCalls", "requireTrailer(in, length, version);", "")
+            .failsSeeds(simulation("raft"), 1, 60, "state"),
+        named("forget a write error that the state machine hides")
+            .replace("StateOutputStream", "failure.record(e);", "")
+            .failsSeeds(simulation("raft"), 1, 60, "although a write had failed"),
+        named("forget a write to a closed stream")
+            .replace("StateOutputStream", "refusedWrite = true;", "")
+            .failsSeeds(simulation("raft"), 1, 60, "although a write had failed"),
+        named("do not watch the snapshot code")
+            .replace("replica.Replica", "applier.setSnapshotMonitor(watchdog);", "")
+            .failsSeeds(simulation("raft"), 1, 60, "although its snapshot hangs"),
+        named("keep the interrupt that a command leaves")
+            .replace("StateMachineInvoker", "thread.restore();", "")
+            .failsSeeds(simulation("raft"), 1, 60, "has reached its next call"));
   }
 }
