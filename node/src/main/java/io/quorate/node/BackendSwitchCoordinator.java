@@ -3,16 +3,16 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.error.NotLeader;
 import io.quorate.core.group.LogSeal;
-import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.node.BackendSwitchException.Outcome;
 import io.quorate.node.BackendSwitchListener.Step;
-import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.config.Endpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one call of {@link QuorateClient#switchBackend} on the calling thread. */
 final class BackendSwitchCoordinator {
@@ -135,8 +135,8 @@ final class BackendSwitchCoordinator {
     long startNanos = System.nanoTime();
     GroupBackendSwitchStatus group = initial;
     while (true) {
-      Response response = propose(seal, group);
-      if (response.succeeded()) {
+      Throwable failure = propose(seal, group);
+      if (failure == null) {
         return seal;
       }
       BackendSwitchRequestSender.backOff();
@@ -151,29 +151,28 @@ final class BackendSwitchCoordinator {
             latest.generation() == seal.generation() ? Outcome.NOT_STARTED : outcome,
             List.of("another request has switched the group to " + latest.successor().name()));
       }
-      boolean rejected =
-          response.code() == RefusalCode.UNSUPPORTED && outcome == Outcome.NOT_STARTED;
+      boolean rejected = AdminRequest.isRefusal(failure) && outcome == Outcome.NOT_STARTED;
       if (rejected || sender.hasTimedOut(startNanos)) {
-        throw new BackendSwitchException(outcome, List.of(response.error()));
+        throw new BackendSwitchException(outcome, List.of(String.valueOf(failure.getMessage())));
       }
     }
   }
 
-  private Response propose(LogSeal seal, GroupBackendSwitchStatus group)
+  private @Nullable Throwable propose(LogSeal seal, GroupBackendSwitchStatus group)
       throws InterruptedException {
     Optional<NodeId> leader = group.leader().map(replica -> replica.report().node());
     if (leader.isEmpty()) {
-      return Response.failure(RefusalCode.NOT_LEADER, BackendSwitchPlanner.NO_LEADER);
+      return new NotLeader(BackendSwitchPlanner.NO_LEADER, null);
     }
     Outcome previous = outcome;
     outcome = Outcome.UNKNOWN;
-    Response response = sender.sendAndWait(leader.get(), new BackendSwitchRequest.Commit(seal));
-    // Only these codes guarantee that the seal was rejected. For example, NOT_READY may also mean
-    // that the response was lost.
-    if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
+    Throwable failure = sender.seal(leader.get(), seal);
+    // Only these errors guarantee that the seal was rejected. For example, an unavailable replica
+    // may also mean that the response was lost.
+    if (AdminRequest.isRefusal(failure) || failure instanceof NotLeader) {
       outcome = previous;
     }
-    return response;
+    return failure;
   }
 
   private List<String> monitor(LogSeal seal) throws BackendSwitchException, InterruptedException {

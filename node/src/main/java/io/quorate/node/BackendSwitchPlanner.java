@@ -16,7 +16,7 @@ import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
-import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.config.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,18 +198,19 @@ final class BackendSwitchPlanner {
     long longestNanos = 0;
     while (!remaining.isEmpty()) {
       long startNanos = System.nanoTime();
-      SortedMap<NodeId, Response> responses =
-          BackendSwitchRequestSender.sendToAll(remaining, SNAPSHOT_TIMEOUT, sender::takeSnapshot);
+      var responses = sender.ask(remaining, SNAPSHOT_TIMEOUT, AdminRequest.TAKE_SNAPSHOT);
       longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
       remaining.clear();
-      responses.forEach((node, response) -> {
-        if (response.error().equals(SnapshotDownloadInfo.IN_PROGRESS)
-            && startNanos - deadlineNanos < 0) {
-          remaining.add(node);
-        } else if (!response.succeeded()) {
-          addProblem(node, "failed to take a trial snapshot: " + response.error());
-        }
-      });
+      responses
+          .failures()
+          .forEach((node, failure) -> {
+            if (SnapshotDownloadInfo.IN_PROGRESS.equals(failure.getMessage())
+                && startNanos - deadlineNanos < 0) {
+              remaining.add(node);
+            } else {
+              addProblem(node, "failed to take a trial snapshot: " + failure.getMessage());
+            }
+          });
       if (!remaining.isEmpty()) {
         BackendSwitchRequestSender.backOff();
       }
@@ -247,26 +248,26 @@ final class BackendSwitchPlanner {
    */
   LogSeal validate() throws BackendSwitchException, InterruptedException {
     var request = new BackendSwitchRequest.Check(options.target(), members);
-    List<BackendSwitchCheckResponse> results = new ArrayList<>();
     Map<NodeId, Long> directories = new TreeMap<>();
     unconfigured.clear();
-    BackendSwitchRequestSender.sendToAll(
-            reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
-        .forEach((node, response) -> {
-          if (response.succeeded()) {
-            BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response.body());
-            result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
-            results.add(result);
-            directories.put(node, result.directory());
-            if (!result.configured()) {
-              unconfigured.add(node.value());
-            }
-          } else {
-            addProblem(node, response.error());
+    var responses = sender.ask(reachable, CHECK_TIMEOUT, AdminRequest.of(request));
+    responses
+        .failures()
+        .forEach((node, failure) -> addProblem(node, String.valueOf(failure.getMessage())));
+    responses
+        .results()
+        .forEach((node, result) -> {
+          result.problem().lines().forEach(problem -> addProblem(node, withHint(problem)));
+          directories.put(node, result.directory());
+          if (!result.configured()) {
+            unconfigured.add(node.value());
           }
         });
     int needed =
-        results.stream().mapToInt(BackendSwitchCheckResponse::votersNeeded).max().orElse(1);
+        responses.results().values().stream()
+            .mapToInt(BackendSwitchCheckResponse::votersNeeded)
+            .max()
+            .orElse(1);
     long checked = reachable.stream().filter(members::isVoter).count();
     if (checked < needed && (options.isForced() || problems.isEmpty())) {
       problems.put(
@@ -293,7 +294,7 @@ final class BackendSwitchPlanner {
             options.target(),
             members,
             current.backend(),
-            results.getFirst().currentLog())
+            responses.results().firstEntry().getValue().currentLog())
         .withDirectories(directories);
   }
 
@@ -301,7 +302,7 @@ final class BackendSwitchPlanner {
     SharedStoreCheck.run(
             reachable,
             options.target(),
-            (node, request) -> sender.sendAndWait(node, request, CHECK_TIMEOUT))
+            (node, request) -> sender.ask(List.of(node), CHECK_TIMEOUT, AdminRequest.of(request)))
         .forEach(this::addProblem);
   }
 

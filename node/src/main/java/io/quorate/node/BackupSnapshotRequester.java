@@ -6,12 +6,11 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -119,14 +118,10 @@ final class BackupSnapshotRequester {
    */
   private void awaitCaughtUp(NodeId node) throws IOException {
     long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
-    byte[] question = new EffectPage.Query(new Origin(Long.MAX_VALUE, 0), true).encode();
+    var read = AdminRequest.of(new EffectPage.Query(new Origin(Long.MAX_VALUE, 0), true));
     while (true) {
       try {
-        var _ =
-            Waits.on(
-                new AdminRequestSender(client.gateway(node))
-                    .query(Gateway.Subject.EFFECTS, question),
-                CATCH_UP_TIMEOUT);
+        var _ = Waits.on(read.sendTo(client.gateway(node)), CATCH_UP_TIMEOUT);
         return;
       } catch (ExecutionException e) {
         if (System.nanoTime() > deadline) {

@@ -3,22 +3,17 @@
 package io.quorate.node;
 
 import io.quorate.api.NodeId;
-import io.quorate.api.error.ReadRefused;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.log.ByteWriter;
-import io.quorate.core.port.Gateway;
-import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.client.Responses;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
-import io.quorate.node.plugin.Network.Identification;
+import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
-import io.quorate.node.plugin.NotAllowed;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -48,7 +43,7 @@ final class DestroyRequestSender implements AutoCloseable {
   private final Map<Endpoint, RemoteReplica> connections = new HashMap<>();
   private final Set<Endpoint> ownAddresses = new TreeSet<>();
   private final Map<Endpoint, NodeId> names = new TreeMap<>();
-  private final Map<Endpoint, Identification> running = new TreeMap<>();
+  private final Map<Endpoint, Introduction> running = new TreeMap<>();
   private final Map<Endpoint, Throwable> failures = new TreeMap<>();
 
   /** Creates a sender that skips {@code self}, which the caller deletes. */
@@ -75,10 +70,7 @@ final class DestroyRequestSender implements AutoCloseable {
       }
       running.keySet().removeAll(pending);
       running.putAll(identify(pending));
-      running
-          .entrySet()
-          .removeIf(
-              each -> !each.getValue().introduction().node().equals(names.get(each.getKey())));
+      running.entrySet().removeIf(each -> !each.getValue().node().equals(names.get(each.getKey())));
       pending.retainAll(membersOf(GroupIdentity.UNKNOWN));
     }
     return running.values().stream()
@@ -96,23 +88,23 @@ final class DestroyRequestSender implements AutoCloseable {
     GroupIdentity id = history.id();
     List<Endpoint> targets = List.of();
     if (id.isKnown()) {
-      for (Identification member : List.copyOf(running.values())) {
+      for (Introduction member : List.copyOf(running.values())) {
         if (member.history().id().equals(id)) {
-          probe(member.introduction().members());
+          probe(member.members());
         }
       }
-      targets = List.copyOf(ask(membersOf(id), PROBE_TIMEOUT, new byte[0]));
+      targets = List.copyOf(ask(membersOf(id), PROBE_TIMEOUT, AdminRequest.CHECK_DESTROY).keySet());
     }
     requireNoRefusal();
-    Set<Endpoint> deleted =
-        ask(targets, DESTROY_TIMEOUT, new ByteWriter().putLong(id.value()).toBytes());
+    Set<Endpoint> deleted = ask(targets, DESTROY_TIMEOUT, AdminRequest.destroy(id)).keySet();
     return outcome(history, deleted.stream().map(names::get).sorted().toList());
   }
 
   /** Throws if a member has refused a request, as it does if the caller lacks a right. */
   void requireNoRefusal() throws IOException {
     for (Map.Entry<Endpoint, Throwable> failure : failures.entrySet()) {
-      if (isRefusal(failure.getValue())) {
+      // A lost connection is no refusal, because another caller may have destroyed the member.
+      if (AdminRequest.isRefusal(failure.getValue())) {
         throw new IOException(
             "nothing was deleted, because "
                 + names.get(failure.getKey())
@@ -122,17 +114,10 @@ final class DestroyRequestSender implements AutoCloseable {
     }
   }
 
-  /** Returns false for a lost connection, as when another caller has destroyed the member. */
-  private static boolean isRefusal(Throwable failure) {
-    return failure instanceof NotAllowed
-        || (failure instanceof ReadRefused refused
-            && refused.reason() != ReadRefused.Reason.UNAVAILABLE);
-  }
-
   private GroupDestruction outcome(GroupHistory history, List<NodeId> destroyed) {
     var remaining = new TreeMap<NodeId, String>();
     names.forEach((address, node) -> {
-      Identification found = running.get(address);
+      Introduction found = running.get(address);
       Throwable failure = failures.get(address);
       if (failure != null) {
         remaining.put(node, String.valueOf(failure.getMessage()));
@@ -151,7 +136,7 @@ final class DestroyRequestSender implements AutoCloseable {
   /** Returns the group id of a majority of the configured members, if there is one. */
   GroupIdentity findMajority() {
     Collection<Endpoint> configured = group.members().values();
-    for (Identification member : running.values()) {
+    for (Introduction member : running.values()) {
       GroupIdentity id = member.history().id();
       if (2 * membersOf(id).stream().filter(configured::contains).count() > configured.size()) {
         return id;
@@ -180,15 +165,9 @@ final class DestroyRequestSender implements AutoCloseable {
    * Any other may have halted because the store holds the log of another group.
    */
   GroupIdentity findUserOf(BackendSpec store, GroupIdentity likely) throws InterruptedIOException {
-    byte[] request = new BackendSwitchRequest.Status().encode();
-    return send(
-            List.copyOf(running.keySet()),
-            PROBE_TIMEOUT,
-            replica ->
-                new AdminRequestSender(replica.gateway()).query(Gateway.Subject.SWITCH, request))
+    return ask(List.copyOf(running.keySet()), PROBE_TIMEOUT, AdminRequest.SWITCH_STATUS)
         .values()
         .stream()
-        .map(BackendSwitchStatus::decode)
         .filter(status -> status.problem().isEmpty() || status.identity().equals(likely))
         .filter(status -> BackendSpecs.isEquivalent(status.backend(), store))
         .map(BackendSwitchStatus::identity)
@@ -201,16 +180,15 @@ final class DestroyRequestSender implements AutoCloseable {
   boolean isSelfRunning(GroupIdentity id) throws InterruptedIOException {
     return id.isKnown()
         && identify(List.copyOf(ownAddresses)).values().stream()
-            .anyMatch(found ->
-                found.introduction().node().equals(self) && found.history().id().equals(id));
+            .anyMatch(found -> found.node().equals(self) && found.history().id().equals(id));
   }
 
-  private Map<Endpoint, Identification> identify(List<Endpoint> targets)
+  private Map<Endpoint, Introduction> identify(List<Endpoint> targets)
       throws InterruptedIOException {
     return send(
         targets,
         PROBE_TIMEOUT.multipliedBy(2),
-        replica -> replica.identify(PROBE_TIMEOUT.toNanos()));
+        replica -> replica.introduction(PROBE_TIMEOUT.toNanos()));
   }
 
   private List<Endpoint> membersOf(GroupIdentity id) {
@@ -220,14 +198,10 @@ final class DestroyRequestSender implements AutoCloseable {
         .toList();
   }
 
-  private Set<Endpoint> ask(List<Endpoint> targets, Duration timeout, byte[] request)
+  private <T> Map<Endpoint, T> ask(
+      List<Endpoint> targets, Duration timeout, AdminRequest<T> request)
       throws InterruptedIOException {
-    return send(
-            targets,
-            timeout,
-            replica ->
-                new AdminRequestSender(replica.gateway()).query(Gateway.Subject.DESTROY, request))
-        .keySet();
+    return send(targets, timeout, replica -> request.sendTo(replica.gateway()));
   }
 
   /**

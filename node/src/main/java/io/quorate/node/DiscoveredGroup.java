@@ -12,8 +12,6 @@ import io.quorate.node.client.Responses;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
-import io.quorate.node.plugin.Network.Location;
-import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StartException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +33,8 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
    */
   static DiscoveredGroup at(
       List<Endpoint> endpoints, ConfigReader.Connections given, Network network, Duration timeout) {
-    Map<Endpoint, Location> reached = locate(endpoints, given.group(), network, timeout);
-    List<GroupId> names =
-        reached.values().stream().map(each -> introduction(each).group()).distinct().toList();
+    Map<Endpoint, Introduction> reached = locate(endpoints, given.group(), network, timeout);
+    List<GroupId> names = reached.values().stream().map(Introduction::group).distinct().toList();
     if (names.size() > 1) {
       throw new StartException(
           "the replicas belong to different groups: " + names.get(0) + ", " + names.get(1));
@@ -47,10 +44,7 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
     reached.forEach((address, found) -> {
       if (!isCopy(found, reached.values())) {
         responses.add(
-            new Response(
-                introduction(found).node(),
-                address.toString(),
-                NetworkConnector.identityOf(found)));
+            new Response(found.node(), address.toString(), NetworkConnector.identityOf(found)));
       }
     });
     var expected =
@@ -63,15 +57,13 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
     }
 
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    List<Location> own =
-        reached.values().stream()
-            .filter(each -> !expected.excludes(each.identification().history()))
-            .toList();
-    own.forEach(each -> members.putAll(introduction(each).members()));
+    List<Introduction> own =
+        reached.values().stream().filter(each -> !expected.excludes(each.history())).toList();
+    own.forEach(each -> members.putAll(each.members()));
     // Prefer the addresses at which replicas were just reached to those that they advertise.
     reached.forEach((address, found) -> {
       if (own.contains(found) || own.isEmpty()) {
-        members.put(introduction(found).node(), address);
+        members.put(found.node(), address);
       }
     });
     return new DiscoveredGroup(
@@ -88,29 +80,21 @@ record DiscoveredGroup(GroupConfig config, ExpectedHistory expected) {
   }
 
   /** Returns true for a restored replica beside an original that does not know its name. */
-  private static boolean isCopy(Location found, Collection<Location> all) {
-    GroupHistory history = found.identification().history();
+  private static boolean isCopy(Introduction found, Collection<Introduction> all) {
+    GroupHistory history = found.history();
     return all.stream()
-        .filter(other -> history.ancestors().contains(other.identification().history().id()))
-        .anyMatch(other -> !introduction(other).members().containsKey(introduction(found).node()));
+        .filter(other -> history.ancestors().contains(other.history().id()))
+        .anyMatch(other -> !other.members().containsKey(found.node()));
   }
 
-  private static Introduction introduction(Location found) {
-    return found.identification().introduction();
-  }
-
-  private static Map<Endpoint, Location> locate(
+  private static Map<Endpoint, Introduction> locate(
       List<Endpoint> endpoints, @Nullable GroupId group, Network network, Duration timeout) {
-    List<RemoteReplica> asked = new ArrayList<>();
-    Responses<Endpoint, Location> responses =
-        Responses.await(
+    Responses<Endpoint, Introduction> responses =
+        Responses.connectAndAwait(
             endpoints,
+            address -> network.connect(group, address),
             timeout.multipliedBy(2),
-            address -> {
-              asked.add(network.connect(group, address));
-              return asked.getLast().locate(timeout.toNanos());
-            });
-    asked.forEach(RemoteReplica::close);
+            replica -> replica.introduction(timeout.toNanos()));
     if (responses.results().isEmpty()) {
       List<String> failures = new ArrayList<>();
       responses

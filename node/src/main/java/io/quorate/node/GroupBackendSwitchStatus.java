@@ -8,10 +8,9 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
-import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.client.AdminRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +24,7 @@ import java.util.stream.Stream;
  * @param failures the errors from the other replicas
  */
 record GroupBackendSwitchStatus(
-    SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Response> failures) {
+    SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Throwable> failures) {
   /** The status of one replica. */
   record Entry(ReplicaReport report, BackendSwitchStatus status) {}
 
@@ -120,14 +119,14 @@ record GroupBackendSwitchStatus(
 
   /** Returns true if a replica is running, but does not permit the status request. */
   boolean wasRejectedBy(NodeId node) {
-    Response failure = failures.get(node);
-    return failure != null && failure.code() == RefusalCode.UNSUPPORTED;
+    return AdminRequest.isRefusal(failures.get(node));
   }
 
   /** Explains why a replica's status is missing. */
   String describeFailure(NodeId node) {
-    Response failure = failures.get(node);
-    String error = failure == null ? "its address is unknown" : failure.error();
+    Throwable failure = failures.get(node);
+    String error =
+        failure == null ? "its address is unknown" : String.valueOf(failure.getMessage());
     return wasRejectedBy(node) ? error : "the replica is unreachable (" + error + ")";
   }
 }

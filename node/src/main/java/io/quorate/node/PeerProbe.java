@@ -8,13 +8,11 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.identity.PeerSurvey;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ProcessResource;
-import io.quorate.core.runtime.switching.BackendSwitchRequest;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.node.backup.Waits;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.client.Responses;
 import io.quorate.node.config.ConfigurationException;
@@ -25,7 +23,6 @@ import io.quorate.node.plugin.Network.RemoteReplica;
 import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -79,12 +76,12 @@ final class PeerProbe implements StartupProbe {
         CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(findLatestSwitch(destroyed)), THREADS.get())
             .exceptionally(failure -> Optional.empty());
-    SortedMap<NodeId, Network.Identification> running =
+    SortedMap<NodeId, Introduction> running =
         queryAll(
             config,
             network::connect,
             config.startup().peers(),
-            replica -> replica.identify(BOOTSTRAP_TIMEOUT.toNanos()));
+            replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
     running.values().removeIf(peer -> destroyed.contains(peer.history().id()));
     return new PeerAnswers(
         List.copyOf(running.keySet()), switched.join().map(BackendSwitchStatus::seal).orElse(null));
@@ -181,7 +178,7 @@ final class PeerProbe implements StartupProbe {
 
   /** Returns the statuses of the other configured members that respond. */
   SortedMap<NodeId, BackendSwitchStatus> queryStatuses() {
-    byte[] request = new BackendSwitchRequest.Status().encode();
+
     return queryAll(
         config,
         network::connectAsReplica,
@@ -189,33 +186,17 @@ final class PeerProbe implements StartupProbe {
         replica ->
             replica
                 .introduction(BOOTSTRAP_TIMEOUT.toNanos())
-                .thenCompose(_ ->
-                    new AdminRequestSender(replica.gateway())
-                        .query(Gateway.Subject.SWITCH, request))
-                .thenApply(BackendSwitchStatus::decode));
+                .thenCompose(_ -> AdminRequest.SWITCH_STATUS.sendTo(replica.gateway())));
   }
 
+  /** Ignores a node that is down, or of another group. The peer handshake reports that later. */
   private static <T> NavigableMap<NodeId, T> queryAll(
       QuorateConfig config,
       BiFunction<GroupId, Endpoint, RemoteReplica> connector,
       List<NodeId> nodes,
       Function<RemoteReplica, CompletableFuture<T>> request) {
-    List<RemoteReplica> asked = new ArrayList<>();
-    try {
-      // Ignore a node that is down or belongs to another group. A group mismatch is reported
-      // later, during the peer handshake.
-      return Responses.await(
-              nodes,
-              RESPONSE_TIMEOUT,
-              node -> {
-                asked.add(
-                    connector.apply(
-                        config.group(), Objects.requireNonNull(config.members().get(node))));
-                return request.apply(asked.getLast());
-              })
-          .results();
-    } finally {
-      asked.forEach(RemoteReplica::close);
-    }
+    Function<NodeId, RemoteReplica> connect =
+        node -> connector.apply(config.group(), Objects.requireNonNull(config.members().get(node)));
+    return Responses.connectAndAwait(nodes, connect, RESPONSE_TIMEOUT, request).results();
   }
 }

@@ -24,7 +24,7 @@ import io.quorate.core.runtime.ProcessResources;
 import io.quorate.core.runtime.SharedTimer;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.client.JvmClientPlatform;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.config.Endpoint;
@@ -266,8 +266,10 @@ public final class QuorateClient implements AutoCloseable {
     GroupView view;
     try {
       // Unlike group(), this gateway rejects a replica of another group with the same name.
-      var sender = new AdminRequestSender(directory.gateway(replica));
-      view = sender.members().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      view =
+          AdminRequest.MEMBERS
+              .sendTo(directory.gateway(replica))
+              .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Set.of();
@@ -323,7 +325,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */
   public CompletableFuture<GroupView> group(NodeId replica) {
-    return new AdminRequestSender(remote(replica).gateway()).members();
+    return AdminRequest.MEMBERS.sendTo(remote(replica).gateway());
   }
 
   /**
@@ -427,7 +429,7 @@ public final class QuorateClient implements AutoCloseable {
   private CompletableFuture<Void> call(NodeId node, AdminCommand command) {
     var _ = remote(node);
     return learnGroupId(ID_LOOKUPS_MAX)
-        .thenCompose(_ -> new AdminRequestSender(gateway(node)).call(command));
+        .thenCompose(_ -> AdminRequest.of(command).sendTo(gateway(node)));
   }
 
   /** A new group gets its id just after its first election, and no call is served without it. */

@@ -33,7 +33,7 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.client.JvmClientPlatform;
 import io.quorate.node.client.NetworkConnector;
 import io.quorate.node.client.NonClosingLog;
@@ -110,7 +110,6 @@ public final class QuorateNode implements AutoCloseable {
       ConsensusMetrics metrics,
       ReplicaLifecycle replica,
       LogClient log,
-      AdminRequestSender admin,
       ReadinessCheck readiness,
       RoleNotifier roles,
       Set<LogClient> clients) {
@@ -222,7 +221,6 @@ public final class QuorateNode implements AutoCloseable {
               metrics,
               replica,
               log,
-              new AdminRequestSender(replica.gateway()),
               ReadinessCheck.of(replica),
               watch,
               new HashSet<>());
@@ -517,7 +515,8 @@ public final class QuorateNode implements AutoCloseable {
    *     transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(Optional<NodeId> target) {
-    return requireRunning().admin().call(new AdminCommand.TransferLeadership(target.orElse(null)));
+    return AdminRequest.of(new AdminCommand.TransferLeadership(target.orElse(null)))
+        .sendTo(requireRunning().replica().gateway());
   }
 
   /** Triggers a snapshot on this replica. The future completes when the snapshot is durable. */
@@ -525,7 +524,7 @@ public final class QuorateNode implements AutoCloseable {
     RunningReplica present = requireRunning();
     return present
         .log()
-        .unlessReentrant(() -> present.admin().call(new AdminCommand.TakeSnapshot()));
+        .unlessReentrant(() -> AdminRequest.TAKE_SNAPSHOT.sendTo(present.replica().gateway()));
   }
 
   /**

@@ -4,13 +4,11 @@ package io.quorate.node;
 
 import io.quorate.api.statemachine.StateMachineNames;
 import io.quorate.core.apply.MachineDescription;
-import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Entry;
-import io.quorate.core.port.Gateway;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.verify.ResultHashCheckpoint;
 import io.quorate.node.backup.Waits;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.replica.StateMachineNameFile;
 import java.io.IOException;
@@ -106,9 +104,8 @@ public record ResultAcceptance(boolean running, long index) {
   private static ResultAcceptance acceptState(QuorateConfig config) throws IOException {
     try (QuorateClient client = QuorateClient.connect(config.groupConfig())) {
       client.findMembers(TIMEOUT);
-      var replica = new AdminRequestSender(client.gateway(config.node()));
-      byte[] index = Waits.on(replica.query(Gateway.Subject.ACCEPT, new byte[0]), TIMEOUT);
-      return new ResultAcceptance(true, Bytes.getLong(index, 0));
+      var index = AdminRequest.ACCEPT_STATE.sendTo(client.gateway(config.node()));
+      return new ResultAcceptance(true, Waits.on(index, TIMEOUT));
     } catch (ExecutionException e) {
       throw new IOException(
           "cannot accept the state of " + config.node() + ": " + Waits.cause(e).getMessage(), e);

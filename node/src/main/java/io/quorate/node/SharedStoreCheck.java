@@ -2,12 +2,10 @@
 
 package io.quorate.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.runtime.switching.BackendSwitchRequest.Marker;
-import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.client.Responses;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +21,7 @@ final class SharedStoreCheck {
 
   /** Sends a request to one replica, and waits for the response. */
   interface Sender {
-    Response send(NodeId node, Marker request) throws InterruptedException;
+    Responses<NodeId, String> send(NodeId node, Marker request) throws InterruptedException;
   }
 
   /** Returns the problem of each replica that fails the check. */
@@ -34,11 +32,13 @@ final class SharedStoreCheck {
     NodeId writer = null;
     for (NodeId node : replicas) {
       Marker.Action action = writer == null ? Marker.Action.WRITE : Marker.Action.READ;
-      Response response = sender.send(node, new Marker(target, id, action));
-      if (!response.succeeded()) {
-        problems.put(node, response.error());
-      } else if (response.body().length > 0) {
-        problems.put(node, describe(writer, new String(response.body(), UTF_8)));
+      var response = sender.send(node, new Marker(target, id, action));
+      Throwable failure = response.failures().get(node);
+      String problem = response.results().getOrDefault(node, "");
+      if (failure != null) {
+        problems.put(node, String.valueOf(failure.getMessage()));
+      } else if (!problem.isEmpty()) {
+        problems.put(node, describe(writer, problem));
       } else if (writer == null) {
         writer = node;
       }

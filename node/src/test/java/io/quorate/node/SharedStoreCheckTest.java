@@ -2,18 +2,18 @@
 
 package io.quorate.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
-import io.quorate.node.BackendSwitchRequestSender.Response;
+import io.quorate.node.client.Responses;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +49,8 @@ final class SharedStoreCheckTest {
           assertThat(BackendSwitchRequest.decode(request.encode())).isEqualTo(request);
           Set<UUID> store = stores.get(node);
           if (store == null) {
-            return Response.failure(RefusalCode.NOT_READY, "no connection");
+            return new Responses<>(
+                new TreeMap<>(), new TreeMap<>(Map.of(node, new IOException("no connection"))));
           }
           boolean succeeded =
               switch (request.action()) {
@@ -57,7 +58,8 @@ final class SharedStoreCheckTest {
                 case READ -> store.contains(request.id());
                 case DELETE -> store.remove(request.id());
               };
-          return new Response((succeeded ? "" : "missing").getBytes(UTF_8), null, "");
+          return new Responses<>(
+              new TreeMap<>(Map.of(node, succeeded ? "" : "missing")), new TreeMap<>());
         });
   }
 }

@@ -71,8 +71,13 @@ public final class ClientErrorMapper {
     return new Indeterminate("the outcome of the command is unknown: " + reason);
   }
 
+  /** Returns the exception for a request that one particular replica has refused. */
+  public static ConsensusException ofAdmin(Refusal refusal) {
+    return refusal.code().isNotReady() ? readRefused(refusal) : ofCommand(refusal);
+  }
+
   /** Returns the exception for a call that was refused without being logged. */
-  public static ReadRefused readRefused(Refusal refusal) {
+  static ReadRefused readRefused(Refusal refusal) {
     ReadRefused.Reason reason =
         switch (refusal.code()) {
           case INDETERMINATE, NOT_READY, SWITCHING, ROLLED_BACK -> ReadRefused.Reason.UNAVAILABLE;

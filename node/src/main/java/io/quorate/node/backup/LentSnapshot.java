@@ -2,14 +2,14 @@
 
 package io.quorate.node.backup;
 
+import io.quorate.api.error.Overloaded;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.protocol.Refusal;
-import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.node.client.AdminRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,17 +37,6 @@ public final class LentSnapshot extends BlockInputStream {
 
   private record ChunkRequest(long offset, CompletableFuture<byte[]> response) {}
 
-  private static final class RefusedException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    private final RefusalCode code;
-
-    RefusedException(Refusal refusal) {
-      super(refusal.text());
-      this.code = refusal.code();
-    }
-  }
-
   private final String replica;
   private final Gateway gateway;
   private final long clientId;
@@ -70,13 +59,12 @@ public final class LentSnapshot extends BlockInputStream {
    *
    * @param replica the replica's name, for error messages
    * @param clientId a unique id for this reader
-   * @throws IOException if the replica is unreachable, has no snapshot, or runs a release that
-   *     cannot serve one
+   * @throws IOException if the replica is unreachable or has no snapshot
    */
   public static LentSnapshot newest(String replica, Gateway gateway, long clientId)
       throws IOException {
     var query = new SnapshotDownloadInfo.Query(clientId, "", 0, 0);
-    byte[] response = await(replica, gateway, query, send(gateway, query));
+    byte[] response = await(replica, gateway, query, AdminRequest.of(query).sendTo(gateway));
     try {
       return new LentSnapshot(replica, gateway, clientId, SnapshotDownloadInfo.decode(response));
     } catch (IllegalArgumentException e) {
@@ -113,7 +101,9 @@ public final class LentSnapshot extends BlockInputStream {
 
   private byte @Nullable [] download() throws IOException {
     while (requestedOffset < info.sizeBytes() && prefetched.size() < PREFETCH_CHUNKS) {
-      prefetched.add(new ChunkRequest(requestedOffset, send(gateway, query(requestedOffset))));
+      prefetched.add(
+          new ChunkRequest(
+              requestedOffset, AdminRequest.of(query(requestedOffset)).sendTo(gateway)));
       requestedOffset += SnapshotDownloadInfo.CHUNK_BYTES_MAX;
     }
     ChunkRequest first = prefetched.poll();
@@ -134,19 +124,6 @@ public final class LentSnapshot extends BlockInputStream {
         clientId, info.id(), offset, SnapshotDownloadInfo.CHUNK_BYTES_MAX);
   }
 
-  private static CompletableFuture<byte[]> send(Gateway gateway, SnapshotDownloadInfo.Query query) {
-    CompletableFuture<byte[]> response = new CompletableFuture<>();
-    gateway.ask(
-        Gateway.Subject.SNAPSHOTS,
-        query.encode(),
-        ReplyUtils.sink(
-            response::complete,
-            refusal -> response.completeExceptionally(new RefusedException(refusal))),
-        0);
-    gateway.flush();
-    return response;
-  }
-
   private static byte[] await(
       String replica,
       Gateway gateway,
@@ -159,19 +136,17 @@ public final class LentSnapshot extends BlockInputStream {
       try {
         return Waits.on(response, RESPONSE_TIMEOUT);
       } catch (ExecutionException e) {
-        if (!(Waits.cause(e) instanceof RefusedException refused)) {
-          throw new IOException(replica + ": " + Waits.cause(e), e);
-        }
-        if (refused.code.general() == RefusalCode.UNSUPPORTED) {
+        Throwable refused = Waits.cause(e);
+        if (AdminRequest.isRefusal(refused)) {
           throw new IOException(replica + " cannot provide a backup: " + refused.getMessage(), e);
         }
-        boolean retryable = refused.code.isNotReady() || refused.code == RefusalCode.OVERLOADED;
+        boolean retryable = refused instanceof ReadRefused || refused instanceof Overloaded;
         if (!retryable || System.nanoTime() - started > RETRY_TIMEOUT_NANOS) {
           throw new IOException(replica + ": " + refused.getMessage(), e);
         }
       }
       Waits.pause(RETRY_DELAY);
-      response = send(gateway, query);
+      response = AdminRequest.of(query).sendTo(gateway);
     }
   }
 }

@@ -12,7 +12,6 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
-import io.quorate.node.plugin.Network.Location;
 import io.quorate.node.plugin.Network.RemoteReplica;
 import java.sql.Connection;
 import java.util.Map;
@@ -48,12 +47,11 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
   }
 
   /** Converts a response to the form that the client uses. */
-  public static Identity identityOf(Location found) {
-    Introduction introduction = found.identification().introduction();
+  public static Identity identityOf(Introduction found) {
     return new Identity(
-        introduction.node(),
-        found.identification().history(),
-        toText(introduction.members()),
+        found.node(),
+        found.history(),
+        toText(found.members()),
         toText(found.announced()),
         found.past());
   }
@@ -82,7 +80,7 @@ public record NetworkConnector(GroupId group, Network network, ProcessResources 
       // An exception in the network must fail only this request, not the client's timer task.
       var _ =
           CompletableFuture.completedFuture(timeoutNanos)
-              .thenCompose(replica::locate)
+              .thenCompose(replica::introduction)
               .thenApply(NetworkConnector::identityOf)
               .whenComplete((identity, failure) -> callback.accept(identity));
     }

@@ -3,9 +3,11 @@
 package io.quorate.node.client;
 
 import io.quorate.node.backup.Waits;
+import io.quorate.node.plugin.Network.RemoteReplica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -41,5 +43,20 @@ public record Responses<K, T>(NavigableMap<K, T> results, NavigableMap<K, Throwa
       }
     });
     return responses;
+  }
+
+  /** Like {@link #await}, on connections that are opened for this request only. */
+  public static <K extends Comparable<K>, T> Responses<K, T> connectAndAwait(
+      Collection<K> targets,
+      Function<K, RemoteReplica> connect,
+      Duration timeout,
+      Function<RemoteReplica, CompletableFuture<T>> request) {
+    Map<K, RemoteReplica> opened = new TreeMap<>();
+    try {
+      return await(
+          targets, timeout, target -> request.apply(opened.computeIfAbsent(target, connect)));
+    } finally {
+      opened.values().forEach(RemoteReplica::close);
+    }
   }
 }

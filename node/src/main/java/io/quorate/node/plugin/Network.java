@@ -102,21 +102,28 @@ public interface Network {
    * The identity that a replica reports to clients.
    *
    * @param members the members known to the replica, with their configured addresses
+   * @param announced see {@link ReplicaDoor#announcedAddresses}
    */
-  record Introduction(GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members) {}
-
-  /** An introduction with the replica's history, whose id is unknown if none was reported. */
-  record Identification(Introduction introduction, GroupHistory history) {}
-
-  /** An identification with the replica's {@link ReplicaDoor#announcedAddresses} and past. */
-  record Location(
-      Identification identification, SortedMap<NodeId, Endpoint> announced, GroupPast past) {}
+  record Introduction(
+      GroupId group,
+      NodeId node,
+      SortedMap<NodeId, Endpoint> members,
+      GroupHistory history,
+      SortedMap<NodeId, Endpoint> announced,
+      GroupPast past) {
+    /** Creates the introduction of a replica that reports no history. */
+    public Introduction(GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members) {
+      this(group, node, members, GroupHistory.UNKNOWN, new TreeMap<>(), GroupPast.UNKNOWN);
+    }
+  }
 
   /** A client's connection to a remote replica. It reconnects automatically until closed. */
   interface RemoteReplica extends AutoCloseable {
     /**
      * Requests the replica's identity. If the replica is unreachable or rejects the client, the
-     * future fails within {@code timeoutNanos} with a one-sentence {@link java.io.IOException}.
+     * future fails within {@code timeoutNanos} with a one-sentence {@link java.io.IOException}. The
+     * request uses the connection of {@link #gateway(ExpectedHistory)} if that is open, because the
+     * host name may refer to another machine by now.
      */
     CompletableFuture<Introduction> introduction(long timeoutNanos);
 
@@ -131,21 +138,6 @@ public interface Network {
       return gateway();
     }
 
-    /** Like {@link #introduction}, but also requests the history of the replica's group. */
-    default CompletableFuture<Identification> identify(long timeoutNanos) {
-      return introduction(timeoutNanos)
-          .thenApply(known -> new Identification(known, GroupHistory.UNKNOWN));
-    }
-
-    /**
-     * Like {@link #identify}, but uses the connection of {@link #gateway(ExpectedHistory)} if it is
-     * open. The host name may refer to another machine by now.
-     */
-    default CompletableFuture<Location> locate(long timeoutNanos) {
-      return identify(timeoutNanos)
-          .thenApply(found -> new Location(found, new TreeMap<>(), GroupPast.UNKNOWN));
-    }
-
     /**
      * Breaks the connections of the gateways because the wrong replica has responded, so that the
      * host name is resolved again. Never blocks.
@@ -156,7 +148,7 @@ public interface Network {
      * Replaces the idle connections that lead to the wrong replica, so that the next call resolves
      * the host name again. Never blocks.
      */
-    default void redialIf(Predicate<Location> misdirected) {}
+    default void redialIf(Predicate<Introduction> misdirected) {}
 
     /**
      * Requests the replica's status. If the replica is unreachable, the future fails within {@code

@@ -8,7 +8,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
-import io.quorate.node.client.AdminRequestSender;
+import io.quorate.node.client.AdminRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -37,12 +37,14 @@ public final class ReadinessCheck {
   }
 
   public static ReadinessCheck of(ReplicaLifecycle switching) {
-    AdminRequestSender sender = new AdminRequestSender(switching.gateway());
+
     return new ReadinessCheck(consistency -> {
       Replica replica = switching.replica();
       return replica == null
           ? CompletableFuture.failedFuture(new ReadRefused("the backend is being switched"))
-          : sender.send(sink -> replica.readBarrier(consistency, sink), result -> result);
+          : new AdminRequest<>(
+                  (_, sink) -> replica.readBarrier(consistency, sink), result -> result)
+              .sendTo(switching.gateway());
     });
   }
 

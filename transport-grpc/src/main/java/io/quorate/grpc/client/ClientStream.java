@@ -42,6 +42,7 @@ import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -81,7 +82,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final ClientCallAdapter wire = new ClientCallAdapter();
   private final RecordSender sender;
   private final PendingCallTable table;
-  private final CompletableFuture<ServerInfo> handshake = new CompletableFuture<>();
+  private final CompletableFuture<Introduction> handshake = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
   private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicBoolean flushQueued = new AtomicBoolean();
@@ -195,7 +196,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    * Returns a future that completes when the handshake succeeds, or fails with {@link
    * ConnectionFailedException}.
    */
-  CompletableFuture<ServerInfo> handshake() {
+  CompletableFuture<Introduction> handshake() {
     return handshake;
   }
 
@@ -436,7 +437,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     connectedNanos = System.nanoTime();
     handshake.complete(
-        new ServerInfo(
+        new Introduction(
             group,
             node,
             members,

@@ -21,6 +21,7 @@ import io.quorate.grpc.mux.ChannelPool;
 import io.quorate.grpc.mux.ConnectionTarget;
 import io.quorate.grpc.mux.SharedConnector;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -132,7 +133,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
    * Replaces an idle connection to the wrong replica. Unlike after {@link #reconnect}, the next
    * call waits for the new connection instead of failing.
    */
-  public void redialIf(Predicate<ServerInfo> misdirected) {
+  public void redialIf(Predicate<Introduction> misdirected) {
     ClientStream old;
     synchronized (this) {
       old = stream;
@@ -165,7 +166,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
    * completes on an event loop, and fails with {@link ConnectionFailedException} if there is no
    * connection.
    */
-  public CompletableFuture<ServerInfo> handshake() {
+  public CompletableFuture<Introduction> handshake() {
     ClientStream currentStream = currentStream();
     if (currentStream != null) {
       return currentStream.handshake().copy();

@@ -39,6 +39,7 @@ import io.quorate.grpc.proto.MembersRequest;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.StatusRequest;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -116,12 +117,12 @@ public final class GrpcStatusClient {
    * Fetches a replica's identity and the addresses of its group's members. Unlike {@link
    * #fetchReport}, this also works while the replica is starting.
    */
-  public CompletableFuture<ServerInfo> fetchMembers(Endpoint endpoint, Duration timeout) {
+  public CompletableFuture<Introduction> fetchMembers(Endpoint endpoint, Duration timeout) {
     return fetchMembers(endpoint, null, timeout);
   }
 
   /** Like {@link #fetchMembers(Endpoint, Duration)}, on the given connection unless it is null. */
-  public CompletableFuture<ServerInfo> fetchMembers(
+  public CompletableFuture<Introduction> fetchMembers(
       Endpoint endpoint, @Nullable Channel open, Duration timeout) {
     return call(
         endpoint,
@@ -130,7 +131,7 @@ public final class GrpcStatusClient {
         ReplicaGrpc.getMembersMethod(),
         MembersRequest.getDefaultInstance(),
         reply ->
-            new ServerInfo(
+            new Introduction(
                 GroupId.of(reply.getGroup()),
                 NodeId.of(reply.getNode()),
                 StatusReportCodec.decode(reply.getMembersList()),

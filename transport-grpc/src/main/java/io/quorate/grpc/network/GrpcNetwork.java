@@ -23,7 +23,6 @@ import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.client.ServerInfo;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.peer.PeerConfig;
 import io.quorate.grpc.peer.TransportStats;
@@ -358,26 +357,13 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public CompletableFuture<Introduction> introduction(long timeoutNanos) {
-      return identify(timeoutNanos).thenApply(Identification::introduction);
-    }
-
-    @Override
-    public CompletableFuture<Identification> identify(long timeoutNanos) {
-      return statusClient
-          .fetchMembers(endpoint, Duration.ofNanos(timeoutNanos))
-          .thenCompose(this::location)
-          .thenApply(Location::identification);
-    }
-
-    @Override
-    public CompletableFuture<Location> locate(long timeoutNanos) {
       GrpcGateway checked = checkedGateway;
       return statusClient
           .fetchMembers(
               endpoint,
               checked == null ? null : checked.connection(),
               Duration.ofNanos(timeoutNanos))
-          .thenCompose(this::location);
+          .thenCompose(found -> ifSameGroup(found.group(), found.node(), found));
     }
 
     @Override
@@ -386,9 +372,9 @@ public final class GrpcNetwork implements Network {
     }
 
     @Override
-    public void redialIf(Predicate<Location> misdirected) {
+    public void redialIf(Predicate<Introduction> misdirected) {
       // The handshake has checked the group. Status requests may borrow either connection.
-      forEachGateway(each -> each.redialIf(info -> misdirected.test(location(info).join())));
+      forEachGateway(each -> each.redialIf(misdirected));
     }
 
     private void forEachGateway(Consumer<GrpcGateway> action) {
@@ -410,13 +396,6 @@ public final class GrpcNetwork implements Network {
               ("node %s on %s belongs to group %s, not to %s."
                       + " Correct the address or the group name")
                   .formatted(node, endpoint, group, wanted)));
-    }
-
-    private CompletableFuture<Location> location(ServerInfo info) {
-      var introduction = new Introduction(info.group(), info.node(), info.members());
-      var identification = new Identification(introduction, info.history());
-      return ifSameGroup(
-          info.group(), info.node(), new Location(identification, info.announced(), info.past()));
     }
 
     @Override

@@ -6,8 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.grpc.CertificateNames;
 import io.quorate.grpc.ConnectionFailureReason;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.client.ServerInfo;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class PeerAuthenticator {
 
   private final PeerConfig config;
   private final Supplier<SortedMap<NodeId, Endpoint>> members;
-  private List<CompletableFuture<Optional<ServerInfo>>> lookup = List.of(); // guarded by this
+  private List<CompletableFuture<Optional<Introduction>>> lookup = List.of(); // guarded by this
 
   PeerAuthenticator(PeerConfig config, Supplier<SortedMap<NodeId, Endpoint>> members) {
     this.config = config;
@@ -60,7 +60,7 @@ final class PeerAuthenticator {
   }
 
   private static void confirm(
-      Optional<ServerInfo> response,
+      Optional<Introduction> response,
       NodeId peer,
       CertificateNames names,
       CompletableFuture<Optional<ConnectionFailureReason>> result) {
@@ -73,11 +73,11 @@ final class PeerAuthenticator {
    * Asks the known members for their member lists. Reuses a lookup that is in flight, so that
    * unknown peers cannot cause a flood of requests.
    */
-  private synchronized List<CompletableFuture<Optional<ServerInfo>>> queryMembers(
+  private synchronized List<CompletableFuture<Optional<Introduction>>> queryMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {
       GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null, null);
-      List<CompletableFuture<Optional<ServerInfo>>> asked = new ArrayList<>();
+      List<CompletableFuture<Optional<Introduction>>> asked = new ArrayList<>();
       known.forEach((node, address) -> {
         if (!node.equals(config.self())) {
           asked.add(

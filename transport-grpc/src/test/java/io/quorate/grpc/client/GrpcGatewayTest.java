@@ -32,6 +32,7 @@ import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -131,7 +132,7 @@ final class GrpcGatewayTest {
   void reportsMemberAddresses() {
     try (GrpcServer server = startServer(new EchoRequestHandler());
         GrpcGateway gateway = Fixtures.connect(QUICK, server.endpoint())) {
-      ServerInfo welcome = Await.value(gateway.handshake());
+      Introduction welcome = Await.value(gateway.handshake());
       assertThat(welcome.group()).isEqualTo(ORDERS);
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
       assertThat(welcome.members())

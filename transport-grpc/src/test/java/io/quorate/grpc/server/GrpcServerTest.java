@@ -21,12 +21,12 @@ import io.quorate.grpc.Fixtures;
 import io.quorate.grpc.ListenAddress;
 import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.client.ServerInfo;
 import io.quorate.grpc.codec.GrpcMethodDescriptors;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.grpc.proto.health.HealthGrpc;
 import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -165,7 +165,7 @@ final class GrpcServerTest {
   void servesMembersDuringStartup() {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new ListenAddress("127.0.0.1", 0)))) {
-      ServerInfo welcome = Await.value(client.fetchMembers(server.endpoint(), TIMEOUT));
+      Introduction welcome = Await.value(client.fetchMembers(server.endpoint(), TIMEOUT));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
       assertThat(welcome.members()).containsOnlyKeys(NodeId.of("n1"));
