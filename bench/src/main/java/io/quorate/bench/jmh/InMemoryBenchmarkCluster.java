@@ -27,9 +27,8 @@ import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
-import io.quorate.sim.memory.MemoryLogStore;
+import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.memory.MemoryObjectStore;
-import io.quorate.sim.memory.MemorySnapshotStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,8 +68,8 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
                   backend,
                   new CountingStateMachine(),
                   new ReplicaStorage(
-                      new MemoryLogStore.Disk().open(),
-                      new MemorySnapshotStore.Disk().open(),
+                      new SimDisk().openLog(),
+                      new SimDisk().openSnapshots(),
                       backend.needs().objects() ? bucket.open() : ObjectStore.NONE,
                       Membership.unknown(self, seat.random().nextLong()),
                       null),

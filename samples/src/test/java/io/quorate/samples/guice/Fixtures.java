@@ -20,8 +20,7 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.samples.guice.Shop.Command;
 import io.quorate.samples.guice.Shop.Total;
 import io.quorate.sim.contract.FreePorts;
-import io.quorate.sim.memory.MemoryLogStore;
-import io.quorate.sim.memory.MemorySnapshotStore;
+import io.quorate.sim.disk.SimDisk;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -69,7 +68,7 @@ final class Fixtures {
 
     @Override
     public Opened open(Path directory, GroupId group, NodeId node, String backend) {
-      return new Stores(new MemoryLogStore.Disk().open(), new MemorySnapshotStore.Disk().open());
+      return new Stores(new SimDisk().openLog(), new SimDisk().openSnapshots());
     }
 
     @Override

@@ -50,8 +50,7 @@ public abstract class DamagedLogContract {
       LogFixture log = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, log, log.random(1, 9, 200));
-        assumeTrue(
-            disk.corrupt(5, offset), "this store does not support injecting entry corruption");
+        corrupt(disk, 5, offset);
         try (LogStore store = disk.open()) {
           DurableState state = store.recover(null, 1 << 20);
           assertFaulty(state, log, 5);
@@ -75,9 +74,7 @@ public abstract class DamagedLogContract {
   @Test
   public void aFaultyLastEntryIsStillTheHead() throws IOException {
     write(disk, log, log.random(3, 9, 200));
-    assumeTrue(
-        disk.corrupt(9, Entry.HEADER_BYTES + 7),
-        "this store does not support injecting entry corruption");
+    corrupt(disk, 9, Entry.HEADER_BYTES + 7);
     try (LogStore store = disk.open()) {
       DurableState state = store.recover(null, 1 << 20);
       assertFaulty(state, log, 9);
@@ -98,7 +95,7 @@ public abstract class DamagedLogContract {
     log.random(6, 8, 100);
     write(disk, log, log.entries());
     for (long slot : new long[] {1, 4, 5, 6, 10}) {
-      assumeTrue(disk.corrupt(slot, 110), "this store does not support injecting entry corruption");
+      corrupt(disk, slot, 110);
     }
     try (LogStore store = disk.open()) {
       DurableState state = store.recover(null, 1 << 20);
@@ -113,8 +110,8 @@ public abstract class DamagedLogContract {
   @Test
   public void damagedEntryAndHeaderCopyFailRecovery() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
-    assumeTrue(disk.corruptHeader(5), "this store does not support injecting header corruption");
+    corrupt(disk, 5, 120);
+    assumeTrue(disk.corruptHeader(5), "this store cannot damage a header");
     try (LogStore store = disk.open()) {
       assertThatThrownBy(() -> store.recover(null, 1 << 20))
           .isInstanceOf(StorageFault.class)
@@ -126,9 +123,9 @@ public abstract class DamagedLogContract {
   @Test
   public void damagedHeaderCopyIsRewritten() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corruptHeader(5), "this store does not support injecting header corruption");
+    assumeTrue(disk.corruptHeader(5), "this store cannot damage a header");
     LogStoreContract.assertSame(recoverState(disk).tail(), log.entries());
-    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
+    corrupt(disk, 5, 120);
     assertFaulty(recoverState(disk), log, 5);
   }
 
@@ -145,8 +142,8 @@ public abstract class DamagedLogContract {
   @Test
   public void repairedEntryIsReadable() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
-    assumeTrue(disk.corrupt(9, 60), "this store does not support injecting entry corruption");
+    corrupt(disk, 5, 120);
+    corrupt(disk, 9, 60);
     try (LogStore store = disk.open()) {
       assertFaulty(store.recover(null, 1 << 20), log, 5, 9);
       store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
@@ -169,8 +166,8 @@ public abstract class DamagedLogContract {
   @Test
   public void repairIsAppliedFirstWithinWrite() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(3, 120), "this store does not support injecting entry corruption");
-    assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
+    corrupt(disk, 3, 120);
+    corrupt(disk, 7, 120);
     try (LogStore store = openAndRecover(disk)) {
       List<Entry> repair = List.of(log.entry(3), log.entry(7));
       log.truncateFrom(7);
@@ -188,7 +185,7 @@ public abstract class DamagedLogContract {
   @Test
   public void staleRepairIsNotAppliedToNewEntry() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
+    corrupt(disk, 7, 120);
     try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(DurableWrite.repairing(1, log.entries(7, 7))));
       log.truncateFrom(6);
@@ -204,7 +201,7 @@ public abstract class DamagedLogContract {
   public void faultyEntriesCanBeTruncatedAndDropped() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     for (long slot : new long[] {3, 4, 6, 7}) {
-      assumeTrue(disk.corrupt(slot, 120), "this store does not support injecting entry corruption");
+      corrupt(disk, slot, 120);
     }
     try (LogStore store = openAndRecover(disk)) {
       store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
@@ -220,7 +217,7 @@ public abstract class DamagedLogContract {
     LogFixture other = LogFixture.empty();
     other.random(2, 5, 30);
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
+    corrupt(disk, 5, 120);
     try (LogStore store = openAndRecover(disk)) {
       assertThatThrownBy(() -> store.write(List.of(DurableWrite.repairing(1, other.entries(5, 5)))))
           .isInstanceOf(RuntimeException.class);
@@ -237,6 +234,10 @@ public abstract class DamagedLogContract {
     assumeTrue(
         disk.corruptHardState(), "this store does not support injecting hard state corruption");
     assertThatThrownBy(() -> recoverState(disk)).isInstanceOf(StorageFault.class);
+  }
+
+  private static void corrupt(LogStoreHarness disk, long slot, int offset) throws IOException {
+    assumeTrue(disk.corrupt(slot, offset), "this store cannot damage an entry");
   }
 
   static void write(LogStoreHarness disk, LogFixture log, List<Entry> entries) throws IOException {

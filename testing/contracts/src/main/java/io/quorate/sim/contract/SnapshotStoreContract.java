@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -376,17 +375,7 @@ public abstract class SnapshotStoreContract {
   }
 
   private static SnapshotRef remote(long slot, byte[] content) {
-    SnapshotRef draft = draft(slot);
-    return new SnapshotRef(
-        draft.id(),
-        draft.slot(),
-        draft.epoch(),
-        draft.hash(),
-        draft.lastIndex(),
-        draft.timeFloorNanos(),
-        draft.configuration(),
-        content.length,
-        sha256(content));
+    return draft(slot).completed(content.length, sha256(content));
   }
 
   /** Compares the metadata, including the fields that {@code SnapshotRef.equals} ignores. */
@@ -439,10 +428,6 @@ public abstract class SnapshotStoreContract {
   }
 
   private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available", e);
-    }
+    return Checksums.sha256().digest(bytes);
   }
 }

@@ -22,16 +22,22 @@ import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Runs the log store contract on the simulated store, and tests its fault injection. */
 final class SimLogStoreTest extends LogStoreContract {
-  private static final class SimDiskAdapter implements LogStoreHarness {
-    private final SimDisk disk = new SimDisk();
+  private record SimDiskAdapter(SimDisk disk) implements LogStoreHarness {
+    @Override
+    public Optional<LogStoreHarness> crashCopy() {
+      SimDisk copy = new SimDisk();
+      copy.putBack(disk.copy());
+      return Optional.of(new SimDiskAdapter(copy));
+    }
 
     @Override
     public LogStore open() {
-      return store(disk, new CrashSwitch());
+      return disk.openLog();
     }
 
     @Override
@@ -64,11 +70,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
   @Override
   public LogStoreHarness disk() {
-    return new SimDiskAdapter();
-  }
-
-  private static SimLogStore store(SimDisk disk, CrashSwitch crashSwitch) {
-    return new SimLogStore(disk, crashSwitch, new SimRandom(1), (write, discarded) -> {});
+    return new SimDiskAdapter(new SimDisk());
   }
 
   private static List<DurableWrite> writes(int count) {
@@ -87,14 +89,13 @@ final class SimLogStoreTest extends LogStoreContract {
   void crashDuringWriteKeepsIntactPrefix() {
     SimDisk disk = new SimDisk();
     CrashSwitch crashSwitch = new CrashSwitch();
-    SimLogStore store = store(disk, crashSwitch);
+    LogStore store = new SimLogStore(disk, crashSwitch, new SimRandom(1), (_, _) -> {});
     store.recover(null, 1_000);
     crashSwitch.arm(3);
     assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
     assertThat(disk.lastSlot()).isEqualTo(2);
     assertThatThrownBy(() -> store.write(writes(5))).isInstanceOf(SimulatedCrash.class);
-    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).epochs().lastSlot())
-        .isEqualTo(2);
+    assertThat(disk.openLog().recover(null, 1_000).epochs().lastSlot()).isEqualTo(2);
   }
 
   @Test
@@ -108,7 +109,7 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void recoveryRewritesEntriesAfterFailedSync() {
     SimDisk disk = diskAfterFailedSync();
-    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    DurableState found = disk.openLog().recover(null, 1_000);
     assertThat(found.epochs().lastSlot()).isEqualTo(50);
     disk.losePower();
     assertThat(disk.lastSlot()).as("last slot after power loss").isEqualTo(50);
@@ -125,7 +126,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
     assertThat(disk.damaged()).containsExactly(1L);
     assertThat(disk.isDamaged(1)).isTrue();
-    store(disk, new CrashSwitch()).recover(null, 1_000);
+    disk.openLog().recover(null, 1_000);
     assertThat(disk.damaged()).isEmpty();
   }
 
@@ -140,7 +141,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
   private static SimDisk diskAfterFailedSync() {
     SimDisk disk = new SimDisk();
-    SimLogStore store = store(disk, new CrashSwitch());
+    LogStore store = disk.openLog();
     store.recover(null, 1_000);
     disk.failNextSync();
     List<DurableWrite> writes = writes(50);
@@ -151,7 +152,7 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void aLostTailUndoesTheMostRecentTruncationOnce() {
     SimDisk disk = new SimDisk();
-    SimLogStore store = store(disk, new CrashSwitch());
+    LogStore store = disk.openLog();
     LogFixture log = LogFixture.empty();
     store.write(List.of(log.append(log.random(1, 5, 10))));
     store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 4, 10))));
@@ -161,7 +162,7 @@ final class SimLogStoreTest extends LogStoreContract {
         List.of(new DurableWrite(3, new byte[] {3}, List.of(), 5, null, log.entries(5, 24), 24)));
 
     disk.loseTail(1);
-    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    DurableState found = disk.openLog().recover(null, 1_000);
     assertThat(found.head().hash()).isEqualTo(revived);
     assertThat(found.headCertain()).isFalse();
     assertThat(found.hardState()).containsExactly(3);
@@ -177,7 +178,7 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void lostTruncationFaultTriggersAfterNextTruncation() {
     SimDisk disk = new SimDisk();
-    SimLogStore store = store(disk, new CrashSwitch());
+    LogStore store = disk.openLog();
     LogFixture log = LogFixture.empty();
     disk.loseNextTruncation(2);
     for (int i = 0; i < 5; i++) {
@@ -189,7 +190,7 @@ final class SimLogStoreTest extends LogStoreContract {
     List<DurableWrite> last = List.of(log.append(log.random(2, 1, 10)));
     assertThatThrownBy(() -> store.write(last)).isInstanceOf(StorageFault.class);
 
-    DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
+    DurableState found = disk.openLog().recover(null, 1_000);
     assertThat(found.head().hash()).isEqualTo(revived);
     assertThat(found.headCertain()).isFalse();
     assertThat(found.hardState()).containsExactly(2);
@@ -198,30 +199,30 @@ final class SimLogStoreTest extends LogStoreContract {
   @Test
   void healCancelsLostTruncationFault() {
     SimDisk disk = new SimDisk();
-    SimLogStore store = store(disk, new CrashSwitch());
+    LogStore store = disk.openLog();
     LogFixture log = LogFixture.empty();
     store.write(List.of(log.append(log.random(1, 5, 10))));
     disk.loseNextTruncation(1);
     disk.heal();
     store.write(List.of(log.truncateFrom(3).write(null, 3, null, log.random(2, 1, 10))));
     store.write(List.of(log.append(log.random(2, 1, 10))));
-    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
+    assertThat(disk.openLog().recover(null, 1_000).headCertain()).isTrue();
   }
 
   @Test
   void lostTailKeepsHeadUncertainUntilHardStateIsWritten() {
     SimDisk disk = new SimDisk();
-    SimLogStore store = store(disk, new CrashSwitch());
+    LogStore store = disk.openLog();
     store.recover(null, 1_000);
     List<DurableWrite> writes = writes(5);
     store.write(writes);
     disk.loseTail(2);
-    SimLogStore again = store(disk, new CrashSwitch());
+    LogStore again = disk.openLog();
     assertThat(again.recover(null, 1_000).headCertain()).isFalse();
     again.write(writes.subList(3, 5));
-    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isFalse();
+    assertThat(disk.openLog().recover(null, 1_000).headCertain()).isFalse();
     DurableWrite hardStateWrite = new DurableWrite(9, new byte[] {1}, 0, null, List.of());
-    store(disk, new CrashSwitch()).write(List.of(hardStateWrite));
-    assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
+    disk.openLog().write(List.of(hardStateWrite));
+    assertThat(disk.openLog().recover(null, 1_000).headCertain()).isTrue();
   }
 }

@@ -6,16 +6,21 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.sim.contract.SnapshotStoreContract;
 import io.quorate.sim.contract.SnapshotStoreHarness;
-import io.quorate.sim.world.CrashSwitch;
+import java.util.Optional;
 
 /** Runs the snapshot store contract on the simulated store. */
 final class SimSnapshotStoreTest extends SnapshotStoreContract {
-  private static final class SimDiskAdapter implements SnapshotStoreHarness {
-    private final SimDisk disk = new SimDisk();
-
+  private record SimDiskAdapter(SimDisk disk) implements SnapshotStoreHarness {
     @Override
     public SnapshotStore open() {
-      return new SimSnapshotStore(disk, new CrashSwitch());
+      return disk.openSnapshots();
+    }
+
+    @Override
+    public Optional<SnapshotStoreHarness> crashCopy() {
+      SimDisk copy = new SimDisk();
+      copy.putBack(disk.copy());
+      return Optional.of(new SimDiskAdapter(copy));
     }
 
     @Override
@@ -28,6 +33,6 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
 
   @Override
   public SnapshotStoreHarness snapshotDisk() {
-    return new SimDiskAdapter();
+    return new SimDiskAdapter(new SimDisk());
   }
 }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.sim.check.Linearizability;
 import io.quorate.sim.check.Model;
 import io.quorate.sim.contract.LogFixture;
-import io.quorate.sim.memory.MemoryLogStore;
+import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.mutant.SourceMutant.Sighting;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class SourceMutantTest {
+  private static final String NO_CHECK = "for (Entry entry : List.<Entry>of())";
   private static final Sighting ACCEPTED = new Sighting(5, "accepted in run 1");
-  private static final String CHECK = "if (entry.slot() != disk.lastSlot() + 1 ||";
+  private static final String CHECK = "for (Entry entry : write.append())";
 
   /** Reports a failure if the store accepts a write that leaves a gap in the log. */
   static final class WriteWithGap implements LongFunction<@Nullable String> {
@@ -28,7 +29,7 @@ final class SourceMutantTest {
       runs++;
       LogFixture log = LogFixture.empty();
       log.random(1, 3, 10);
-      try (var store = new MemoryLogStore.Disk().open()) {
+      try (var store = new SimDisk().openLog()) {
         store.write(List.of(log.append(log.entries(2, 3))));
         return "accepted in run " + runs;
       } catch (RuntimeException refused) {
@@ -46,6 +47,13 @@ final class SourceMutantTest {
 
   /** A test to run on a mutant. */
   static final class GapScenario {
+    void writeWithoutGap() {
+      LogFixture log = LogFixture.empty();
+      SimDisk disk = new SimDisk();
+      disk.openLog().write(List.of(log.append(log.random(1, 1, 10))));
+      assertThat(disk.isWhole(1)).as("the entry is whole").isTrue();
+    }
+
     void writeWithGap() {
       assertThat(new WriteWithGap().apply(1)).as("outcome of the write").isNull();
     }
@@ -66,7 +74,7 @@ final class SourceMutantTest {
   @Test
   void aReplacementTakesEffectOnlyInTheMutant() {
     SourceMutant mutant =
-        SourceMutant.named("no link check").replace(MemoryLogStore.class, CHECK, "if (false &&");
+        SourceMutant.named("no link check").replace(SimDisk.class, CHECK, NO_CHECK);
 
     assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
     // Each run reloads the classes, which resets the static counter.
@@ -84,7 +92,7 @@ final class SourceMutantTest {
   @Test
   void failingTestReturnsItsMessage() {
     SourceMutant mutant =
-        SourceMutant.named("no link check").replace(MemoryLogStore.class, CHECK, "if (false &&");
+        SourceMutant.named("no link check").replace(SimDisk.class, CHECK, NO_CHECK);
 
     assertThat(mutant.tell(GapScenario.class, "writeWithGap")).contains("outcome of the write");
     assertThat(SourceMutant.named("nothing").tell(GapScenario.class, "writeWithGap")).isNull();
@@ -94,29 +102,22 @@ final class SourceMutantTest {
   void severalReplacementsMayTouchOneClass() {
     SourceMutant mutant =
         SourceMutant.named("two")
-            .replace(MemoryLogStore.class, CHECK, "if (false &&")
-            .replace(MemoryLogStore.class, "return bytes;", "return bytes + 1;");
+            .replace(SimDisk.class, CHECK, NO_CHECK)
+            .replace(SimDisk.class, "return bytes;", "return bytes + 1;");
 
     assertThat(mutant.sources()).hasSize(1);
-    assertThat(mutant.sources().get(MemoryLogStore.class.getName()))
-        .contains("if (false &&")
+    assertThat(mutant.sources().get(SimDisk.class.getName()))
+        .contains(NO_CHECK)
         .contains("return bytes + 1;");
   }
 
   @Test
   void nestedClassesAreReplacedToo() {
     SourceMutant mutant =
-        SourceMutant.named("report a wrong last slot")
-            .replace(MemoryLogStore.class, "frames.lastKey();\n    }", "5;\n    }");
-    assertThat(mutant.hunt(WriteWithGap.class, 5, 1)).isNull();
-    SourceMutant wrong =
-        SourceMutant.named("report slot 1 for an empty disk")
-            .replace(
-                MemoryLogStore.class,
-                "return frames.isEmpty() ? base.slot() :",
-                "return frames.isEmpty() ? 1 :")
-            .replace(MemoryLogStore.class, CHECK, "if (entry.slot() != disk.lastSlot() + 1 && ");
-    assertThat(wrong.hunt(WriteWithGap.class, 5, 1)).isEqualTo(ACCEPTED);
+        SourceMutant.named("nothing is whole")
+            .replace(SimDisk.class, "return Arrays.equals(entry.frame(), frame);", "return false;");
+    assertThat(mutant.tell(GapScenario.class, "writeWithoutGap")).contains("the entry is whole");
+    assertThat(SourceMutant.named("nothing").tell(GapScenario.class, "writeWithoutGap")).isNull();
   }
 
   @Test
@@ -140,7 +141,7 @@ final class SourceMutantTest {
   @Test
   void sourceThatDoesNotCompileFailsTheTest() {
     SourceMutant mutant =
-        SourceMutant.named("nonsense").replace(MemoryLogStore.class, CHECK, "if nonsense");
+        SourceMutant.named("nonsense").replace(SimDisk.class, CHECK, "if nonsense");
     assertThatThrownBy(() -> mutant.hunt(WriteWithGap.class, 5, 1))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("does not compile");

@@ -11,9 +11,13 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.Memory;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -97,6 +101,16 @@ public final class SimDisk {
   private long reserveBytes;
   private long stalledUntilNanos;
   private long writes;
+
+  /** Opens the log outside a simulated process, for a tool, a unit test or a benchmark. */
+  public LogStore openLog() {
+    return new SimLogStore(this, new CrashSwitch(), new SimRandom(1), (_, _) -> {});
+  }
+
+  /** Opens the snapshots outside a simulated process. */
+  public SnapshotStore openSnapshots() {
+    return new SimSnapshotStore(this, new CrashSwitch());
+  }
 
   /** Returns the slot, epoch and hash that precede the first entry. */
   public LogBase base() {

@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots of one running replica on its {@link SimDisk}. */
+/** The snapshots of one running replica on its {@link SimDisk}. Thread-safe. */
 public final class SimSnapshotStore implements SnapshotStore {
   private final SimDisk disk;
   private final CrashSwitch crash;
@@ -31,7 +31,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public List<SnapshotRef> list() {
+  public synchronized List<SnapshotRef> list() {
     List<SnapshotRef> found = new ArrayList<>();
     for (StoredSnapshot stored : disk.snapshots()) {
       if (!stored.damaged) {
@@ -64,13 +64,15 @@ public final class SimSnapshotStore implements SnapshotStore {
     }
     byte[] bytes = out.toByteArray();
     SnapshotRef complete = draft.completed(bytes.length, Checksums.sha256().digest(bytes));
-    disk.addSnapshot(new StoredSnapshot(complete, bytes));
+    synchronized (this) {
+      disk.addSnapshot(new StoredSnapshot(complete, bytes));
+    }
     crash.call("saved " + draft.id());
     return complete;
   }
 
   @Override
-  public InputStream open(SnapshotRef snapshot) {
+  public synchronized InputStream open(SnapshotRef snapshot) {
     StoredSnapshot stored = find(snapshot);
     if (stored == null) {
       throw new StorageFault(snapshot + " does not exist");
@@ -91,7 +93,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax) {
+  public synchronized byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax) {
     StoredSnapshot stored = find(snapshot);
     if (stored == null || offset >= stored.content.length) {
       return new byte[0];
@@ -104,7 +106,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
+  public synchronized long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
     crash.call("receive " + snapshot.id());
     if (disk.isFull()) {
       throw new NoSpace("simulated: no space left on device");
@@ -135,7 +137,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public void prune(int keep, List<SnapshotRef> pinned) {
+  public synchronized void prune(int keep, List<SnapshotRef> pinned) {
     List<StoredSnapshot> stored = disk.snapshots();
     int surplus = list().size() - keep;
     for (int i = 0; i < stored.size() && surplus > 0; ) {

@@ -10,7 +10,6 @@ import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SnapshotStore;
@@ -24,8 +23,6 @@ import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.disk.SimLogStore;
-import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import java.io.ByteArrayInputStream;
@@ -94,7 +91,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     recovery.execute(
         machine.disk().members(),
         machine.disk().backend(),
-        writer -> writer.accept(openLog(machine)));
+        writer -> writer.accept(machine.disk().openLog()));
     machine.disk().setLogBackend(recovery.backend().name());
   }
 
@@ -105,7 +102,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
             fleet.backends().backend(backend),
             survivor.id(),
             Replicas.stored(survivor),
-            openLog(survivor),
+            survivor.disk().openLog(),
             snapshots(survivor),
             wallSecond(survivor),
             seal -> !fleet.backends().usesObjectStore(seal.successor()))
@@ -130,21 +127,17 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
           new UUID(random.nextLong(), random.nextLong()),
           floor,
           file.names(),
-          new SimSnapshotStore(new SimDisk(), new CrashSwitch()).save(draft, state),
+          new SimDisk().openSnapshots().save(draft, state),
           state);
       return;
     }
     byte[] hardState = fleet.backends().backend(file.backend()).afterRestore(draft.base(), floor);
     for (SimNode machine : machines) {
       RestoredGroupState.writeLog(
-          openLog(machine), snapshots(machine).save(draft, state), hardState);
+          machine.disk().openLog(), snapshots(machine).save(draft, state), hardState);
       restored.writeMembers(machine.disk().members(), file.names(), old.sha256());
       machine.disk().setLogBackend(file.backend().name());
     }
-  }
-
-  private LogStore openLog(SimNode machine) {
-    return new SimLogStore(machine.disk(), new CrashSwitch(), random, (write, discarded) -> {});
   }
 
   @Override

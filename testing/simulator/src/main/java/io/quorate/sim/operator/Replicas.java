@@ -12,8 +12,6 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.cluster.NodeLocation;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimProvisioner;
-import io.quorate.sim.disk.SimSnapshotStore;
-import io.quorate.sim.world.CrashSwitch;
 import java.util.Objects;
 
 /** Inspects the replica on a machine. */
@@ -56,6 +54,6 @@ final class Replicas {
   }
 
   static SnapshotStore snapshots(SimNode node) {
-    return new SimSnapshotStore(node.disk(), new CrashSwitch());
+    return node.disk().openSnapshots();
   }
 }

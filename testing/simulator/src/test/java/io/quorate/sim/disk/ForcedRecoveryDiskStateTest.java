@@ -24,15 +24,12 @@ import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.core.session.GroupMetadata;
-import io.quorate.sim.world.CrashSwitch;
-import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,20 +70,17 @@ class ForcedRecoveryDiskStateTest {
       };
 
   private final SimDisk disk = new SimDisk();
-  private final SnapshotStore snapshots = new SimSnapshotStore(disk, new CrashSwitch());
+  private final SnapshotStore snapshots = disk.openSnapshots();
   private long epoch = 1;
   private LogHead head = LogHead.behind(LogBase.EMPTY, null);
-
-  private LogStore log() {
-    return new SimLogStore(disk, new CrashSwitch(), new SimRandom(1), (write, discarded) -> {});
-  }
 
   private Membership members() {
     return Membership.read(disk.members(), SELF, THREE, 0);
   }
 
   private ForcedRecovery plan() throws Backend.CannotRecover {
-    return ForcedRecovery.plan(BACKEND, SELF, members(), log(), snapshots, NOW, seal -> true);
+    return ForcedRecovery.plan(
+        BACKEND, SELF, members(), disk.openLog(), snapshots, NOW, seal -> true);
   }
 
   private void append(CommandKind kind, long session, boolean committed) {
@@ -101,7 +95,8 @@ class ForcedRecoveryDiskStateTest {
         Entry.seal(slab.frame(), EntryKind.COMMANDS, slot, epoch, slot, 1, slot, head.hash());
     head = LogHead.of(entry);
     long note = committed ? slot : 0;
-    log().write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), note)));
+    disk.openLog()
+        .write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), note)));
   }
 
   private Entry entry(long slot) {
@@ -155,7 +150,7 @@ class ForcedRecoveryDiskStateTest {
     append(CommandKind.PLAIN, 0, true);
     LogBase compacted = new LogBase(1, 1, head.hash());
     append(CommandKind.PLAIN, 0, true);
-    log().write(List.of(new DurableWrite(3, null, List.of(), 0, compacted, List.of(), 0)));
+    disk.openLog().write(List.of(new DurableWrite(3, null, List.of(), 0, compacted, List.of(), 0)));
 
     assertThatThrownBy(this::plan).hasMessageContaining("is damaged or missing");
   }
@@ -230,7 +225,8 @@ class ForcedRecoveryDiskStateTest {
             head.timeFloorNanos(),
             head.hash());
     head = LogHead.of(entry);
-    log().write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), slot)));
+    disk.openLog()
+        .write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), slot)));
   }
 
   private List<String> commandKinds(long slot) {
