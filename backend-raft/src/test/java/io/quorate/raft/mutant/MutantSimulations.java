@@ -209,6 +209,9 @@ final class MutantSimulations {
             Duration.ofMillis(150),
             Duration.ofMillis(2),
             Duration.ofMillis(50),
-            64));
+            64),
+        false,
+        false,
+        false);
   }
 }

@@ -69,7 +69,6 @@ final class SimulatedGroup {
     cluster.start();
     client =
         new KvClient(
-            world,
             1,
             cluster.client("c1", ClientOptions.DEFAULT),
             workload.ledger(),

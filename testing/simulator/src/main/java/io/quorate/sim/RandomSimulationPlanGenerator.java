@@ -132,13 +132,7 @@ final class RandomSimulationPlanGenerator {
     if (slow) {
       cluster = cluster.withLimits(withLargerBatches(cluster.limits()));
     }
-    boolean neighbours = root.child("neighbours").chance(0.8);
-    boolean timersAndEffects = root.child("errands").chance(0.7);
-    WorkloadOptions original =
-        randomWorkloadOptions(root.child("workload"))
-            .withNeighbours(neighbours)
-            .withErrands(timersAndEffects);
-    original = original.withAdvanced(root.child("advanced").chance(0.5));
+    WorkloadOptions original = randomWorkloadOptions(root);
     WorkloadOptions workload = slow ? withStoreTimeouts(original, cluster.store()) : original;
     List<Fault> schedule = new ArrayList<>();
     // Enable fewer fault families in runs with backend switches, and in half of those with sleep.
@@ -363,7 +357,8 @@ final class RandomSimulationPlanGenerator {
         false);
   }
 
-  private static WorkloadOptions randomWorkloadOptions(SimRandom random) {
+  private static WorkloadOptions randomWorkloadOptions(SimRandom root) {
+    SimRandom random = root.child("workload");
     ClientOptions client =
         new ClientOptions(
             Duration.ofMillis(random.logBetween(1_000, 20_000)),
@@ -385,6 +380,9 @@ final class RandomSimulationPlanGenerator {
         Duration.ofMillis(random.logBetween(1_000, random.chance(0.3) ? 2_000 : 60_000)),
         random.chance(0.4) ? 0.02 : 0,
         random.chance(0.5) ? random.logBetween(300 * MILLI, 10_000 * MILLI) : 0,
-        client);
+        client,
+        root.child("neighbours").chance(0.8),
+        root.child("errands").chance(0.7),
+        root.child("advanced").chance(0.5));
   }
 }

@@ -423,9 +423,8 @@ public abstract class ReplicatedLogContract {
 
   private static CompletableFuture<?> read(
       History history, int client, ReplicatedLog log, String key) {
-    ReadConsistency fresh = ReadConsistency.LINEARIZABLE;
-    int id = history.call(client, Call.of("read", key), fresh, System.nanoTime());
-    return log.read(bytes("get " + key), fresh)
+    int id = history.call(client, Call.of("read", key), System.nanoTime());
+    return log.read(bytes("get " + key), ReadConsistency.LINEARIZABLE)
         .handle((result, failure) -> {
           recordCompletion(history, id, result, 0, failure);
           return null;

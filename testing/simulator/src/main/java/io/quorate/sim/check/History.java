@@ -2,7 +2,6 @@
 
 package io.quorate.sim.check;
 
-import io.quorate.api.ReadConsistency;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +24,6 @@ public final class History {
 
   private final List<Call> calls = new ArrayList<>();
   private final List<@Nullable Object> results = new ArrayList<>();
-  private @Nullable ReadConsistency[] consistencies = new @Nullable ReadConsistency[1024];
   private int[] clients = new int[1024];
   private byte[] outcomes = new byte[1024];
   private long[] calledNanos = new long[1024];
@@ -36,14 +34,8 @@ public final class History {
   private int[] events = new int[2048];
   private int eventCount;
 
-  /** Records the invocation of a command and returns its id. Call this before sending it. */
-  public int call(int client, Call call, long nowNanos) {
-    return call(client, call, null, nowNanos);
-  }
-
-  /** Records an invocation and returns its id. For commands, {@code consistency} is null. */
-  public synchronized int call(
-      int client, Call call, @Nullable ReadConsistency consistency, long nowNanos) {
+  /** Records an invocation and returns its id. Call this before sending it. */
+  public synchronized int call(int client, Call call, long nowNanos) {
     int id = calls.size();
     if (id == clients.length) {
       grow();
@@ -51,7 +43,7 @@ public final class History {
     calls.add(call);
     results.add(null);
     clients[id] = client;
-    consistencies[id] = consistency;
+
     calledNanos[id] = nowNanos;
     endedNanos[id] = Long.MAX_VALUE;
     calledAt[id] = eventCount;
@@ -118,7 +110,6 @@ public final class History {
         id,
         clients[id],
         calls.get(id),
-        consistencies[id],
         calledAt[id],
         outcome == Outcome.INFO ? Long.MAX_VALUE : endedAt[id],
         calledNanos[id],
@@ -182,7 +173,7 @@ public final class History {
     int larger = clients.length * 2;
     clients = Arrays.copyOf(clients, larger);
     outcomes = Arrays.copyOf(outcomes, larger);
-    consistencies = Arrays.copyOf(consistencies, larger);
+
     calledNanos = Arrays.copyOf(calledNanos, larger);
     endedNanos = Arrays.copyOf(endedNanos, larger);
     indexes = Arrays.copyOf(indexes, larger);

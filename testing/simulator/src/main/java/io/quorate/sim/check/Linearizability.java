@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a history is linearizable: each operation appears to take effect atomically, between
  * its invocation and its completion. Linearizability is a local property, so each key is checked
- * separately. Reads that may be stale are excluded; see {@link StaleReads}.
+ * separately. Reads that may be stale must not be in the history.
  */
 public final class Linearizability {
   private static final String PROPERTY = "linearizability";
@@ -161,7 +161,7 @@ public final class Linearizability {
     for (int id = 0; id < size; id++) {
       Operation operation = history.operation(id);
       keyOf[id] = -1;
-      if (operation.outcome() != Outcome.FAIL && !operation.mayBeStale()) {
+      if (operation.outcome() != Outcome.FAIL) {
         int number = numbers.computeIfAbsent(operation.call().key(), key -> numbers.size());
         if (number == operations.size()) {
           operations.add(new ArrayList<>());

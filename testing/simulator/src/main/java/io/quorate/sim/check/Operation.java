@@ -2,7 +2,6 @@
 
 package io.quorate.sim.check;
 
-import io.quorate.api.ReadConsistency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the position in invocation order, starting at 0
  * @param client the calling client, or its session if sessions are used
- * @param consistency the consistency level of a read; null for commands
  * @param calledAt the position of the invocation among all events
  * @param endedAt the position of the completion; {@link Long#MAX_VALUE} if indeterminate
  * @param calledNanos the time of the invocation
@@ -25,7 +23,6 @@ public record Operation(
     int id,
     int client,
     Call call,
-    @Nullable ReadConsistency consistency,
     long calledAt,
     long endedAt,
     long calledNanos,
@@ -34,12 +31,6 @@ public record Operation(
     @Nullable Answer answer,
     long index,
     String why) {
-
-  /** Returns true for bounded and local reads, which may be stale and are checked separately. */
-  public boolean mayBeStale() {
-    return consistency instanceof ReadConsistency.Bounded
-        || consistency instanceof ReadConsistency.Local;
-  }
 
   @Override
   public String toString() {

@@ -5,8 +5,6 @@
  *
  * <p>Starting points: {@link io.quorate.sim.check.History} records operations, and {@link
  * io.quorate.sim.check.Linearizability} checks them against a {@link io.quorate.sim.check.Model}.
- * The other checkers are {@link io.quorate.sim.check.SessionMonotonic} and {@link
- * io.quorate.sim.check.StaleReads}.
  */
 @NullMarked
 package io.quorate.sim.check;

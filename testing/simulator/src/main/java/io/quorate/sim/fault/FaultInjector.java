@@ -14,6 +14,8 @@ import io.quorate.sim.objectstore.StoreFaults;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLine;
+import io.quorate.sim.workload.KvWorkload;
+import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ public final class FaultInjector {
   private final MemberMover mover;
   private final SimCluster cluster;
   private final TriggerMonitor triggers;
-  private final ScriptedClient scriptedClient;
+  private final SimWorkload workload;
   private FaultTraceMessage currentFault = new FaultTraceMessage("");
   private @Nullable ElectionStormInjector storm;
   private boolean stopped;
@@ -37,10 +39,10 @@ public final class FaultInjector {
 
   /**
    * Creates an injector for one run. The {@code write} and {@code read} lines of a scenario are
-   * executed by {@code scriptedClient}.
+   * executed by the workload.
    */
-  public FaultInjector(World world, SimCluster cluster, ScriptedClient scriptedClient) {
-    this.scriptedClient = scriptedClient;
+  public FaultInjector(World world, SimCluster cluster, SimWorkload workload) {
+    this.workload = workload;
     this.world = world;
     this.cluster = cluster;
     this.operator = new MembershipChanger(world, cluster);
@@ -166,14 +168,16 @@ public final class FaultInjector {
                 new SimRandom(fault.amount()));
         forEachTarget(fault.place(), node -> other.connectTo(node, world));
       }
-      case WRITE -> scriptedClient.write(Long.parseLong(fault.place()));
-      case READ -> scriptedClient.read();
+      case WRITE -> keyValueStore(fault).write(Long.parseLong(fault.place()));
+      case READ -> keyValueStore(fault).read();
       case WRITE_TO ->
-          forEachTarget(fault.place(), node -> scriptedClient.writeTo(node.id(), fault.amount()));
-      case READ_FROM -> forEachTarget(fault.place(), node -> scriptedClient.readFrom(node.id()));
-      case INCREMENT -> scriptedClient.increment();
+          forEachTarget(
+              fault.place(), node -> keyValueStore(fault).writeTo(node.id(), fault.amount()));
+      case READ_FROM ->
+          forEachTarget(fault.place(), node -> keyValueStore(fault).readFrom(node.id()));
+      case INCREMENT -> keyValueStore(fault).increment();
       case INCREMENT_AT ->
-          forEachTarget(fault.place(), node -> scriptedClient.incrementAt(node.id()));
+          forEachTarget(fault.place(), node -> keyValueStore(fault).incrementAt(node.id()));
       case SNAPSHOT -> forEachTarget(fault.place(), this::takeSnapshot);
       case RESUME -> forEachTarget(fault.place(), SimNode::resume);
       case RECONNECT -> {
@@ -301,6 +305,14 @@ public final class FaultInjector {
   private boolean hasMajorityQuorums() {
     int quorum = cluster.oracle().traits().committedOnDisks();
     return quorum == 0 || quorum == cluster.members().size() / 2 + 1;
+  }
+
+  private KvWorkload keyValueStore(Fault fault) {
+    if (workload instanceof KvWorkload kv) {
+      return kv;
+    }
+    throw new IllegalArgumentException(
+        "\"" + fault.kind().word() + "\" requires the built-in key-value state machine");
   }
 
   private SimBucket requireBucket(Fault fault) {

@@ -6,46 +6,36 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
-import io.quorate.api.SessionOptions;
-import io.quorate.api.SessionOptions.Order;
 import io.quorate.api.error.CommandFailed;
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.sim.workload.LoadProfile;
+import io.quorate.sim.workload.WorkloadClient;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated client that sends requests and checks the responses against the log. */
-final class StateMachineClient<C, Q> {
+final class StateMachineClient<C, Q> extends WorkloadClient {
   private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-  private final World world;
-  private final int number;
   private final Supplier<? extends ReplicatedLog> connection;
   private final ExecutionTree tree;
   private final ExecutionLog log;
-  private final WorkloadOptions options;
-  private final LoadProfile profile;
+
   private final StateMachineTestConfig<?, C, Q> config;
   private final @Nullable RollingUpgrade rollout;
-  private final SimRandom random;
+
   private final SimRandom commandRandom;
   private ReplicatedLog replicated;
-  private @Nullable Session session;
-  private boolean opening;
-  private boolean stopped;
-  private boolean checkingLiveness;
-  private boolean recovered;
-  private int inFlight;
+
   private long called;
   private long completed;
 
@@ -58,41 +48,17 @@ final class StateMachineClient<C, Q> {
       LoadProfile profile,
       StateMachineTestConfig<?, C, Q> config,
       @Nullable RollingUpgrade rollout) {
-    this.world = world;
-    this.number = number;
+    super(world, number, options, profile);
+
     this.connection = connection;
     this.replicated = connection.get();
     this.tree = tree;
     this.log = tree.logs().getFirst();
-    this.options = options;
-    this.profile = profile;
+
     this.config = config;
     this.rollout = rollout;
-    this.random = world.random("workload/c" + number);
+
     this.commandRandom = world.random("commands/c" + number);
-  }
-
-  void start() {
-    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::sendNextRequest);
-  }
-
-  void stop() {
-    stopped = true;
-  }
-
-  /** Keeps submitting commands until one is acknowledged. */
-  void startLivenessCheck() {
-    checkingLiveness = true;
-    recovered = false;
-    sendNextRequest();
-  }
-
-  boolean hasRecovered() {
-    return recovered;
-  }
-
-  int inFlight() {
-    return inFlight;
   }
 
   long called() {
@@ -103,52 +69,21 @@ final class StateMachineClient<C, Q> {
     return completed;
   }
 
-  private void sendNextRequest() {
-    boolean probe = checkingLiveness && !recovered;
-    if (stopped && !probe) {
-      return;
-    }
-    if (profile.isQuiet() && !probe) {
-      start();
-      return;
-    }
+  @Override
+  protected ReplicatedLog connect() {
     if (!replicated.equals(connection.get())) { // The operator has restarted the client.
       replicated = connection.get();
       session = null;
     }
-    Session open = session;
-    if (open == null) {
-      openSession();
-    } else if (probe || inFlight < options.inFlightMax()) {
-      if (!probe && config.queries() != null && random.chance(options.readRate())) {
-        sendQuery(config.queries());
-      } else {
-        submit(open);
-      }
-    }
-    if (!probe) {
-      start();
-    }
+    return replicated;
   }
 
-  private void openSession() {
-    if (opening) {
-      return;
-    }
-    opening = true;
-    Order order = random.chance(options.orderedRate()) ? Order.SUBMISSION : Order.NONE;
-    replicated
-        .openSession(new SessionOptions(order, options.sessionExpiry()))
-        .whenComplete((opened, failure) -> {
-          opening = false;
-          session = opened;
-          scheduleRetry();
-        });
-  }
-
-  private void scheduleRetry() {
-    if (checkingLiveness && !recovered) {
-      world.after(RETRY_DELAY_NANOS, this::sendNextRequest);
+  @Override
+  protected void call(Session open, boolean probe) {
+    if (!probe && config.queries() != null && random.chance(options.readRate())) {
+      sendQuery(config.queries());
+    } else {
+      submit(open);
     }
   }
 
@@ -175,17 +110,14 @@ final class StateMachineClient<C, Q> {
     byte[] bytes = nextCommand();
     long floor = log.knownIndex();
     called++;
-    inFlight++;
-    open.submit(bytes.clone())
-        .whenComplete((receipt, failure) -> {
-          inFlight--;
+    track(
+        open.submit(bytes.clone()),
+        (receipt, failure) -> {
           if (receipt != null) {
-            recovered |= checkingLiveness;
             onReceipt(bytes, floor, receipt);
-          } else {
-            onFailure(open, bytes, unwrap(failure));
           }
-          scheduleRetry();
+          continueLivenessCheck(
+              receipt != null || onFailure(open, bytes, unwrap(failure)), RETRY_DELAY_NANOS);
         });
   }
 
@@ -219,32 +151,32 @@ final class StateMachineClient<C, Q> {
     }
   }
 
-  private void onFailure(Session open, byte[] command, Throwable cause) {
+  /** Returns true if the failure shows that the group serves this client. */
+  private boolean onFailure(Session open, byte[] command, Throwable cause) {
     // CommandFailed means that the command was applied and threw an exception.
     if (cause instanceof CommandFailed) {
       completed++;
-      recovered |= checkingLiveness;
+      return true;
     } else if (cause instanceof ReadRefused) {
       log.onRejected(command, String.valueOf(cause.getMessage()));
       // If the leader rejects every command, let the liveness check pass. The final check reports
       // that problem with a more helpful message.
-      recovered |= checkingLiveness && !tree.latest().hasCommands();
+      return !tree.latest().hasCommands();
     } else if (cause instanceof CommandTooLarge) {
       world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());
     } else if (cause instanceof SessionExpired && open.equals(session)) {
       session = null;
     }
+    return false;
   }
 
   private void sendQuery(Draw<? extends Q> queries) {
     byte[] query = config.encodeQuery().apply(queries.draw(commandRandom, number));
     long floor = log.knownIndex();
     called++;
-    inFlight++;
-    replicated
-        .read(query.clone(), ReadConsistency.LINEARIZABLE)
-        .whenComplete((answered, failure) -> {
-          inFlight--;
+    track(
+        replicated.read(query.clone(), ReadConsistency.LINEARIZABLE),
+        (answered, _) -> {
           if (answered == null) {
             return;
           }
@@ -268,13 +200,5 @@ final class StateMachineClient<C, Q> {
                     + " was already applied");
           }
         });
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 }

@@ -173,12 +173,6 @@ public final class Oracle {
         : this;
   }
 
-  /** Returns true if {@link Traits#shownIsKnown} holds for this backend and all later ones. */
-  public boolean weakReadsAlwaysConstrainLaterReads() {
-    return traits.shownIsKnown()
-        && (successor == null || successor.oracle.weakReadsAlwaysConstrainLaterReads());
-  }
-
   /** Sets the protocol invariants whose {@code describe} methods are used to format trace lines. */
   public void tellBy(List<? extends ProtocolInvariant> protocol) {
     describers = protocol;

@@ -213,8 +213,7 @@ public final class Scenario {
     return clients.computeIfAbsent(
         number,
         n ->
-            new KvClient(
-                world, n, cluster.client("c" + n, KvClient.PATIENT), workload.ledger(), session));
+            new KvClient(n, cluster.client("c" + n, KvClient.PATIENT), workload.ledger(), session));
   }
 
   // Methods that inject or heal faults.

@@ -32,9 +32,10 @@ final class ClientOperation {
   final @Nullable KvCommand command;
   final @Nullable ReadConsistency consistency;
   final int key;
-  final long session;
-  final boolean ordered;
-  final long ordinal;
+
+  /** The id of the session if it promises submission order, and otherwise 0. */
+  long orderedSession;
+
   final long calledNanos;
 
   /**
@@ -52,7 +53,7 @@ final class ClientOperation {
   boolean resubmission;
 
   Status status = Status.OPEN;
-  long endedNanos;
+
   long index;
   @Nullable KvAnswer response;
 
@@ -62,9 +63,6 @@ final class ClientOperation {
       @Nullable KvCommand command,
       @Nullable ReadConsistency consistency,
       int key,
-      long session,
-      boolean ordered,
-      long ordinal,
       long calledNanos,
       long knownIndex) {
     this.client = client;
@@ -72,25 +70,12 @@ final class ClientOperation {
     this.command = command;
     this.consistency = consistency;
     this.key = key;
-    this.session = session;
-    this.ordered = ordered;
-    this.ordinal = ordinal;
+
     this.calledNanos = calledNanos;
     this.knownIndex = knownIndex;
   }
 
-  /**
-   * Creates an operation that represents another client resubmitting this command with its ticket.
-   */
-  ClientOperation resubmittedBy(String other, long nanos) {
-    ClientOperation again =
-        new ClientOperation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
-    again.resubmission = true;
-    return again;
-  }
-
-  void markFailed(Outcome outcome, long nanos) {
-    endedNanos = nanos;
+  void markFailed(Outcome outcome) {
     status =
         switch (outcome) {
           case APPLIED -> Status.DONE_WITHOUT_RESULT;
@@ -99,12 +84,17 @@ final class ClientOperation {
         };
   }
 
+  boolean mayBeStale() {
+    return consistency instanceof ReadConsistency.Bounded
+        || consistency instanceof ReadConsistency.Local;
+  }
+
   /** Returns the call for the key-value model, or null if the model does not cover it. */
   @Nullable Call modelCall() {
     String name = "k" + key;
     KvCommand written = command;
     if (written == null) {
-      return Call.of("get", name);
+      return mayBeStale() ? null : Call.of("get", name);
     }
     if (!written.once() || resubmission) {
       return null;

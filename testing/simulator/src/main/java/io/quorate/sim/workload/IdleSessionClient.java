@@ -5,10 +5,9 @@ package io.quorate.sim.workload;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.sim.cluster.SimCluster;
@@ -20,7 +19,7 @@ import java.time.Duration;
  * A client that opens a session and never uses it, to check that consensus time advances. The
  * session must eventually expire.
  */
-public final class IdleSessionClient implements ReplySink {
+public final class IdleSessionClient {
   private static final long RETRY_DELAY_NANOS = 20_000_000;
 
   /**
@@ -67,22 +66,12 @@ public final class IdleSessionClient implements ReplySink {
     world.after(leader == null ? RETRY_DELAY_NANOS : REQUEST_TIMEOUT_NANOS, this::open);
     if (leader != null) {
       leader.ask(handler -> {
-        handler.submit(SubmitRequest.of(CommandKind.OPEN_SESSION, request), this, 0);
+        handler.submit(
+            SubmitRequest.of(CommandKind.OPEN_SESSION, request),
+            ReplyUtils.onReply(succeeded -> opened |= succeeded),
+            0);
         handler.flush();
       });
     }
   }
-
-  @Override
-  public void done(long tag, long index, long epoch, byte[] result) {
-    opened = true;
-  }
-
-  @Override
-  public void refused(long tag, Refusal reason) {
-    // Nothing to do, because open() has already scheduled a retry.
-  }
-
-  @Override
-  public void flush() {}
 }

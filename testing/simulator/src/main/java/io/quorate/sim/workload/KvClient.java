@@ -6,16 +6,11 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Session;
 import io.quorate.api.SessionOptions;
-import io.quorate.api.error.ConsensusException;
-import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.workload.ClientOperation.Status;
 import io.quorate.sim.workload.KvCommand.Op;
-import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client driven by a scenario. Its operations are recorded in the {@link Ledger}, which checks
@@ -31,7 +26,6 @@ public final class KvClient {
           Duration.ofMillis(100),
           1024);
 
-  private final World world;
   private final int number;
   private final Ledger ledger;
   private final ReplicatedLog log;
@@ -41,9 +35,8 @@ public final class KvClient {
   /**
    * Creates a client that sends its requests through the given log, and starts opening a session.
    */
-  public KvClient(
-      World world, int number, ReplicatedLog log, Ledger ledger, SessionOptions options) {
-    this.world = world;
+  public KvClient(int number, ReplicatedLog log, Ledger ledger, SessionOptions options) {
+
     this.number = number;
     this.ledger = ledger;
     this.log = log;
@@ -126,65 +119,23 @@ public final class KvClient {
 
   /** Reads a key with the given consistency. */
   public Pending get(int key, ReadConsistency consistency) {
-    ClientOperation operation = startOperation(nextId(), null, consistency, key, 0);
-    log.read(SimKvStateMachine.queryOf(key), consistency)
-        .whenComplete((bytes, failure) -> {
-          if (bytes != null) {
-            KvAnswer answer = KvAnswer.decode(bytes);
-            ledger.onSuccess(operation, answer.index(), answer);
-          } else {
-            onFailure(operation, failure);
-          }
-        });
+    ClientOperation operation = ledger.onRead("c" + number, nextId(), key, consistency);
+    var _ =
+        log.read(SimKvStateMachine.queryOf(key), consistency)
+            .whenComplete((result, failure) -> ledger.onReadComplete(operation, result, failure));
     return new Pending(operation);
   }
 
   private Pending write(KvCommand command) {
-    Session open = session.isDone() && !session.isCompletedExceptionally() ? session.join() : null;
-    ClientOperation operation =
-        startOperation(command.id(), command, null, command.key(), open == null ? 0 : open.id());
-    session
-        .thenCompose(in -> in.submit(command.encode()))
-        .whenComplete((receipt, failure) -> {
-          if (receipt != null) {
-            ledger.onSuccess(operation, receipt.index(), KvAnswer.decode(receipt.result()));
-          } else {
-            onFailure(operation, failure);
-          }
-        });
-    return new Pending(operation);
-  }
-
-  private ClientOperation startOperation(
-      long id,
-      @Nullable KvCommand command,
-      @Nullable ReadConsistency consistency,
-      int key,
-      long sessionId) {
-    ClientOperation operation =
-        new ClientOperation(
-            "c" + number,
-            id,
-            command,
-            consistency,
-            key,
-            sessionId,
-            sessionId != 0,
-            serial,
-            world.now(),
-            ledger.knownIndex());
-    ledger.onInvoke(operation);
-    return operation;
-  }
-
-  private void onFailure(ClientOperation operation, @Nullable Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
+    ClientOperation operation = ledger.onSubmit("c" + number, command);
+    if (session.isDone() && !session.isCompletedExceptionally()) {
+      operation.orderedSession = session.join().id();
     }
-    Outcome outcome =
-        cause instanceof ConsensusException known ? known.outcome() : Outcome.INDETERMINATE;
-    ledger.onFailure(operation, outcome, String.valueOf(cause));
+    var _ =
+        session
+            .thenCompose(open -> open.submit(command.encode()))
+            .whenComplete((receipt, failure) -> ledger.onComplete(operation, receipt, failure));
+    return new Pending(operation);
   }
 
   private long nextId() {

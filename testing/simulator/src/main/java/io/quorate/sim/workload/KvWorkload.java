@@ -6,11 +6,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
+import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.cluster.DeploymentTracker;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
@@ -71,7 +73,7 @@ public final class KvWorkload implements SimWorkload {
   @Override
   public StateMachine stateMachine(NodeId node) {
     int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
-    SimKvStateMachine machine = new SimKvStateMachine(node, new ForwardingApplyListener(), version);
+    SimKvStateMachine machine = new SimKvStateMachine(node, this, version);
     if (rewordsResults.test(node)) {
       machine.rewordResults();
     }
@@ -128,13 +130,9 @@ public final class KvWorkload implements SimWorkload {
     long id = ((long) client << 32) | ++submitted;
     int key = (int) (submitted % options.keys());
     KvCommand command = new KvCommand(KvCommand.Op.ADD, id, true, key, 1, 0, 0);
-    ClientOperation operation =
-        new ClientOperation(
-            "c" + client, id, command, null, key, 0, false, 0, world.now(), ledger().knownIndex());
-    ledger().onInvoke(operation);
+    ClientOperation operation = ledger().onSubmit("c" + client, command);
     CompletableFuture<Receipt> result = via.apply(command.encode());
-    result.whenComplete(
-        (receipt, failure) -> ledger().onCommandComplete(operation, receipt, failure));
+    result.whenComplete((receipt, failure) -> ledger().onComplete(operation, receipt, failure));
     return result;
   }
 
@@ -143,20 +141,10 @@ public final class KvWorkload implements SimWorkload {
       int client, ReadConsistency consistency, Function<byte[], CompletableFuture<Receipt>> via) {
     int key = (int) (submitted % options.keys());
     long id = ((long) client << 32) | ++submitted;
-    long known = ledger().knownIndex();
-    var read =
-        new ClientOperation(
-            "c" + client, id, null, consistency, key, 0, false, 0, world.now(), known);
-    ledger().onInvoke(read);
-    via.apply(SimKvStateMachine.queryOf(key))
-        .whenComplete((receipt, failure) -> {
-          if (failure == null) {
-            KvAnswer answer = KvAnswer.decode(receipt.result());
-            ledger().onSuccess(read, answer.index(), answer);
-          } else {
-            ledger().onCommandComplete(read, null, failure);
-          }
-        });
+    ClientOperation read = ledger().onRead("c" + client, id, key, consistency);
+    var _ =
+        via.apply(SimKvStateMachine.queryOf(key))
+            .whenComplete((receipt, failure) -> ledger().onComplete(read, receipt, failure));
   }
 
   /**
@@ -225,32 +213,32 @@ public final class KvWorkload implements SimWorkload {
     return colocated + repeated + clients.stream().mapToInt(SimClient::inFlight).sum();
   }
 
-  @Override
+  /** Writes a value to the key of the script. */
   public void write(long value) {
     scriptClient().put(SCRIPT_KEY, value);
   }
 
-  @Override
+  /** Reads the key of the script. */
   public void read() {
     scriptClient().get(SCRIPT_KEY);
   }
 
-  @Override
+  /** Sends a write to one replica, without a session or retries. */
   public void writeTo(NodeId replica, long value) {
     Objects.requireNonNull(directClient).write(replica, KvCommand.Op.PUT, SCRIPT_KEY, value);
   }
 
-  @Override
+  /** Adds 1 to the key of the script. */
   public void increment() {
     scriptClient().add(SCRIPT_KEY, 1);
   }
 
-  @Override
+  /** Sends an increment to one replica, without a session or retries. */
   public void incrementAt(NodeId replica) {
     Objects.requireNonNull(directClient).write(replica, KvCommand.Op.ADD, SCRIPT_KEY, 1);
   }
 
-  @Override
+  /** Sends a linearizable read to one replica, without retries. */
   public void readFrom(NodeId replica) {
     Objects.requireNonNull(directClient).get(replica, SCRIPT_KEY);
   }
@@ -287,7 +275,7 @@ public final class KvWorkload implements SimWorkload {
     KvClient client = scriptClient;
     if (client == null) {
       LogClient log = Objects.requireNonNull(cluster).client("c0", KvClient.PATIENT);
-      client = new KvClient(world, 0, log, ledger(), SessionOptions.DEFAULT);
+      client = new KvClient(0, log, ledger(), SessionOptions.DEFAULT);
       scriptClient = client;
     }
     return client;
@@ -394,50 +382,19 @@ public final class KvWorkload implements SimWorkload {
         });
   }
 
-  /**
-   * Forwards state machine events to the checkers. The ledger is looked up on each call, because it
-   * may not exist yet when a state machine is created.
-   */
-  private final class ForwardingApplyListener implements SimKvStateMachine.ApplyListener {
-    @Override
-    public void onApplied(
-        NodeId node,
-        long index,
-        KvCommand command,
-        KvAnswer answer,
-        long digest,
-        boolean repeated) {
-      profile.onApply(node);
-      ledger().onApplied(node, index, command, answer, digest, repeated);
-    }
+  /** Checks a command that a replica has applied. */
+  void onApplied(
+      NodeId node,
+      ApplyContext context,
+      KvCommand command,
+      KvAnswer answer,
+      long digest,
+      boolean repeated) {
+    profile.onApply(node);
+    ledger().onApplied(node, context.epoch(), command, answer, digest, repeated);
+  }
 
-    @Override
-    public void onEpoch(long index, KvCommand command, long epoch) {
-      ledger().onEpoch(index, command, epoch);
-    }
-
-    @Override
-    public void onUpgrade(NodeId node, long index, int from, int to) {
-      Objects.requireNonNull(cluster).deployments().onUpgrade(node, index, from, to);
-    }
-
-    @Override
-    public void onVersions(NodeId node, long index, int code, int state, int given) {
-      Objects.requireNonNull(cluster).deployments().onApply(node, index, code, state, given);
-    }
-
-    @Override
-    public void onRestored(NodeId node, long index, long digest) {
-      ledger().onRestored(node, index, digest);
-    }
-
-    @Override
-    public void onErrand(
-        NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
-      TimerAndEffectChecker checker = effectChecker;
-      if (checker != null) {
-        checker.onApplied(index, timeNanos, command, cancelled);
-      }
-    }
+  DeploymentTracker deployments() {
+    return Objects.requireNonNull(cluster).deployments();
   }
 }

@@ -5,16 +5,11 @@ package io.quorate.sim.workload;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
-import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.sim.check.Call;
-import io.quorate.sim.check.Effect;
 import io.quorate.sim.check.History;
 import io.quorate.sim.check.Linearizability;
 import io.quorate.sim.check.Models;
-import io.quorate.sim.check.SessionMonotonic;
-import io.quorate.sim.check.SessionMonotonic.Tokens;
-import io.quorate.sim.check.StaleReads;
 import io.quorate.sim.check.Verdict;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
@@ -34,22 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every response carries the index of the state that produced it, so it can be checked on
  * arrival. It must match the committed log at that index, and the index must respect real-time
- * order. Given the log, this checks linearizability in linear time. At the end, the checkers in
- * {@code sim.check} verify the same history independently.
+ * order. Given the log, this checks linearizability in linear time. At the end, {@link
+ * Linearizability} checks the same history against a model, without the log.
  */
-public final class Ledger implements SimKvStateMachine.ApplyListener {
+public final class Ledger {
   // The time limit is high so that only the step limit applies, which keeps runs deterministic.
   private static final Linearizability.Limits SEARCH =
       new Linearizability.Limits(300_000, Duration.ofHours(1));
-
-  /**
-   * The clock error tolerated when checking bounded reads. It covers the drift that accumulates
-   * over the longest staleness bound.
-   */
-  private static final long CLOCK_SLACK_NANOS = 5_000_001;
-
-  /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
-  private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
   private record AppliedOperation(long id, KvAnswer response) {}
 
@@ -83,11 +69,6 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     known.add(new ObservedIndex(0, 0));
   }
 
-  /** Returns all operations in invocation order. */
-  List<ClientOperation> operations() {
-    return operations;
-  }
-
   PublishedEventTracker events() {
     return events;
   }
@@ -102,11 +83,6 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     return operations.stream()
         .filter(operation -> operation.status == ClientOperation.Status.DONE)
         .count();
-  }
-
-  /** Returns the highest index that later linearizable reads must see. */
-  long knownIndex() {
-    return knownIndex;
   }
 
   /** Returns the value that {@link #knownIndex} had at the given time. */
@@ -124,32 +100,76 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     return known.get(low).nanos() <= nanos ? known.get(low).index() : 0;
   }
 
-  /** Records the invocation of an operation. */
-  void onInvoke(ClientOperation operation) {
+  /** Records the submission of a command. */
+  ClientOperation onSubmit(String client, KvCommand command) {
+    return onInvoke(
+        new ClientOperation(
+            client, command.id(), command, null, command.key(), world.now(), knownIndex));
+  }
+
+  /** Records that another client resubmits a command with its ticket. */
+  ClientOperation onResubmit(String client, ClientOperation original) {
+    var again =
+        new ClientOperation(
+            client,
+            original.id,
+            original.command,
+            null,
+            original.key,
+            world.now(),
+            original.knownIndex);
+    again.resubmission = true;
+    return onInvoke(again);
+  }
+
+  /** Records the start of a read. */
+  ClientOperation onRead(String client, long id, int key, ReadConsistency consistency) {
+    return onInvoke(
+        new ClientOperation(client, id, null, consistency, key, world.now(), knownIndex));
+  }
+
+  private ClientOperation onInvoke(ClientOperation operation) {
     operations.add(operation);
     Call call = operation.modelCall();
     if (call != null) {
       int client = (int) (operation.id >>> 32);
-      operation.historyId = history.call(client, call, operation.consistency, world.now());
+      operation.historyId = history.call(client, call, world.now());
     }
     world.tell(TraceKind.CALL, operation.client, null, operation.lazyDescription(), operation.id);
+    return operation;
   }
 
-  /** Records the result or failure of a command. */
-  void onCommandComplete(
+  /** Records the result or failure of a call. */
+  void onComplete(
       ClientOperation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      onSuccess(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+      onSuccess(operation, receipt.index(), receipt.result());
     } else {
-      ConsensusException error = SimClient.unwrap(failure);
-      onFailure(operation, error.outcome(), error.getClass().getSimpleName());
+      onFailure(operation, failure);
     }
   }
 
-  /** Records and checks a successful response. */
-  void onSuccess(ClientOperation operation, long index, KvAnswer response) {
+  /** Records the result or failure of a read. */
+  void onReadComplete(
+      ClientOperation operation, byte @Nullable [] result, @Nullable Throwable failure) {
+    if (result != null) {
+      onSuccess(operation, 0, result);
+    } else {
+      onFailure(operation, failure);
+    }
+  }
+
+  private void onFailure(ClientOperation operation, @Nullable Throwable failure) {
+    Throwable cause = WorkloadClient.unwrap(failure);
+    onFailure(operation, WorkloadClient.outcomeOf(cause), cause.getClass().getSimpleName());
+  }
+
+  /** Records and checks a successful response. A read takes its index from the result. */
+  void onSuccess(ClientOperation operation, long commandIndex, byte[] result) {
+    KvAnswer response = KvAnswer.decode(result);
+    long index = operation.command == null ? response.index() : commandIndex;
     operation.status = ClientOperation.Status.DONE;
-    operation.endedNanos = world.now();
+
     operation.index = index;
     operation.response = response;
     if (operation.historyId >= 0) {
@@ -169,15 +189,12 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   private boolean advancesKnownIndex(ClientOperation operation) {
-    return oracle.forIndex(operation.index).traits().shownIsKnown()
-        || operation.command != null
-        || operation.consistency instanceof ReadConsistency.Linearizable
-        || operation.consistency instanceof ReadConsistency.Lease;
+    return oracle.forIndex(operation.index).traits().shownIsKnown() || !operation.mayBeStale();
   }
 
   /** Records and checks an error response. */
   void onFailure(ClientOperation operation, Outcome outcome, String reason) {
-    operation.markFailed(outcome, world.now());
+    operation.markFailed(outcome);
     if (operation.historyId >= 0 && operation.status == ClientOperation.Status.REFUSED) {
       history.fail(operation.historyId, reason, world.now());
     } else if (operation.historyId >= 0) {
@@ -257,14 +274,20 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  @Override
-  public void onApplied(
+  /** Records and checks a command that a replica has applied, and the digest of its new state. */
+  void onApplied(
       NodeId node,
-      long index,
+      long epoch,
       KvCommand command,
       KvAnswer response,
       long digest,
       boolean repeated) {
+    long index = response.index();
+    if (command.op() == Op.PUT && command.b() != 0 && command.b() != epoch) {
+      world.fail(
+          "the command at index %s is valid only in epoch %s, but was applied in epoch %s"
+              .formatted(index, command.b(), epoch));
+    }
     oracle.forIndex(index).onState(node, index, digest);
     if (repeated) {
       world.fail(
@@ -297,25 +320,11 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  @Override
-  public void onEpoch(long index, KvCommand command, long epoch) {
-    if (command.op() == Op.PUT && command.b() != 0 && command.b() != epoch) {
-      world.fail(
-          "the command at index "
-              + index
-              + " is valid only in epoch "
-              + command.b()
-              + ", but was applied in epoch "
-              + epoch);
-    }
-  }
-
   private void recordValue(int key, long index, long value) {
     valuesByKey.computeIfAbsent(key, k -> new TreeMap<>()).put(index, value);
   }
 
-  @Override
-  public void onRestored(NodeId node, long index, long digest) {
+  void onRestored(NodeId node, long index, long digest) {
     if (index > 0) {
       oracle.forIndex(index).onState(node, index, digest);
     }
@@ -326,32 +335,20 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     return applied;
   }
 
-  /** Returns the client history for the independent checkers. */
-  public History history() {
-    return history;
-  }
-
   /** Runs the checks that need the complete history. */
   public void checkAll() {
     checkEffects();
     if (world.failure() != null) {
       return;
     }
-    List<Effect> found = new ArrayList<>();
+
     for (ClientOperation operation : operations) {
       Long index = atMostOnceIndexes.get(operation.id);
       if (index != null && operation.historyId >= 0) {
         history.hint(operation.historyId, index);
-        found.add(new Effect(operation.historyId, index));
       }
     }
     checkVerdict(Linearizability.check(history, Models.keyValue(), SEARCH));
-    boolean shownIsKnown = oracle.weakReadsAlwaysConstrainLaterReads();
-    long slackNanos =
-        world.coverage().count("fault.drift") > 0 ? DRIFT_SLACK_NANOS : CLOCK_SLACK_NANOS;
-    checkVerdict(StaleReads.check(history, Models.keyValue(), found, slackNanos, shownIsKnown));
-    checkVerdict(
-        SessionMonotonic.check(history, shownIsKnown ? Tokens.AS_PASSED : Tokens.UNBINDING));
   }
 
   /** Fails the run if the verdict is a violation or is undecided. */
@@ -407,8 +404,8 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       }
       checkOutcome(operation);
       Long index = atMostOnceIndexes.get(operation.id);
-      if (operation.ordered && index != null) {
-        ClientOperation before = lastOrdered.put(operation.session, operation);
+      if (operation.orderedSession != 0 && index != null) {
+        ClientOperation before = lastOrdered.put(operation.orderedSession, operation);
         Long indexBefore = before == null ? null : atMostOnceIndexes.get(before.id);
         if (indexBefore != null && indexBefore > index) {
           world.fail(

@@ -5,11 +5,10 @@ package io.quorate.sim.workload;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.cluster.SimCluster;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends each request once, to a replica that the script chooses. It opens no session, so a write
@@ -35,12 +34,12 @@ final class NonRetryingClient {
   void write(NodeId replica, KvCommand.Op op, int key, long value) {
     KvCommand command = new KvCommand(op, nextId(), true, key, value, 0, 0);
     byte[] bytes = command.encode();
-    Reply reply = begin(command.id(), command, key);
+    ReplySink reply = replyTo(ledger.onSubmit(NAME, command));
     cluster.gateway(NAME, replica).submit(SubmitRequest.of(CommandKind.PLAIN, bytes), reply, 0);
   }
 
   void get(NodeId replica, int key) {
-    Reply reply = begin(nextId(), null, key);
+    ReplySink reply = replyTo(ledger.onRead(NAME, nextId(), key, ReadConsistency.LINEARIZABLE));
     cluster
         .gateway(NAME, replica)
         .read(ReadConsistency.LINEARIZABLE, SimKvStateMachine.queryOf(key), reply, 0);
@@ -50,29 +49,9 @@ final class NonRetryingClient {
     return (NUMBER << 32) | ++serial;
   }
 
-  private Reply begin(long id, @Nullable KvCommand command, int key) {
-    ReadConsistency consistency = command == null ? ReadConsistency.LINEARIZABLE : null;
-    long now = cluster.world().now();
-    ClientOperation operation =
-        new ClientOperation(
-            NAME, id, command, consistency, key, 0, false, serial, now, ledger.knownIndex());
-    ledger.onInvoke(operation);
-    return new Reply(ledger, operation);
-  }
-
-  private record Reply(Ledger ledger, ClientOperation operation) implements Gateway.ReplySink {
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      KvAnswer answer = KvAnswer.decode(result);
-      ledger.onSuccess(operation, operation.command == null ? answer.index() : index, answer);
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      ledger.onFailure(operation, refusal.code().outcome(), refusal.code().name());
-    }
-
-    @Override
-    public void flush() {}
+  private ReplySink replyTo(ClientOperation operation) {
+    return ReplyUtils.sink(
+        result -> ledger.onSuccess(operation, KvAnswer.decode(result).index(), result),
+        refusal -> ledger.onFailure(operation, refusal.code().outcome(), refusal.code().name()));
   }
 }

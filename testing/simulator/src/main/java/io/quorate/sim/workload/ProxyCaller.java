@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.SessionOptions;
-import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.core.client.ClientOptions;
@@ -56,7 +55,7 @@ public final class ProxyCaller {
   private @Nullable Command pending;
 
   /** Why the outcome of that command is unknown. */
-  private @Nullable ConsensusException uncertainty;
+  private @Nullable Throwable uncertainty;
 
   /** Starts a caller whose results the workload checks. */
   public ProxyCaller(SimCluster cluster, SimWorkload workload) {
@@ -153,17 +152,17 @@ public final class ProxyCaller {
           if (failure == null) {
             command.result.complete(receipt);
           } else {
-            onFailure(command, SimClient.unwrap(failure));
+            onFailure(command, WorkloadClient.unwrap(failure));
           }
         });
     return command.result;
   }
 
-  private void onFailure(Command command, ConsensusException error) {
+  private void onFailure(Command command, Throwable error) {
     if (error instanceof SessionExpired) {
       session = null;
     }
-    if (error.outcome() == Outcome.INDETERMINATE && attempts < ATTEMPTS_MAX) {
+    if (WorkloadClient.outcomeOf(error) == Outcome.INDETERMINATE && attempts < ATTEMPTS_MAX) {
       world.coverage().hit("proxy.retried");
       pending = command;
       uncertainty = error;

@@ -64,13 +64,12 @@ final class ResubmittingClient {
       return;
     }
     world.coverage().hit("ticket.repeated");
-    ClientOperation again = original.resubmittedBy(NAME, world.now());
-    ledger.onInvoke(again);
+    ClientOperation again = ledger.onResubmit(NAME, original);
     inFlight++;
     log.repeat(ticket)
         .whenComplete((receipt, failure) -> {
           inFlight--;
-          ledger.onCommandComplete(again, receipt, failure);
+          ledger.onComplete(again, receipt, failure);
         });
   }
 }

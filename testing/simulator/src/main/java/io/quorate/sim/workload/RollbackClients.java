@@ -102,7 +102,7 @@ public final class RollbackClients {
         world.fail(sent + " was acknowledged with the result of " + text(receipt.result()));
       } else if (failure != null
           && applied.containsKey(sent)
-          && SimClient.unwrap(failure).outcome() == ConsensusException.Outcome.NOT_APPLIED) {
+          && WorkloadClient.outcomeOf(failure) == ConsensusException.Outcome.NOT_APPLIED) {
         world.fail(sent + " was reported as not applied, but took effect");
       }
     });
@@ -187,7 +187,7 @@ public final class RollbackClients {
         check(command, own.submit(command))
             .whenComplete((receipt, failure) -> {
               if (failure != null
-                  && SimClient.unwrap(failure) instanceof SessionExpired
+                  && WorkloadClient.unwrap(failure) instanceof SessionExpired
                   && before == rollbacks) {
                 world.fail(name + " lost its session without a rollback");
               }

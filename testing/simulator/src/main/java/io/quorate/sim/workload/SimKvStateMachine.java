@@ -29,48 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimKvStateMachine implements StateMachine {
 
-  /** Observes every state change on every replica. */
-  interface ApplyListener {
-    /**
-     * Called after a replica applies a command.
-     *
-     * @param repeated whether this is an at-most-once operation that had already been applied
-     */
-    void onApplied(
-        NodeId node,
-        long index,
-        KvCommand command,
-        KvAnswer response,
-        long digest,
-        boolean repeated);
-
-    /** Called with the epoch in which a command was applied. */
-    default void onEpoch(long index, KvCommand command, long epoch) {}
-
-    /** Called when a replica migrates its state to a new version. */
-    default void onUpgrade(NodeId node, long index, int from, int to) {}
-
-    /**
-     * Called for each command with the highest version that the code supports, the version of the
-     * state, and the version in the apply context.
-     */
-    default void onVersions(NodeId node, long index, int code, int state, int contextVersion) {}
-
-    /** Called after a replica restores its state from a snapshot. */
-    void onRestored(NodeId node, long index, long digest);
-
-    /**
-     * Called for a command that uses timers or effects, or that was submitted by a timer or an
-     * effect.
-     *
-     * @param cancelled whether the command cancelled a timer
-     */
-    default void onErrand(
-        NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
-  }
-
   private final NodeId node;
-  private final ApplyListener listener;
+
+  /** The checks of every state change, or null in the second copy of a determinism audit. */
+  private final @Nullable KvWorkload workload;
+
   private final int codeVersion;
   private int stateVersion = 1;
   private boolean reworded;
@@ -81,10 +44,10 @@ public final class SimKvStateMachine implements StateMachine {
   private long digest;
 
   /** Creates an empty state machine that supports all versions up to {@code codeVersion}. */
-  SimKvStateMachine(NodeId node, ApplyListener listener, int codeVersion) {
+  SimKvStateMachine(NodeId node, @Nullable KvWorkload workload, int codeVersion) {
     this.codeVersion = codeVersion;
     this.node = node;
-    this.listener = listener;
+    this.workload = workload;
   }
 
   /**
@@ -92,23 +55,7 @@ public final class SimKvStateMachine implements StateMachine {
    * determinism audit.
    */
   SimKvStateMachine newSilentInstance() {
-    SimKvStateMachine instance =
-        new SimKvStateMachine(
-            node,
-            new ApplyListener() {
-              @Override
-              public void onApplied(
-                  NodeId at,
-                  long index,
-                  KvCommand command,
-                  KvAnswer response,
-                  long digest,
-                  boolean twice) {}
-
-              @Override
-              public void onRestored(NodeId at, long index, long digest) {}
-            },
-            codeVersion);
+    SimKvStateMachine instance = new SimKvStateMachine(node, null, codeVersion);
     instance.reworded = reworded;
     return instance;
   }
@@ -141,7 +88,9 @@ public final class SimKvStateMachine implements StateMachine {
 
   @Override
   public void upgrade(int fromVersion, ApplyContext context) {
-    listener.onUpgrade(node, context.index(), fromVersion, context.version());
+    if (workload != null) {
+      workload.deployments().onUpgrade(node, context.index(), fromVersion, context.version());
+    }
     salt = 31 * (31 * salt + context.index()) + fromVersion;
     stateVersion = context.version();
   }
@@ -153,7 +102,11 @@ public final class SimKvStateMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
-    listener.onVersions(node, context.index(), codeVersion, stateVersion, context.version());
+    if (workload != null) {
+      workload
+          .deployments()
+          .onApply(node, context.index(), codeVersion, stateVersion, context.version());
+    }
     KvCommand decoded = KvCommand.decode(command);
     boolean repeated = decoded.once() && !applied.add(decoded.id());
     lastIndex = context.index();
@@ -190,9 +143,11 @@ public final class SimKvStateMachine implements StateMachine {
     for (int ordinal = 0; ordinal < PublishedEventTracker.countOf(decoded); ordinal++) {
       context.publish(PublishedEventTracker.payloadOf(decoded, ordinal));
     }
-    listener.onEpoch(lastIndex, decoded, context.epoch());
+
     KvAnswer response = new KvAnswer(ok, value, lastIndex);
-    listener.onApplied(node, lastIndex, decoded, response, digest, repeated);
+    if (workload != null) {
+      workload.onApplied(node, context, decoded, response, digest, repeated);
+    }
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
     }
@@ -216,7 +171,10 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    listener.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
+    TimerAndEffectChecker checker = workload == null ? null : workload.effectChecker();
+    if (checker != null) {
+      checker.onApplied(context.index(), context.timeNanos(), command, cancelled);
+    }
   }
 
   @Override
@@ -273,7 +231,9 @@ public final class SimKvStateMachine implements StateMachine {
     stateVersion = version;
     salt = version > 1 ? state.getLong() : 0;
     state.end();
-    listener.onRestored(node, lastIndex, digest);
+    if (workload != null) {
+      workload.ledger().onRestored(node, lastIndex, digest);
+    }
   }
 
   private void mix(long value) {

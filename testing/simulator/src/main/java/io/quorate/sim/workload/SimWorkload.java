@@ -10,7 +10,6 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.fault.ScriptedClient;
 import io.quorate.sim.world.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -19,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of a run: its state machine, its clients and the checks of their responses. */
-public interface SimWorkload extends ScriptedClient {
+public interface SimWorkload {
 
   /** Creates the workload for a run. */
   interface Factory {

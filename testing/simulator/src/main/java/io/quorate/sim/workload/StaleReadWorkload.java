@@ -97,7 +97,7 @@ final class StaleReadWorkload {
         id -> {
           int number = FIRST_CLIENT_ID + created.size();
           created.add(cluster.client("c" + number, CLIENT_OPTIONS, List.of(id)));
-          return new KvClient(world, number, created.getLast(), ledger, SessionOptions.DEFAULT);
+          return new KvClient(number, created.getLast(), ledger, SessionOptions.DEFAULT);
         });
   }
 

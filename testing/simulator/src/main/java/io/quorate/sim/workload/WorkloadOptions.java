@@ -45,40 +45,6 @@ public record WorkloadOptions(
     boolean errands,
     boolean advanced) {
 
-  /** Creates options without co-located clients, timers or effects. */
-  public WorkloadOptions(
-      int clients,
-      long thinkMeanNanos,
-      int inFlightMax,
-      int keys,
-      double readRate,
-      boolean leaseReads,
-      double orderedRate,
-      double plainRate,
-      int paddingMax,
-      Duration sessionExpiry,
-      double sessionEndRate,
-      long adminMeanNanos,
-      ClientOptions client) {
-    this(
-        clients,
-        thinkMeanNanos,
-        inFlightMax,
-        keys,
-        readRate,
-        leaseReads,
-        orderedRate,
-        plainRate,
-        paddingMax,
-        sessionExpiry,
-        sessionEndRate,
-        adminMeanNanos,
-        client,
-        false,
-        false,
-        false);
-  }
-
   /** A workload of three clients, each with at most one call in flight. */
   public static final WorkloadOptions CALM =
       new WorkloadOptions(
@@ -99,43 +65,40 @@ public record WorkloadOptions(
               Duration.ofMillis(500),
               Duration.ofMillis(2),
               Duration.ofMillis(200),
-              64));
+              64),
+          false,
+          false,
+          false);
 
   /** Returns a copy with the given number of clients. */
   public WorkloadOptions withClients(int number) {
-    return with(number, sessionExpiry, client, neighbours, errands, advanced);
+    return with(number, sessionExpiry, client, errands, advanced);
   }
 
   /** Returns a copy with the given timeouts and retry options. */
   public WorkloadOptions withClient(ClientOptions other) {
-    return with(clients, sessionExpiry, other, neighbours, errands, advanced);
-  }
-
-  /** Returns a copy with co-located clients enabled or disabled. */
-  public WorkloadOptions withNeighbours(boolean enabled) {
-    return with(clients, sessionExpiry, client, enabled, errands, advanced);
+    return with(clients, sessionExpiry, other, errands, advanced);
   }
 
   /** Returns a copy with timers and effects enabled or disabled. */
   public WorkloadOptions withErrands(boolean enabled) {
-    return with(clients, sessionExpiry, client, neighbours, enabled, advanced);
+    return with(clients, sessionExpiry, client, enabled, advanced);
   }
 
   /** Returns a copy with the {@link #advanced} client features enabled or disabled. */
   public WorkloadOptions withAdvanced(boolean on) {
-    return with(clients, sessionExpiry, client, neighbours, errands, on);
+    return with(clients, sessionExpiry, client, errands, on);
   }
 
   /** Returns a copy whose sessions expire after the given idle time. */
   public WorkloadOptions withSessionExpiry(Duration other) {
-    return with(clients, other, client, neighbours, errands, advanced);
+    return with(clients, other, client, errands, advanced);
   }
 
   private WorkloadOptions with(
       int clients,
       Duration sessionExpiry,
       ClientOptions client,
-      boolean neighbours,
       boolean errands,
       boolean advanced) {
     return new WorkloadOptions(

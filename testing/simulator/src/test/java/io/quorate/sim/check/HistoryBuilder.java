@@ -2,7 +2,6 @@
 
 package io.quorate.sim.check;
 
-import io.quorate.api.ReadConsistency;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +15,6 @@ final class HistoryBuilder {
   /** Records the invocation of an operation. */
   HistoryBuilder call(int client, String function, String key, String... arguments) {
     running.put(client, history.call(client, Call.of(function, key, arguments), tick()));
-    return this;
-  }
-
-  /** Records the invocation of a read at the given consistency level. */
-  HistoryBuilder read(int client, ReadConsistency consistency, String key) {
-    running.put(client, history.call(client, Call.of("get", key), consistency, tick()));
     return this;
   }
 
@@ -52,12 +45,6 @@ final class HistoryBuilder {
   HistoryBuilder completed(
       int client, String function, String key, @Nullable String value, String... args) {
     return call(client, function, key, args).ok(client, value);
-  }
-
-  /** Advances the clock. */
-  HistoryBuilder advance(long nanos) {
-    nowNanos += nanos;
-    return this;
   }
 
   History build() {

@@ -5,8 +5,6 @@ package io.quorate.sim.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.ReadConsistency;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +16,16 @@ final class HistoryTest {
   private static History sample() {
     History history = new History();
     int put = history.call(1, Call.of("put", "k \"1\"", "a\\b\n", "\u00e4\ud83d\ude00"), 10);
-    int read = history.call(2, Call.of("get", "k"), ReadConsistency.local(5), 20);
-    int bounded =
-        history.call(3, Call.of("get", "k"), ReadConsistency.bounded(Duration.ofMillis(7)), 21);
+    int read = history.call(2, Call.of("get", "k"), 20);
+    int refused = history.call(3, Call.of("get", "k"), 21);
     history.ok(read, null, 9, 30);
     history.info(put, "timed out", 40);
-    int fresh = history.call(2, Call.of("get", "k"), ReadConsistency.LINEARIZABLE, 45);
-    history.fail(bounded, "no leader", 50);
-    history.ok(fresh, "value", 12, 60);
-    history.call(2, Call.of("get", "k"), ReadConsistency.LEASE, 70);
+    int later = history.call(2, Call.of("get", "k"), 45);
+    history.fail(refused, "no leader", 50);
+    history.ok(later, "value", 12, 60);
+    history.call(2, Call.of("get", "k"), 70);
     history.hint(put, 11);
-    history.hint(fresh, 99);
+    history.hint(later, 99);
     return history;
   }
 
@@ -46,10 +43,8 @@ final class HistoryTest {
     assertThat(read.index()).isEqualTo(9);
     assertThat(read.calledAt()).isEqualTo(1);
     assertThat(read.endedAt()).isEqualTo(3);
-    assertThat(read.mayBeStale()).isTrue();
     Operation open = sample().operation(4);
     assertThat(open.outcome()).isEqualTo(Outcome.INFO);
-    assertThat(open.mayBeStale()).isFalse();
     assertThat(sample().count(Outcome.INFO)).isEqualTo(2);
     assertThat(sample().count(Outcome.FAIL)).isEqualTo(1);
     assertThat(sample().count(Outcome.OK)).isEqualTo(2);

@@ -4,7 +4,6 @@ package io.quorate.sim.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -193,20 +192,6 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void ignoresReadsThatMayBeStale() {
-    var h =
-        new HistoryBuilder()
-            .completed(1, "put", "x", null, "1")
-            .completed(1, "put", "x", null, "2")
-            .read(2, ReadConsistency.local(0), "x")
-            .ok(2, "1")
-            .read(2, ReadConsistency.bounded(Duration.ofSeconds(1)), "x")
-            .ok(2, null);
-    assertPassed(h, KV);
-    assertViolated(h.read(2, ReadConsistency.LEASE, "x").ok(2, "1"), KV);
-  }
-
-  @Test
   void wrongIndexHintIsTolerated() {
     var h =
         new HistoryBuilder()
@@ -248,11 +233,11 @@ final class LinearizabilityTest {
           new HistoryBuilder()
               .call(1, "put", "x", "1")
               .info(1)
-              .read(2, ReadConsistency.LINEARIZABLE, "x")
+              .call(2, "get", "x")
               .ok(2, null, 2)
               .call(3, "put", "x", "3")
               .ok(3, null, 3)
-              .read(2, ReadConsistency.LINEARIZABLE, "x")
+              .call(2, "get", "x")
               .ok(2, null, 4)
               .build();
       history.hint(0, index);

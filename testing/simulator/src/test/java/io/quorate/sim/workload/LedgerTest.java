@@ -4,96 +4,123 @@ package io.quorate.sim.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.sim.check.Call;
-import io.quorate.sim.check.History;
-import io.quorate.sim.check.Linearizability;
-import io.quorate.sim.check.Models;
 import io.quorate.sim.check.Verdict;
 import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.oracle.Traits;
 import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.workload.KvCommand.Op;
 import io.quorate.sim.world.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies that the end-of-run checks are executed. The tests add violations directly to the
- * history, where the per-operation checks cannot see them.
- */
+/** Checks that the ledger accepts correct responses, and detects each kind of wrong one. */
 final class LedgerTest {
-  private final World world = new World(1, 1_000, new TraceLog(false));
-  private final Ledger ledger =
-      new Ledger(world, new Oracle(world, Traits.SHARED_STORE, new TreeMap<>()));
-  private final History history = ledger.history();
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final ReadConsistency BOUNDED = ReadConsistency.bounded(Duration.ofMillis(50));
 
-  private void put(int client, String key, String value, long index, long nanos) {
-    history.ok(history.call(client, Call.of("put", key, value), nanos), null, index, nanos + 1);
+  private final World world = new World(1, 1_000, new TraceLog(false));
+  private Ledger ledger = newLedger(Traits.REPLICATED_DISKS);
+
+  private Ledger newLedger(Traits traits) {
+    var oracle = new Oracle(world, traits, new TreeMap<>());
+    oracle.inherit(List.of(), 100);
+    return new Ledger(world, oracle);
   }
 
-  private void read(int client, String key, ReadConsistency consistency, long index, long nanos) {
-    int id = history.call(client, Call.of("get", key), consistency, nanos);
-    history.ok(id, null, index, nanos + 1);
+  /** Applies a put whose value is its index, and returns the action that acknowledges it. */
+  private Runnable put(long index) {
+    return apply(new KvCommand(Op.PUT, index, true, 1, index, 0, 0), new KvAnswer(true, 0, index));
+  }
+
+  private Runnable apply(KvCommand command, KvAnswer answer) {
+    ClientOperation operation = ledger.onSubmit("c1", command);
+    ledger.onApplied(N1, 1, command, answer, 0, false);
+    return () -> ledger.onSuccess(operation, answer.index(), answer.encode());
+  }
+
+  private void read(ReadConsistency consistency, long value, long index) {
+    ledger.onSuccess(
+        ledger.onRead("c2", 2L << 32, 1, consistency),
+        0,
+        new KvAnswer(true, value, index).encode());
   }
 
   @Test
-  void validHistoryPasses() {
-    put(1, "k1", "5", 4, 10);
-    read(2, "k2", ReadConsistency.local(3), 3, 20);
-    read(2, "k2", ReadConsistency.bounded(Duration.ofSeconds(5)), 0, 30);
-
+  void correctResponsesPass() {
+    world.runUntil(1);
+    put(3).run();
+    Runnable concurrent = put(7);
+    read(ReadConsistency.LINEARIZABLE, 3, 6);
+    concurrent.run();
+    read(ReadConsistency.local(0), 0, 2);
+    read(ReadConsistency.local(3), 3, 3);
+    read(BOUNDED, 0, 0);
+    read(ReadConsistency.LEASE, 7, 9);
     ledger.checkAll();
-
     assertThat(world.failure()).isNull();
   }
 
-  @Test
-  void aLocalReadBelowItsIndexFailsTheRun() {
-    read(2, "k2", ReadConsistency.local(7), 6, 10);
+  static Stream<ReadConsistency> freshReads() {
+    return Stream.of(
+        ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE, BOUNDED, ReadConsistency.local(7));
+  }
 
-    ledger.checkAll();
-
-    assertThat(world.failure()).contains("freshness of reads").contains("should have seen index 7");
+  @ParameterizedTest
+  @MethodSource("freshReads")
+  void staleReadFails(ReadConsistency consistency) {
+    put(3).run();
+    put(7).run();
+    world.runUntil(51_000_000);
+    read(consistency, 3, 6);
+    assertThat(world.failure()).contains("should have seen at least index 7");
   }
 
   @Test
-  void aBoundedReadBeyondItsBoundFailsTheRun() {
-    put(1, "k1", "5", 4, 10);
-    read(2, "k2", ReadConsistency.bounded(Duration.ofMillis(50)), 3, 1_000_000_000);
-
-    ledger.checkAll();
-
-    assertThat(world.failure()).contains("freshness of reads").contains("should have seen index 4");
+  void readThatMatchesNoPrefixFails() {
+    put(3).run();
+    put(7).run();
+    read(ReadConsistency.local(0), 7, 6);
+    assertThat(world.failure()).contains("does not match the log, which has 3 at index 6");
   }
 
   @Test
-  void decreasingIndexFailsTheRun() {
-    put(1, "k1", "5", 4, 10);
-    // This write is linearizable because it uses a different key, but it violates session order.
-    put(1, "k2", "6", 3, 20);
-
-    ledger.checkAll();
-
-    assertThat(world.failure()).contains("session order").contains("returned index 3");
-    assertThat(ledger.undecided()).isFalse();
-  }
-
-  @Test
-  void undecidedSearchFailsTheRun() {
-    for (int client = 0; client < 8; client++) {
-      history.call(client, Call.of("incr", "k1", "1"), 10);
+  void localReadBindsLaterReadsUnlessFollowersCanBeAhead() {
+    for (Traits traits : List.of(Traits.SHARED_STORE, Traits.REPLICATED_DISKS)) {
+      ledger = newLedger(traits);
+      put(3).run();
+      put(7);
+      read(ReadConsistency.local(0), 7, 7);
+      read(ReadConsistency.LINEARIZABLE, 3, 3);
+      assertThat(world.failure() != null).isEqualTo(traits.shownIsKnown());
     }
-    int read = history.call(9, Call.of("get", "k1"), ReadConsistency.LINEARIZABLE, 10);
-    history.ok(read, "9", 0, 20);
-    Verdict verdict =
-        Linearizability.check(
-            history, Models.keyValue(), new Linearizability.Limits(2, Duration.ofHours(1)));
+  }
 
-    ledger.checkVerdict(verdict);
+  @Test
+  void decreasingIndexFails() {
+    put(4).run();
+    put(3).run();
+    assertThat(world.failure()).contains("took effect before index 4");
+  }
 
-    assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
-    assertThat(world.failure()).contains("linearizability: no verdict within");
+  @Test
+  void resultThatTheModelForbidsFails() {
+    put(3).run();
+    apply(new KvCommand(Op.CAS, 7, true, 1, 5, 6, 0), new KvAnswer(true, 3, 7)).run();
+    ledger.checkAll();
+    assertThat(world.failure()).contains("not linearizable");
+  }
+
+  @Test
+  void undecidedSearchFails() {
+    ledger.checkVerdict(new Verdict.Undecided("linearizability", "no verdict"));
+    assertThat(world.failure()).isEqualTo("no verdict");
     assertThat(ledger.undecided()).isTrue();
     assertThat(world.coverage().count("search.undecided")).isOne();
   }
