@@ -88,7 +88,7 @@ class ReplicationTest {
     assertThat(follower.status().durableSlot()).isEqualTo(2);
     follower.persist();
     assertThat(follower.status().durableSlot()).isEqualTo(3);
-    assertThat(follower.disk().open().recover(null, 1).head().slot()).isEqualTo(3);
+    assertThat(follower.disk().openLog().recover(null, 1).head().slot()).isEqualTo(3);
   }
 
   /**
@@ -391,7 +391,7 @@ class ReplicationTest {
     assertThat(load.from()).isEqualTo(2);
     assertThat(load.through()).isEqualTo(4);
     assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();
-    List<Entry> loaded = leader.disk().open().read(load.from(), load.through(), load.bytesMax());
+    List<Entry> loaded = leader.disk().openLog().read(load.from(), load.through(), load.bytesMax());
     leader.step(new Event.Loaded(load.loadId(), loaded));
     assertThat(leader.lastSentTo(N3, AppendEntries.class).prevSlot()).isEqualTo(1);
     assertThat(leader.lastSentTo(N3, AppendEntries.class).throughSlot()).isEqualTo(4);

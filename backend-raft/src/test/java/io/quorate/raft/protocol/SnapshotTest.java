@@ -259,7 +259,8 @@ public class SnapshotTest {
     RecordingProtocolOutput.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(3);
     leader.step(
-        new Event.Loaded(load.loadId(), leader.disk().open().read(load.from(), load.through(), 1)));
+        new Event.Loaded(
+            load.loadId(), leader.disk().openLog().read(load.from(), load.through(), 1)));
     assertThat(leader.status().firstSlot()).isEqualTo(4);
   }
 

@@ -37,7 +37,7 @@ public final class LostTruncationTest {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
     LogSummary target = summary(LOG_OF_VIEW_4).suffixAfter(1);
     byte[] superblock = new Superblock(4, 4, false, target).encode();
-    LogStore store = n1.disk().open();
+    LogStore store = n1.disk().openLog();
     store.recover(null, 1);
     store.write(List.of(new DurableWrite(2, superblock, List.of(), 0, null, List.of(), 3)));
     return n1.uncertainHead();

@@ -43,7 +43,7 @@ public final class OpRepairTest {
   /** Returns a restarted replica with three ops of view 1, of which op 2 is corrupt. */
   private static VsrFixture replicaWithCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     return n1.start();
   }
 
@@ -91,7 +91,7 @@ public final class OpRepairTest {
     assertThat(n1.status().details())
         .containsEntry("faulty_slots", "0")
         .containsEntry("repaired_slots", "1");
-    assertThat(n1.disk().open().read(2, 2, 1 << 20)).hasSize(1);
+    assertThat(n1.disk().openLog().read(2, 2, 1 << 20)).hasSize(1);
   }
 
   @Test // A corrupt op is not acknowledged unless it is known to be committed.
@@ -109,7 +109,7 @@ public final class OpRepairTest {
   @Test
   void newPrimaryDoesNotNackItsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().receive(N2, doViewChange(2, 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.out().traces)
@@ -127,7 +127,7 @@ public final class OpRepairTest {
   @Test
   void discardsOpAfterNackQuorum() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().receive(N2, doViewChange(2, 2)).receive(N3, doViewChange(1));
     n1.step(new Event.Loaded(n1.out().loads.getFirst().loadId(), entries(2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
@@ -138,7 +138,7 @@ public final class OpRepairTest {
   @Test
   void newPrimaryRepairsLogBeforeStartView() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().receive(N2, doViewChange(2, 2, 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.sentTo(N2, GetState.class)).contains(new GetState(3, 2, 2));
@@ -194,7 +194,7 @@ public final class OpRepairTest {
   public void snapshotRestoresCorruptConfiguration() {
     SnapshotRef snapshot = LearnerLogFixture.snapshot();
     VsrFixture n1 = new VsrFixture().stored(1, 1, LearnerLogFixture.entries());
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().receive(N2, commit(3, 3));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     assertThat(n1.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
@@ -213,7 +213,7 @@ public final class OpRepairTest {
     LogSummary log =
         new LogSummary(0, 0, List.of(new LogSummary.Run(1, 1)), 3, ops.getLast().hash());
     VsrFixture n1 = new VsrFixture().stored(3, 1, ops);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().receive(N2, new DoViewChange(3, 1, 3, log, 3, List.of(), List.of())).persist();
     assertThat(n1.sentTo(N2, StartView.class)).isEmpty();
     n1.receive(N2, new NewState(3, ops.subList(1, 2))).persist().tick();

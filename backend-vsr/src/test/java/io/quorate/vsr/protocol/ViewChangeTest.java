@@ -231,7 +231,7 @@ public final class ViewChangeTest {
   @Test
   void reportsAndRepairsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
-    n1.disk().corrupt(2, 110);
+    n1.corruptSlots(2);
     n1.start().persist();
     n1.receive(N2, commit(1, 3, 0)).persist();
     assertThat(n1.status().details()).containsEntry("faulty_slots", "1");
