@@ -30,8 +30,8 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.shared.ReplicaComponents;
+import io.quorate.core.runtime.shared.ReplicaStorage;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
@@ -302,7 +302,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   }
 
   @Override
-  public synchronized Replica.Components open(
+  public synchronized ReplicaComponents open(
       BackendSpec spec, InitialMembership next, ObjectStore store) {
     Selection selected = select(spec);
     int generation = next.directory().generation();
@@ -324,7 +324,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
             next.voters(),
             place.address().toString(),
             new SplittableRandom(new SecureRandom().nextLong()));
-    return new Replica.Components(
+    return new ReplicaComponents(
         seat,
         backend,
         stateMachine,

@@ -208,10 +208,7 @@ final class RaftMutantsTest implements MutantSuite {
                 RaftScenariosTest.class, "forwardClockStepExpiresNoLiveSession", "did not succeed"),
         // A paused leader cannot receive keep-alives.
         named("count a leader pause as client inactivity")
-            .replace(
-                "SessionExpirer",
-                "time.estimate(apply.timeFloorNanos(), nowNanos) - unavailableNanos",
-                "time.estimate(apply.timeFloorNanos(), nowNanos)")
+            .replace("SessionExpirer", "nowNanos) - unavailableNanos", "nowNanos)")
             .failsTest(
                 RaftScenariosTest.class,
                 "pausedSingleReplicaExpiresNoLiveSession",

@@ -24,7 +24,8 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.shared.ReplicaComponents;
+import io.quorate.core.runtime.shared.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
@@ -63,7 +64,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
       replicas.put(
           self,
           Replica.start(
-              new Replica.Components(
+              new ReplicaComponents(
                   seat,
                   backend,
                   new CountingStateMachine(),

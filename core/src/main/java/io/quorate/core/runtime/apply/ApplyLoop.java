@@ -8,11 +8,12 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -30,36 +31,42 @@ public final class ApplyLoop implements Actor {
   private final TimerScheduler timers;
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
-  private final ReplicaEventQueue loop;
-  private final HaltController halt;
+  private final SharedState shared;
   private final BiConsumer<Task.Request, Now> requests = this::serve;
 
+  /**
+   * Creates the loop and its parts.
+   *
+   * @param onSealed called when a backend switch has sealed the log
+   * @param onEffects called when the pending effects have changed
+   */
   public ApplyLoop(
-      CommittedEntryProcessor backlog,
-      EntryApplier applier,
-      QueryExecutor reads,
-      WatchRequestQueue watchers,
-      RetryDeduplicator retries,
-      TimerScheduler timers,
-      SnapshotManager snapshots,
-      ReplyBuffer replies,
-      ReplicaEventQueue loop,
-      HaltController halt) {
-    this.backlog = backlog;
-    this.applier = applier;
-    this.reads = reads;
-    this.watchers = watchers;
-    this.retries = retries;
-    this.timers = timers;
-    this.snapshots = snapshots;
-    this.replies = replies;
-    this.loop = loop;
-    this.halt = halt;
+      SharedState shared,
+      ApplyHealthChecker health,
+      SnapshotWriter writer,
+      Supplier<RoleChange> role,
+      Runnable onSealed,
+      Runnable onEffects) {
+    this.shared = shared;
+    replies = new ReplyBuffer(shared);
+    snapshots = new SnapshotManager(shared, writer, health.verifier(), onSealed);
+    applier = new EntryApplier(shared, health, replies, snapshots, onEffects);
+    backlog = new CommittedEntryProcessor(shared, health, applier);
+    reads = new QueryExecutor(shared, replies);
+    watchers =
+        new WatchRequestQueue(
+            shared.applier.events(),
+            shared.applier::appliedIndex,
+            () -> role.get().leader() != null,
+            shared.stall::isStalled,
+            replies::markForFlush);
+    retries = new RetryDeduplicator(shared, role, replies);
+    timers = new TimerScheduler(shared, role);
   }
 
   @Override
   public long turn(Now now) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       rejectAll();
       return snapshots.turnAfterHalt(now);
     }
@@ -78,7 +85,7 @@ public final class ApplyLoop implements Actor {
     }
     long due = Math.min(retries.turn(now), watchers.turn(now));
     replies.flush();
-    applier.publish(loop);
+    applier.publish();
     due = Math.min(due, Math.min(timers.turn(now), snapshots.turn(now)));
     due = Math.min(due, backlog.retryNanos());
     return more ? now.monotonicNanos() : Math.min(due, reads.deadlineNanos());
@@ -94,7 +101,7 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> reads.add(asked.calls(), asked.preconditions());
       case Task.Watch watch -> watchers.add(watch.request());
       case Task.Retry retry -> retries.add(retry, now);
-      case Task.Submit submit -> applier.runWithWatchdog(submit.action());
+      case Task.Submit submit -> shared.applier.runWithWatchdog(submit.action());
       case Task.TakeSnapshot take -> snapshots.takeSnapshot(now, take.sink(), take.tag());
     }
   }
@@ -103,15 +110,15 @@ public final class ApplyLoop implements Actor {
     if (reason.getCause() != null) {
       LOG.error("the state machine failed", reason.getCause());
     }
-    halt.stop(reason.stopReason(), String.valueOf(reason.getMessage()));
-    loop.wake();
+    shared.halt.stop(reason.stopReason(), String.valueOf(reason.getMessage()));
+    shared.queue.wake();
     rejectAll();
   }
 
   /** Refuses all waiting calls after the replica has halted. */
   public void rejectAll() {
-    Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, halt.message());
-    Refusal halted = halt.refusal();
+    Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, shared.halt.message());
+    Refusal halted = shared.halt.refusal();
     retries.rejectAll(halted);
     replies.abort(lost);
     backlog.rejectAll(lost, request -> reject(request, halted));

@@ -16,7 +16,7 @@ import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
 /** Reports executed commands to a tracer. Confined to the apply loop. */
-public final class ApplyTracer implements Applier.ExecutionListener {
+final class ApplyTracer implements Applier.ExecutionListener {
   private final CommandTracer tracer;
   private final Seat seat;
   private final Clock clock;
@@ -30,7 +30,7 @@ public final class ApplyTracer implements Applier.ExecutionListener {
 
   private long beganNanos;
 
-  public ApplyTracer(CommandTracer tracer, Seat seat, Clock clock) {
+  ApplyTracer(CommandTracer tracer, Seat seat, Clock clock) {
     this.tracer = tracer;
     this.seat = seat;
     this.clock = clock;

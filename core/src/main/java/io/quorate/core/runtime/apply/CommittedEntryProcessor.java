@@ -5,8 +5,6 @@ package io.quorate.core.runtime.apply;
 import io.quorate.core.batch.Batch;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.Entry;
-import io.quorate.core.port.Clock;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Now;
@@ -14,7 +12,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.CorruptionReporter;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -27,7 +25,7 @@ import org.slf4j.Logger;
  * an entry is unreadable or waits for verification, later entries are held back, but other tasks
  * still run. No entry is ever skipped. Confined to the apply loop.
  */
-public final class CommittedEntryProcessor {
+final class CommittedEntryProcessor {
   private static final Logger LOG = ReplicaLogger.of(CommittedEntryProcessor.class);
   private static final long RETRY_PAUSE_NANOS = 5_000_000_000L;
   private static final long SNAPSHOT_TIMEOUT_NANOS = 5_000_000_000L;
@@ -36,12 +34,9 @@ public final class CommittedEntryProcessor {
   /** Ends a turn early, so that a slow state machine does not delay replies and timers. */
   private static final long TURN_NANOS_MAX = 20_000_000;
 
-  private final ApplyQueue queue;
-  private final LogStore log;
-  private final CorruptionReporter corruption;
+  private final SharedState shared;
   private final ApplyHealthChecker healthChecker;
   private final EntryApplier applier;
-  private final Clock clock;
   private final ArrayDeque<Task> deferred = new ArrayDeque<>();
   private Task.@Nullable Range range;
   private int rangeDone;
@@ -63,17 +58,9 @@ public final class CommittedEntryProcessor {
   /** If the next entry was compacted, the time by which its snapshot must have been queued. */
   private long snapshotDueNanos = Long.MAX_VALUE;
 
-  public CommittedEntryProcessor(
-      ApplyQueue queue,
-      LogStore log,
-      CorruptionReporter corruption,
-      ApplyHealthChecker healthChecker,
-      EntryApplier applier,
-      Clock clock) {
-    this.clock = clock;
-    this.queue = queue;
-    this.log = log;
-    this.corruption = corruption;
+  CommittedEntryProcessor(
+      SharedState shared, ApplyHealthChecker healthChecker, EntryApplier applier) {
+    this.shared = shared;
     this.healthChecker = healthChecker;
     this.applier = applier;
   }
@@ -88,20 +75,20 @@ public final class CommittedEntryProcessor {
     if (now.monotonicNanos() >= retryNanos) {
       retryNanos = Long.MAX_VALUE;
     }
-    if (stalled && queue.repairs() != repairsWhenStalled) {
+    if (stalled && shared.tasks.repairs() != repairsWhenStalled) {
       stalled = false;
     }
-    lapStartNanos = clock.monotonicNanos();
+    lapStartNanos = shared.clock.monotonicNanos();
     long endNanos = lapStartNanos + TURN_NANOS_MAX;
     for (int entries = 0; entries < ENTRIES_PER_TURN_MAX && lapStartNanos < endNanos; ) {
       boolean unreadable = stalled || retryNanos() != Long.MAX_VALUE;
-      queue.setUnreadable(unreadable);
+      shared.tasks.setUnreadable(unreadable);
       boolean blocked = unreadable || unverified;
       if (range != null && !blocked) {
         entries += applyRange(range, now);
         continue;
       }
-      Task task = blocked || deferred.isEmpty() ? queue.poll() : deferred.poll();
+      Task task = blocked || deferred.isEmpty() ? shared.tasks.poll() : deferred.poll();
       if (task == null) {
         Check.that(
             now.monotonicNanos() < snapshotDueNanos,
@@ -121,8 +108,8 @@ public final class CommittedEntryProcessor {
         }
         case Task.Apply apply -> {
           applier.apply(apply.entry(), apply.batch(), now);
-          queue.limiter().commandTime().record(apply.entry().count(), lapNanos());
-          queue.onApplied(apply.entry().sizeBytes());
+          shared.tasks.limiter().commandTime().record(apply.entry().count(), lapNanos());
+          shared.tasks.onApplied(apply.entry().sizeBytes());
           entries++;
         }
         case Task.Range next -> {
@@ -135,11 +122,11 @@ public final class CommittedEntryProcessor {
             stalled = false;
             snapshotDueNanos = Long.MAX_VALUE;
           }
-          queue.onInstalled();
+          shared.tasks.onInstalled();
         }
         case Task.Reads reads -> {
           requests.accept(reads, now);
-          lapStartNanos = clock.monotonicNanos();
+          lapStartNanos = shared.clock.monotonicNanos();
         }
         case Task.Request request -> requests.accept(request, now);
       }
@@ -150,7 +137,7 @@ public final class CommittedEntryProcessor {
   /** Returns the time since the previous call, or since the start of the turn. */
   private long lapNanos() {
     long start = lapStartNanos;
-    lapStartNanos = clock.monotonicNanos();
+    lapStartNanos = shared.clock.monotonicNanos();
     return lapStartNanos - start;
   }
 
@@ -171,16 +158,16 @@ public final class CommittedEntryProcessor {
     long from = work.fromSlot() + rangeDone;
     long through = work.fromSlot() + work.batches().length - 1;
     // Read the repair counter before the entries, so that a repair during the read is not missed.
-    long repairsBefore = queue.repairs();
+    long repairsBefore = shared.tasks.repairs();
     List<Entry> entries;
     try {
-      entries = log.read(from, through, ApplyQueue.READ_BACK_BYTES_MAX);
+      entries = shared.storage.log().read(from, through, ApplyQueue.READ_BACK_BYTES_MAX);
     } catch (DamagedEntries damage) {
       entries = damage.before();
       if (entries.isEmpty()) {
         stalled = true;
         repairsWhenStalled = repairsBefore;
-        corruption.report(damage);
+        shared.corruption.report(damage);
         return 0;
       }
     } catch (NoSpace e) {
@@ -202,7 +189,7 @@ public final class CommittedEntryProcessor {
         return 0;
       }
       applier.apply(entry, work.batches()[rangeDone++], now);
-      queue.limiter().commandTime().record(entry.count(), lapNanos());
+      shared.tasks.limiter().commandTime().record(entry.count(), lapNanos());
     }
     if (rangeDone == work.batches().length) {
       endRange();
@@ -212,7 +199,7 @@ public final class CommittedEntryProcessor {
 
   private void endRange() {
     range = null;
-    queue.onApplied(ApplyQueue.READ_BACK_BYTES_MAX);
+    shared.tasks.onApplied(ApplyQueue.READ_BACK_BYTES_MAX);
   }
 
   /**
@@ -239,7 +226,7 @@ public final class CommittedEntryProcessor {
   }
 
   private @Nullable Task pollTaskToReject() {
-    return deferred.isEmpty() ? queue.poll() : deferred.poll();
+    return deferred.isEmpty() ? shared.tasks.poll() : deferred.poll();
   }
 
   private static void rejectBatches(Task.Range range, int from, Refusal refusal) {

@@ -6,16 +6,11 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batch;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.CommandTracer;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ControlStateTracker;
-import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,44 +18,31 @@ import org.jspecify.annotations.Nullable;
  * to the apply loop.
  */
 public final class EntryApplier {
+  private final SharedState shared;
   private final Applier applier;
+  private final FailureReporter failures;
   private final ApplyHealthChecker healthChecker;
   private final ReplyBuffer replies;
   private final SnapshotManager snapshots;
-  private final ApplyProgress progress;
-  private final MembershipTracker group;
-  private final GroupIdentityTracker identity;
-  private final ControlStateTracker control;
-  private final ConsensusMetrics metrics;
-  private final ReplicaObserver observer;
   private final @Nullable ApplyTracer tracer;
   private final Runnable onEffects;
 
-  public EntryApplier(
-      Applier applier,
+  EntryApplier(
+      SharedState shared,
       ApplyHealthChecker healthChecker,
       ReplyBuffer replies,
       SnapshotManager snapshots,
-      ApplyProgress progress,
-      MembershipTracker group,
-      GroupIdentityTracker identity,
-      ControlStateTracker control,
-      ConsensusMetrics metrics,
-      ReplicaObserver observer,
-      @Nullable ApplyTracer tracer,
       Runnable onEffects) {
-    this.applier = applier;
+    this.shared = shared;
     this.healthChecker = healthChecker;
     this.replies = replies;
     this.snapshots = snapshots;
-    this.progress = progress;
-    this.group = group;
-    this.identity = identity;
-    this.control = control;
-    this.metrics = metrics;
-    this.observer = observer;
-    this.tracer = tracer;
     this.onEffects = onEffects;
+    applier = shared.applier;
+    CommandTracer target = shared.components.tracer();
+    tracer = target == null ? null : new ApplyTracer(target, shared.seat, shared.clock);
+    failures = new FailureReporter(shared.metrics, shared.components.effects());
+    applier.setFailureListener(failures);
   }
 
   /**
@@ -104,11 +86,11 @@ public final class EntryApplier {
       replies.end(batch);
     }
     healthChecker.onApplied(entry);
-    metrics.commandsApplied().add(entry.count());
-    observer.onApplied(entry, applier.outbox());
-    group.onApplied(entry);
-    identity.onApplied(applier);
-    control.onApplied(applier);
+    shared.metrics.commandsApplied().add(entry.count());
+    shared.components.observer().onApplied(entry, applier.outbox());
+    shared.group.onApplied(entry);
+    shared.identity.onApplied(applier);
+    shared.control.onApplied(applier);
     snapshots.onApplied(entry, now);
   }
 
@@ -122,27 +104,28 @@ public final class EntryApplier {
     }
     snapshots.install(snapshot);
     healthChecker.onSnapshotInstalled();
-    group.onSnapshotInstalled(snapshot);
-    identity.onApplied(applier);
-    control.onRestored(applier);
+    shared.group.onSnapshotInstalled(snapshot);
+    shared.identity.onApplied(applier);
+    shared.control.onRestored(applier);
     return true;
   }
 
   /** Makes the apply loop's latest progress visible to the other threads. */
-  void publish(ReplicaEventQueue loop) {
+  void publish() {
     healthChecker.turn();
-    boolean advanced = applier.appliedSlot() != progress.appliedSlot();
+    boolean advanced = applier.appliedSlot() != shared.progress.appliedSlot();
     if (healthChecker.isUnverifiedLeader()) {
       if (advanced) {
-        progress.publishSlot(applier.appliedSlot());
-        loop.onApplied();
+        shared.progress.publishSlot(applier.appliedSlot());
+        shared.queue.onApplied();
       }
-    } else if (advanced || applier.appliedEpoch() != progress.appliedEpoch()) {
-      long effectsBefore = progress.effectChanges();
-      progress.publish(applier, snapshots.checkpointDueBytes());
+    } else if (advanced || applier.appliedEpoch() != shared.progress.appliedEpoch()) {
+      long effectsBefore = shared.progress.effectChanges();
+      shared.progress.publish(applier, snapshots.checkpointDueBytes());
       healthChecker.reportProgress();
-      loop.onApplied();
-      if (progress.effectChanges() != effectsBefore) {
+      shared.queue.onApplied();
+      if (shared.progress.effectChanges() != effectsBefore) {
+        failures.checkHandlers(applier.outbox());
         onEffects.run();
       }
     }
@@ -152,9 +135,5 @@ public final class EntryApplier {
   @Nullable Refusal refusalIfUnverified() {
     String reason = healthChecker.withholdReason();
     return reason == null ? null : Refusal.of(RefusalCode.NOT_READY, reason);
-  }
-
-  void runWithWatchdog(Runnable call) {
-    applier.runWithWatchdog(call);
   }
 }

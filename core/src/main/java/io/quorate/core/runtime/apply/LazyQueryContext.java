@@ -3,22 +3,16 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.api.statemachine.QueryContext;
-import io.quorate.core.apply.Applier;
-import io.quorate.core.port.Clock;
-import io.quorate.core.time.ConsensusClock;
+import io.quorate.core.runtime.shared.SharedState;
 
 /** The context of a query. It reads the clock only on demand. Confined to the apply loop. */
 final class LazyQueryContext implements QueryContext {
-  private final Applier applier;
-  private final ConsensusClock time;
-  private final Clock clock;
+  private final SharedState shared;
   private long timeNanos;
   private boolean timeCached;
 
-  LazyQueryContext(Applier applier, ConsensusClock time, Clock clock) {
-    this.applier = applier;
-    this.time = time;
-    this.clock = clock;
+  LazyQueryContext(SharedState shared) {
+    this.shared = shared;
   }
 
   /** Resets the cached time for the next query. The time is constant within a query. */
@@ -29,18 +23,18 @@ final class LazyQueryContext implements QueryContext {
 
   @Override
   public long index() {
-    return applier.appliedIndex();
+    return shared.applier.appliedIndex();
   }
 
   @Override
   public int version() {
-    return applier.version();
+    return shared.applier.version();
   }
 
   @Override
   public long timeNanos() {
     if (!timeCached) {
-      timeNanos = time.timeNanos(clock.now(), applier.timeFloorNanos());
+      timeNanos = shared.time.timeNanos(shared.clock.now(), shared.applier.timeFloorNanos());
       timeCached = true;
     }
     return timeNanos;

@@ -2,20 +2,15 @@
 
 package io.quorate.core.runtime.apply;
 
-import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.apply.QueryFailedException;
-import io.quorate.core.batch.ServiceTime;
 import io.quorate.core.events.SlowReaderQueue;
-import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.PendingReadRequest;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
-import io.quorate.core.time.ConsensusClock;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -35,37 +30,19 @@ public final class QueryExecutor {
   private record PendingRead(
       PendingReadRequest call, PendingReadRequest.Preconditions preconditions) {}
 
-  private final Applier applier;
-  private final int waitingMax;
-  private final Clock clock;
+  private final SharedState shared;
   private final LazyQueryContext time;
-  private final ConsensusMetrics metrics;
-  private final ReplicaEventQueue loop;
   private final ReplyBuffer replies;
-  private final ServiceTime serviceTime;
   private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
   private final SlowReaderQueue<PendingRead> slowReaders;
   private long slowReadersDueNanos = Long.MAX_VALUE;
   private long recentNanos;
   private int readsUntilClockReading;
 
-  public QueryExecutor(
-      Applier applier,
-      int waitingMax,
-      Clock clock,
-      ConsensusClock time,
-      ConsensusMetrics metrics,
-      ReplicaEventQueue loop,
-      ReplyBuffer replies,
-      ServiceTime serviceTime) {
-    this.applier = applier;
-    this.waitingMax = waitingMax;
-    this.clock = clock;
-    this.time = new LazyQueryContext(applier, time, clock);
-    this.metrics = metrics;
-    this.loop = loop;
+  QueryExecutor(SharedState shared, ReplyBuffer replies) {
+    this.shared = shared;
     this.replies = replies;
-    this.serviceTime = serviceTime;
+    this.time = new LazyQueryContext(shared);
     this.slowReaders =
         new SlowReaderQueue<>(
             read -> read.call.deadlineNanos(),
@@ -87,7 +64,7 @@ public final class QueryExecutor {
           }
           throw e;
         }
-      } else if (waiting.size() < waitingMax) {
+      } else if (waiting.size() < shared.limits.readsWaitingMax()) {
         waiting.add(new PendingRead(call, preconditions));
       } else {
         reject(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
@@ -130,8 +107,8 @@ public final class QueryExecutor {
   }
 
   private boolean isSatisfied(PendingReadRequest.Preconditions preconditions) {
-    return applier.appliedSlot() >= preconditions.minSlot()
-        && applier.appliedIndex() >= preconditions.minIndex();
+    return shared.applier.appliedSlot() >= preconditions.minSlot()
+        && shared.applier.appliedIndex() >= preconditions.minIndex();
   }
 
   private void serve(PendingReadRequest call, PendingReadRequest.Preconditions preconditions) {
@@ -145,12 +122,12 @@ public final class QueryExecutor {
   private void execute(PendingReadRequest call, PendingReadRequest.Preconditions preconditions) {
     // Reject reads after a backend switch has sealed the log. This state may be stale, because the
     // new backend may already have accepted writes.
-    if (applier.seal().isSealed()) {
+    if (shared.applier.seal().isSealed()) {
       reject(call, LogSealTracker.SWITCHING);
       return;
     }
     if (preconditions.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
-      long nowNanos = clock.monotonicNanos();
+      long nowNanos = shared.clock.monotonicNanos();
       if (nowNanos - preconditions.freshUntilNanos() > 0) {
         resubmit(call, nowNanos);
         return;
@@ -161,7 +138,7 @@ public final class QueryExecutor {
       return;
     }
     // With S3, a former leader may have applied entries that its successor does not serve yet.
-    if (applier.appliedEpoch() > preconditions.maxEpoch()) {
+    if (shared.applier.appliedEpoch() > preconditions.maxEpoch()) {
       confirmAgain(call);
       return;
     }
@@ -170,26 +147,26 @@ public final class QueryExecutor {
       var question = call.runtimeQuery();
       answer =
           question == null
-              ? applier.query(call.query(), time.reset())
-              : question.apply(applier, time.reset());
+              ? shared.applier.query(call.query(), time.reset())
+              : question.apply(shared.applier, time.reset());
     } catch (QueryFailedException failure) { // A failure in user code affects only this caller.
       reject(call, failure.refusal());
       return;
     } finally {
       // Measure only the queries for which isExpired has just read the clock.
       if (readsUntilClockReading == READS_PER_CLOCK_READING - 1) {
-        serviceTime.record(1, clock.monotonicNanos() - recentNanos);
+        shared.tasks.limiter().readTime().record(1, shared.clock.monotonicNanos() - recentNanos);
       }
     }
-    metrics.readsServed().increment();
-    call.sink().done(call.tag(), applier.appliedIndex(), 0, answer);
+    shared.metrics.readsServed().increment();
+    call.sink().done(call.tag(), shared.applier.appliedIndex(), 0, answer);
     replies.markForFlush(call.sink());
   }
 
   private boolean isExpired(PendingReadRequest call) {
     if (readsUntilClockReading == 0) {
       readsUntilClockReading = READS_PER_CLOCK_READING;
-      recentNanos = clock.monotonicNanos();
+      recentNanos = shared.clock.monotonicNanos();
     }
     readsUntilClockReading--;
     return recentNanos - call.deadlineNanos() > 0;
@@ -212,8 +189,8 @@ public final class QueryExecutor {
   }
 
   private void confirmAgain(PendingReadRequest call) {
-    boolean queued = loop.offerRead(call);
-    loop.wake();
+    boolean queued = shared.queue.offerRead(call);
+    shared.queue.wake();
     if (!queued) {
       reject(call, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }

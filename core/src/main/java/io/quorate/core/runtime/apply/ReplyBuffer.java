@@ -6,12 +6,10 @@ import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LogSealTracker;
 import io.quorate.core.batch.Batch;
-import io.quorate.core.batch.Batcher;
-import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Sends the apply loop's replies to clients, and flushes each reply sink once per loop iteration.
  * Confined to the apply loop.
  */
-public final class ReplyBuffer implements Applier.ReplyHandler {
+final class ReplyBuffer implements Applier.ReplyHandler {
   private static final int SINKS_MAX = 64;
 
   // A slow state machine must not hold back finished replies, or clients would see no progress.
   private static final long HOLD_NANOS_MAX = 50_000_000;
   private static final int REPLIES_PER_CLOCK_READ = 16;
 
-  private final Batcher batcher;
-  private final ConsensusMetrics metrics;
-  private final Clock clock;
+  private final SharedState shared;
   private final List<ReplySink> sinksToFlush = new ArrayList<>();
 
   // The batch that is being applied, and how many of its commands were answered.
@@ -39,14 +35,12 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   private int unflushed;
   private long flushDueNanos;
 
-  public ReplyBuffer(Batcher batcher, ConsensusMetrics metrics, Clock clock) {
-    this.batcher = batcher;
-    this.metrics = metrics;
-    this.clock = clock;
+  ReplyBuffer(SharedState shared) {
+    this.shared = shared;
   }
 
   void begin(Batch next) {
-    batcher.onDequeued(next);
+    shared.batcher.onDequeued(next);
     batch = next;
     answered = 0;
   }
@@ -67,7 +61,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     answered = ordinal + 1;
     if (reason.code().outcome() == Outcome.NOT_APPLIED) {
       // The command was admitted but not applied, so its retry must not be treated as a duplicate.
-      batcher.resetDuplicateDetection();
+      shared.batcher.resetDuplicateDetection();
     }
     Batch current = batch;
     ReplySink sink = current == null ? null : current.sink(ordinal);
@@ -78,9 +72,9 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
 
   void end(Batch applied) {
     batch = null;
-    long elapsedNanos = clock.monotonicNanos() - applied.openedNanos();
-    metrics.commandTimes().add(elapsedNanos, applied.count());
-    batcher.admission().release(applied.sizeBytes());
+    long elapsedNanos = shared.clock.monotonicNanos() - applied.openedNanos();
+    shared.metrics.commandTimes().add(elapsedNanos, applied.count());
+    shared.batcher.admission().release(applied.sizeBytes());
   }
 
   /** Fails the remaining commands of the current batch after a fatal error in the state machine. */
@@ -93,7 +87,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
 
   /** Fails the callers of a committed batch whose results are unavailable. */
   void failIndeterminate(Batch unanswered, String reason) {
-    batcher.reject(
+    shared.batcher.reject(
         unanswered,
         Refusal.of(RefusalCode.INDETERMINATE, "the result is unknown because " + reason));
   }
@@ -103,7 +97,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
    * their commands on the new backend.
    */
   void rejectSealed(Batch late) {
-    batcher.reject(late, LogSealTracker.SWITCHING);
+    shared.batcher.reject(late, LogSealTracker.SWITCHING);
   }
 
   void reject(ReplySink sink, long tag, Refusal reason) {
@@ -123,7 +117,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
       sinksToFlush.add(sink);
     }
     if (++unflushed % REPLIES_PER_CLOCK_READ == 0) {
-      long now = clock.monotonicNanos();
+      long now = shared.clock.monotonicNanos();
       if (unflushed == REPLIES_PER_CLOCK_READ) {
         flushDueNanos = now + HOLD_NANOS_MAX;
       } else if (now >= flushDueNanos) {

@@ -10,6 +10,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
  * the last copy. Ordinary snapshots never replace a rescue snapshot, since they may come from a log
  * that lacks its writes. Used by the apply loop, and after that has stopped, by the closing thread.
  */
-public final class RescueSnapshotWriter {
+final class RescueSnapshotWriter {
   private static final Logger LOG = ReplicaLogger.of(RescueSnapshotWriter.class);
 
   private final Applier applier;
@@ -35,16 +36,11 @@ public final class RescueSnapshotWriter {
 
   private boolean attempted;
 
-  public RescueSnapshotWriter(
-      Applier applier,
-      SnapshotStore store,
-      NodeId self,
-      HaltController halt,
-      ResultVerifier verifier) {
-    this.applier = applier;
-    this.store = store;
-    this.self = self;
-    this.halt = halt;
+  RescueSnapshotWriter(SharedState shared, ResultVerifier verifier) {
+    this.applier = shared.applier;
+    this.store = shared.storage.snapshots();
+    this.self = shared.seat.self();
+    this.halt = shared.halt;
     this.verifier = verifier;
     this.startHash = applier.appliedHash();
   }

@@ -101,14 +101,9 @@ public final class ResultVerifier implements Actor {
       Supplier<Configuration> voters,
       BiConsumer<NodeId, VerificationMessage> send) {}
 
-  private final LongSupplier pacer;
-  private final BooleanSupplier congested;
-  private final NodeId self;
-  private final boolean enabled;
-  private final boolean membersRegister;
+  private final Setup setup;
   private final int version;
   private final ResultHashHistory history;
-  private final ResultHashFile file;
   private final ReplayResultChecker replay;
   private final MajorityResultChecker checker;
   private final StateHasher hasher;
@@ -116,7 +111,6 @@ public final class ResultVerifier implements Actor {
   private final SnapshotComparator snapshots;
   private final ResultSaver saver;
   final MismatchReporter reporter = new MismatchReporter();
-  private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
   private final HaltController halt;
   private final Runnable onChange;
@@ -175,33 +169,27 @@ public final class ResultVerifier implements Actor {
       Supplier<RoleChange> role,
       HaltController halt,
       Runnable onChange) {
-    this.pacer = setup.pacer();
-    this.congested = setup.congested();
-    this.self = setup.self();
-    this.enabled = setup.enabled();
-    this.membersRegister = setup.membersRegister();
+    this.setup = setup;
     this.version = version;
     this.history = history;
-    this.file = setup.file();
-    ResultHashCheckpoint saved = enabled ? file.load() : null;
+    ResultHashCheckpoint saved = setup.enabled ? setup.file.load() : null;
     this.replay = new ReplayResultChecker(history, saved, version);
     this.hasher =
         new StateHasher(
             history,
             saved == null ? StateHash.NONE : saved.confirmedState(),
             e -> LOG.warn("cannot capture the state for a comparison: {}", e.toString()));
-    this.comparator = new StateComparator(hasher, setup.send());
-    this.snapshots = new SnapshotComparator(self, version, hasher, setup.send());
-    this.saver = new ResultSaver(file, history, hasher, version);
-    this.checker = new MajorityResultChecker(setup.self(), version, history, setup.send());
-    this.voters = setup.voters();
+    this.comparator = new StateComparator(hasher, setup.send);
+    this.snapshots = new SnapshotComparator(setup.self, version, hasher, setup.send);
+    this.saver = new ResultSaver(setup.file, history, hasher, version);
+    this.checker = new MajorityResultChecker(setup.self, version, history, setup.send);
     this.role = role;
     this.halt = halt;
     this.onChange = onChange;
   }
 
   public boolean isEnabled() {
-    return enabled;
+    return setup.enabled;
   }
 
   ReplayResultChecker replay() {
@@ -296,7 +284,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private boolean isAllowed(long index) {
-    return !enabled || (index <= allowedIndex && divergenceWarning() == null);
+    return !setup.enabled || (index <= allowedIndex && divergenceWarning() == null);
   }
 
   /**
@@ -307,7 +295,7 @@ public final class ResultVerifier implements Actor {
    *     null if there are none
    */
   public void flush(Duration hashTimeout, Consumer<@Nullable ResultHashCheckpoint> callback) {
-    if (!enabled || halt.isHalted()) {
+    if (!setup.enabled || halt.isHalted()) {
       callback.accept(null);
       return;
     }
@@ -328,7 +316,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private boolean isOnlyVoter() {
-    return voters.get().voters().stream().allMatch(self::equals);
+    return setup.voters.get().voters().stream().allMatch(setup.self::equals);
   }
 
   /**
@@ -339,13 +327,13 @@ public final class ResultVerifier implements Actor {
   public void accept(LongConsumer onAccepted) {
     if (suspensionReason() == null || replay.isPending()) {
       throw new IllegalArgumentException(
-          self + " has no disputed results to accept. Check 'quorate status'");
+          setup.self + " has no disputed results to accept. Check 'quorate status'");
     }
     submit(nowNanos -> {
       replayMismatch.set(null);
       checker.overrulePeers();
       tolerateThrough(checker.confirmedIndex());
-      file.save(ResultHashCheckpoint.of(history, history.last(), version));
+      setup.file.save(ResultHashCheckpoint.of(history, history.last(), version));
       LOG.warn("an operator accepted the state of this replica after command {}", toleratedIndex);
       onAccepted.accept(toleratedIndex);
     });
@@ -406,7 +394,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private void submit(LongConsumer task) {
-    if (enabled && !halt.isHalted()) {
+    if (setup.enabled && !halt.isHalted()) {
       inbox.add(task);
       wake();
     }
@@ -447,7 +435,7 @@ public final class ResultVerifier implements Actor {
    * registered as members.
    */
   private Configuration countedVoters() {
-    return membersRegister ? checker.reachable() : voters.get();
+    return setup.membersRegister ? checker.reachable() : setup.voters.get();
   }
 
   private long resolve(ReplayMismatch mismatch, long nowNanos) {
@@ -464,7 +452,7 @@ public final class ResultVerifier implements Actor {
     boolean alone = inheritedIndex != NEVER && isOnlyVoter();
     StateComparator.Outcome outcome =
         mismatch.evaluate(
-            self,
+            setup.self,
             countedVoters(),
             List.copyOf(checker.reachable().voters()),
             hasher,
@@ -484,7 +472,7 @@ public final class ResultVerifier implements Actor {
       return replayHaltNanos;
     }
     // Record how far the replay got, so that 'admin accept' covers all of it.
-    file.save(mismatch.expected().extendedTo(history.last()));
+    setup.file.save(mismatch.expected().extendedTo(history.last()));
     halt.stop(StopReason.DIVERGED, DivergenceErrorMessages.ofReplay(mismatch.difference()));
     onChange.run();
     return NEVER;
@@ -536,7 +524,7 @@ public final class ResultVerifier implements Actor {
     boolean wasInRound = checker.inRound();
     // In a congested process, retries lengthen the queue in which the first request still waits.
     boolean urgent = requestedIndex > allowedIndex;
-    checker.setCongested(!urgent && !membersRegister && congested.getAsBoolean());
+    checker.setCongested(!urgent && !setup.membersRegister && setup.congested.getAsBoolean());
     MajorityResultChecker.Verdict verdict =
         checker.evaluate(
             countedVoters(),
@@ -580,7 +568,7 @@ public final class ResultVerifier implements Actor {
     }
     // Only the time is due. Without pacing, such rounds would grow with the number of groups.
     if (pacedNanos == NEVER) {
-      pacedNanos = nowNanos + pacer.getAsLong();
+      pacedNanos = nowNanos + setup.pacer.getAsLong();
     }
     return pacedNanos;
   }
@@ -590,7 +578,7 @@ public final class ResultVerifier implements Actor {
       mismatchMessage = DivergenceErrorMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
-      file.save(checker.checkpointOf(outvoted));
+      setup.file.save(checker.checkpointOf(outvoted));
       halt.stop(StopReason.DIVERGED, DivergenceErrorMessages.of(outvoted));
       onChange.run();
       return;

@@ -3,16 +3,14 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
-import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.Applier.RetryStatus;
-import io.quorate.core.batch.Batcher;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.ConsensusTimeEstimator;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.function.Supplier;
@@ -25,7 +23,7 @@ import java.util.function.Supplier;
  * <p>A retry waits only while all commands admitted before it are known to be in flight. After any
  * rejection or role change that is no longer known, so all waiting retries are admitted again.
  */
-public final class RetryDeduplicator {
+final class RetryDeduplicator {
   /**
    * The maximum number of retries that may wait for their original command to be applied. Further
    * retries are appended to the log, which limits the cost of polling them.
@@ -34,34 +32,22 @@ public final class RetryDeduplicator {
 
   private static final long CHECK_INTERVAL_NANOS = 20_000_000;
 
-  private final Applier applier;
-  private final Batcher batcher;
-  private final ConsensusMetrics metrics;
+  private final SharedState shared;
   private final Supplier<RoleChange> role;
-  private final Runnable wakeLoop;
   private final ReplyBuffer replies;
   private final ConsensusTimeEstimator time = new ConsensusTimeEstimator();
   private final ArrayDeque<Retry> waiting = new ArrayDeque<>();
 
-  public RetryDeduplicator(
-      Applier applier,
-      Batcher batcher,
-      ConsensusMetrics metrics,
-      Supplier<RoleChange> role,
-      Runnable wakeLoop,
-      ReplyBuffer replies) {
-    this.applier = applier;
-    this.batcher = batcher;
-    this.metrics = metrics;
+  RetryDeduplicator(SharedState shared, Supplier<RoleChange> role, ReplyBuffer replies) {
+    this.shared = shared;
     this.role = role;
-    this.wakeLoop = wakeLoop;
     this.replies = replies;
   }
 
   /** Handles a newly arrived retry. */
   void add(Retry retry, Now now) {
     boolean stopWaiting = waiting.size() >= WAITING_MAX;
-    if (!tryResolve(retry, batcher.admittedRound(), stopWaiting, now)) {
+    if (!tryResolve(retry, shared.batcher.admittedRound(), stopWaiting, now)) {
       waiting.add(retry);
     }
   }
@@ -72,7 +58,7 @@ public final class RetryDeduplicator {
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    long round = batcher.admittedRound();
+    long round = shared.batcher.admittedRound();
     for (Iterator<Retry> each = waiting.iterator(); each.hasNext(); ) {
       Retry retry = each.next();
       if (tryResolve(retry, round, retry.deadlineNanos() <= now.monotonicNanos(), now)) {
@@ -92,7 +78,7 @@ public final class RetryDeduplicator {
     // If that replica acknowledged it, a later read on the leader could miss the write.
     RetryStatus status =
         role.get().role() == Role.LEADER
-            ? applier.answerRetry(
+            ? shared.applier.answerRetry(
                 retry.command().session(),
                 retry.command().sequence(),
                 logNanos(now),
@@ -101,8 +87,8 @@ public final class RetryDeduplicator {
             : RetryStatus.UNKNOWN;
     switch (status) {
       case ANSWERED -> {
-        batcher.admission().release(retry.command().sizeBytes());
-        metrics.retriesAnswered().increment();
+        shared.batcher.admission().release(retry.command().sizeBytes());
+        shared.metrics.retriesAnswered().increment();
         replies.markForFlush(sink);
       }
       case TO_BE_LOGGED -> readmit(retry);
@@ -117,7 +103,7 @@ public final class RetryDeduplicator {
   }
 
   private long logNanos(Now now) {
-    return time.estimate(applier.timeFloorNanos(), now.monotonicNanos());
+    return time.estimate(shared.applier.timeFloorNanos(), now.monotonicNanos());
   }
 
   private void readmit(Retry retry) {
@@ -126,14 +112,14 @@ public final class RetryDeduplicator {
       reject(retry, Refusal.notLeader(current.leader()));
       return;
     }
-    batcher.append(retry.command(), retry.sink(), retry.tag());
-    wakeLoop.run();
+    shared.batcher.append(retry.command(), retry.sink(), retry.tag());
+    shared.queue.wake();
   }
 
   /** Rejects a retry. This attempt was definitely not logged. */
   void reject(Retry retry, Refusal refusal) {
-    batcher.admission().release(retry.command().sizeBytes());
-    metrics.commandsRefused().increment();
+    shared.batcher.admission().release(retry.command().sizeBytes());
+    shared.metrics.commandsRefused().increment();
     replies.reject(retry.sink(), retry.tag(), refusal);
   }
 

@@ -2,30 +2,22 @@
 
 package io.quorate.core.runtime.apply;
 
-import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.FatalApplyException;
-import io.quorate.core.apply.RestoreFailedException;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway.ReplySink;
-import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.ReplicaStorage;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
-import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotInterval;
-import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.snapshot.SnapshotSectionLocator;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Objects;
 
 /** Decides when to capture a snapshot, and installs received ones. Confined to the apply loop. */
@@ -47,11 +39,9 @@ public final class SnapshotManager {
    */
   private static final int TAKEOVERS_MAX = 16;
 
-  private final Applier applier;
-  private final SnapshotStore store;
+  private final SharedState shared;
   private final SnapshotWriter writer;
   private final RescueSnapshotWriter rescue;
-  private final DiskMonitor disk;
   private final SnapshotInterval interval;
   private final Backend.Needs needs;
   private final Runnable onSealed;
@@ -64,23 +54,18 @@ public final class SnapshotManager {
   private long slots;
   private int takeovers;
 
-  public SnapshotManager(
-      Applier applier,
-      SnapshotStore store,
-      SnapshotWriter writer,
-      RescueSnapshotWriter rescue,
-      DiskMonitor disk,
-      SnapshotInterval interval,
-      Backend.Needs needs,
-      Runnable onSealed) {
-    this.onSealed = onSealed;
-    this.applier = applier;
-    this.store = store;
+  SnapshotManager(
+      SharedState shared, SnapshotWriter writer, ResultVerifier verifier, Runnable onSealed) {
+    this.shared = shared;
     this.writer = writer;
-    this.rescue = rescue;
-    this.disk = disk;
-    this.interval = interval;
-    this.needs = needs;
+    this.onSealed = onSealed;
+    rescue = new RescueSnapshotWriter(shared, verifier);
+    needs = shared.components.backend().needs();
+    interval =
+        new SnapshotInterval(
+            shared.limits.snapshotEveryLogBytes(),
+            needs.snapshotEverySlots(),
+            shared.components.snapshotIntervalFactorMax());
   }
 
   /**
@@ -94,10 +79,10 @@ public final class SnapshotManager {
     }
     // Do not count internal commands towards the snapshot threshold. Otherwise checkpoint commands
     // could keep triggering further checkpoints in an idle group.
-    if (!needs.checkpointsInLog() || !applier.wasInternal()) {
+    if (!needs.checkpointsInLog() || !shared.applier.wasInternal()) {
       bytes += entry.sizeBytes();
     }
-    if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
+    if (needs.checkpointsInLog() && shared.applier.isCheckpointRequested()) {
       // Reset the counters even if this replica skips the checkpoint because it is still writing an
       // earlier snapshot.
       resetCounters();
@@ -118,7 +103,7 @@ public final class SnapshotManager {
    * applied.
    */
   long turn(Now now) {
-    if (applier.seal().isSealed() && !sealCaptured) {
+    if (shared.applier.seal().isSealed() && !sealCaptured) {
       // A backend switch has sealed the log. Take a final snapshot, from which the next backend
       // starts.
       onSealed.run();
@@ -128,8 +113,8 @@ public final class SnapshotManager {
       sealCaptured = true;
       takeSnapshot(now, ReplyUtils.IGNORED, 0);
     }
-    boolean lowSpace = !disk.hasSpace();
-    boolean failed = disk.lacksSnapshot();
+    boolean lowSpace = !shared.disk.hasSpace();
+    boolean failed = shared.disk.lacksSnapshot();
     // Check the writer first, because it publishes the size of a snapshot before it becomes idle.
     boolean idle = !writer.isBusy();
     boolean due =
@@ -170,8 +155,9 @@ public final class SnapshotManager {
    */
   private boolean isFinalSnapshotLost() {
     return sealCaptured
-        && !disk.lacksSnapshot()
-        && store.found().stream().noneMatch(snapshot -> snapshot.slot() >= applier.appliedSlot());
+        && !shared.disk.lacksSnapshot()
+        && shared.storage.snapshots().found().stream()
+            .noneMatch(snapshot -> snapshot.slot() >= shared.applier.appliedSlot());
   }
 
   private boolean shouldAttempt(boolean lowSpace, boolean failed) {
@@ -181,9 +167,9 @@ public final class SnapshotManager {
   void takeSnapshot(Now now, ReplySink sink, long tag) {
     if (writer.isBusy()) {
       String reason =
-          Objects.requireNonNullElse(disk.snapshotStall(), SnapshotDownloadInfo.IN_PROGRESS);
+          Objects.requireNonNullElse(shared.disk.snapshotStall(), SnapshotDownloadInfo.IN_PROGRESS);
       ReplyUtils.reject(sink, tag, Refusal.of(RefusalCode.OVERLOADED, reason));
-    } else if (applier.appliedSlot() == 0) {
+    } else if (shared.applier.appliedSlot() == 0) {
       ReplyUtils.reject(
           sink,
           tag,
@@ -194,7 +180,7 @@ public final class SnapshotManager {
     } else {
       resetCounters();
       try {
-        writer.offer(applier.capture(), now, sink, tag);
+        writer.offer(shared.applier.capture(), now, sink, tag);
       } catch (SnapshotFailedException e) {
         writer.reject(e, sink, tag);
       }
@@ -207,9 +193,9 @@ public final class SnapshotManager {
    * versions also proposes an id, unless it has no disk space.
    */
   private boolean isGroupIdImminent() {
-    return applier.version() > GroupMetadata.INITIAL_VERSION
-        && applier.sessions().identity().ids().isEmpty()
-        && !disk.isExhausted();
+    return shared.applier.version() > GroupMetadata.INITIAL_VERSION
+        && shared.applier.sessions().identity().ids().isEmpty()
+        && !shared.disk.isExhausted();
   }
 
   /** Saves the state of a halted replica if the bucket lost data. Returns when to call again. */
@@ -226,28 +212,13 @@ public final class SnapshotManager {
 
   void install(SnapshotRef snapshot) {
     rescue.onSnapshotInstalled();
-    try (InputStream in = store.open(snapshot)) {
-      applier.restore(
-          snapshot, new SnapshotInput(in, locator(store, snapshot), /* maySeek= */ false));
+    try {
+      shared.storage.restore(shared.applier, snapshot, /* maySeek= */ false);
       writer.recordNewest(snapshot);
     } catch (IOException e) {
-      throw restoreFailure(snapshot, e);
+      throw ReplicaStorage.restoreFailure(snapshot, e);
     }
     resetCounters();
-  }
-
-  /** Returns random access to a stored snapshot. */
-  public static SnapshotSectionLocator locator(SnapshotStore store, SnapshotRef snapshot) {
-    return new SnapshotSectionLocator(
-        snapshot.sizeBytes(), (offset, bytes) -> store.readChunk(snapshot, offset, bytes));
-  }
-
-  /** Attributes a failed restore to the state machine or to the storage. */
-  public static RuntimeException restoreFailure(SnapshotRef snapshot, Exception cause) {
-    String message = "cannot restore " + snapshot + ": " + cause.getMessage();
-    return cause instanceof RestoreFailedException || cause instanceof SnapshotMismatchException
-        ? new FatalApplyException(message, cause.getCause())
-        : new StorageFault(message, cause);
   }
 
   private void resetCounters() {

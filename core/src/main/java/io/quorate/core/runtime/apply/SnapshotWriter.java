@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.apply.CapturedSnapshot;
 import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.NoSpace;
@@ -17,8 +16,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ActorWaker;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,34 +45,23 @@ public final class SnapshotWriter implements Actor {
   private final SnapshotStore store;
   private final NodeId self;
   private final SnapshotLeases leases;
-  private final int retainedCount;
-  private final HaltController halt;
-  private final ConsensusMetrics metrics;
-  private final DiskMonitor disk;
+  private final SharedState shared;
   private final Consumer<SnapshotRef> onSaved;
   private volatile long newestBytes;
   private final ResultVerifier verifier;
   public final ActorWaker waker = new ActorWaker();
 
   public SnapshotWriter(
-      Consumer<SnapshotRef> onSaved,
-      SnapshotStore store,
+      SharedState shared,
       SnapshotLeases leases,
-      NodeId self,
-      int retainedCount,
-      HaltController halt,
-      ConsensusMetrics metrics,
-      DiskMonitor disk,
-      ResultVerifier verifier) {
+      ResultVerifier verifier,
+      Consumer<SnapshotRef> onSaved) {
+    this.shared = shared;
+    this.store = shared.storage.snapshots();
+    this.self = shared.seat.self();
+    this.leases = leases;
     this.verifier = verifier;
     this.onSaved = onSaved;
-    this.store = store;
-    this.leases = leases;
-    this.self = self;
-    this.retainedCount = retainedCount;
-    this.halt = halt;
-    this.metrics = metrics;
-    this.disk = disk;
   }
 
   /**
@@ -109,11 +96,11 @@ public final class SnapshotWriter implements Actor {
   @Override
   public long turn(Now now) {
     Request work = request.get();
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       rejectAll();
       return Long.MAX_VALUE;
     }
-    verifier.hasher().hashNext(halt::isHalted);
+    verifier.hasher().hashNext(shared.halt::isHalted);
     if (work == null) {
       return Long.MAX_VALUE;
     }
@@ -129,7 +116,7 @@ public final class SnapshotWriter implements Actor {
     try {
       saved = save(work, now);
       recordNewest(saved);
-      disk.onSnapshotFinished(true, "");
+      shared.disk.onSnapshotFinished(true, "");
       onSaved.accept(saved);
       request.set(null);
     } catch (NoSpace | SnapshotFailedException e) {
@@ -165,7 +152,7 @@ public final class SnapshotWriter implements Actor {
     try (CapturedSnapshot capture = work.capture) {
       requireNotDiverged(verifier, capture.lastIndex());
       SnapshotRef draft = capture.draft("");
-      boolean lowSpace = !disk.hasSpace();
+      boolean lowSpace = !shared.disk.hasSpace();
       for (SnapshotRef unverified : store.unverified()) {
         // Verify an existing snapshot before reusing it, or before deleting all the others to free
         // space.
@@ -183,8 +170,8 @@ public final class SnapshotWriter implements Actor {
           store.prune(1, pinned(now));
         }
         saved = store.save(capture.draft(id), capture);
-        store.prune(disk.hasSpace() ? retainedCount : 1, pinned(now));
-        metrics.snapshotsTaken().increment();
+        store.prune(shared.disk.hasSpace() ? shared.limits.snapshotsKept() : 1, pinned(now));
+        shared.metrics.snapshotsTaken().increment();
       }
       return saved;
     }
@@ -235,7 +222,7 @@ public final class SnapshotWriter implements Actor {
    */
   private void recordFailure(RuntimeException failure) {
     String reason = String.valueOf(failure.getMessage());
-    if (!disk.lacksSnapshot()) {
+    if (!shared.disk.lacksSnapshot()) {
       LOG.warn(
           "failed to take a snapshot: {}",
           reason,
@@ -243,7 +230,7 @@ public final class SnapshotWriter implements Actor {
     }
     boolean postponed =
         failure instanceof SnapshotFailedException notSaved && notSaved.isPostponed();
-    disk.onSnapshotFinished(false, postponed ? "" : reason);
+    shared.disk.onSnapshotFinished(false, postponed ? "" : reason);
   }
 
   /** Rejects the pending request after the replica has halted. */
@@ -253,7 +240,7 @@ public final class SnapshotWriter implements Actor {
     if (left != null) {
       left.capture.close();
       request.set(null);
-      ReplyUtils.reject(left.sink, left.tag, halt.refusal());
+      ReplyUtils.reject(left.sink, left.tag, shared.halt.refusal());
     }
   }
 

@@ -3,8 +3,6 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
-import io.quorate.core.apply.Applier;
-import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.Firing;
 import io.quorate.core.outbox.Timers;
@@ -12,9 +10,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
-import io.quorate.core.time.ConsensusClock;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -24,16 +20,12 @@ import java.util.function.Supplier;
  * applied, all replicas use its consensus time to decide whether the timer fires. Confined to the
  * apply loop, except for the {@code refused} callback.
  */
-public final class TimerScheduler implements ReplySink {
+final class TimerScheduler implements ReplySink {
   private static final int PROPOSALS_MAX = 4096;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final Applier applier;
-  private final Batcher batcher;
-  private final ConsensusClock time;
+  private final SharedState shared;
   private final Supplier<RoleChange> role;
-  private final ReplicaEventQueue loop;
-  private final ApplyQueue apply;
 
   /**
    * The number of timer commands that are proposed but not yet applied. No more are proposed until
@@ -44,19 +36,9 @@ public final class TimerScheduler implements ReplySink {
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  public TimerScheduler(
-      Applier applier,
-      Batcher batcher,
-      ConsensusClock time,
-      Supplier<RoleChange> role,
-      ReplicaEventQueue loop,
-      ApplyQueue apply) {
-    this.applier = applier;
-    this.batcher = batcher;
-    this.time = time;
+  TimerScheduler(SharedState shared, Supplier<RoleChange> role) {
+    this.shared = shared;
     this.role = role;
-    this.loop = loop;
-    this.apply = apply;
   }
 
   /**
@@ -64,7 +46,7 @@ public final class TimerScheduler implements ReplySink {
    * again.
    */
   long turn(Now now) {
-    Timers timers = applier.outbox().timers();
+    Timers timers = shared.applier.outbox().timers();
     if (timers.size() == 0 || inFlight.get() > 0 || role.get().role() != Role.LEADER) {
       return Long.MAX_VALUE;
     }
@@ -76,7 +58,7 @@ public final class TimerScheduler implements ReplySink {
     if (nowNanos < notBeforeNanos) {
       return notBeforeNanos;
     }
-    long timeNanos = time.timeNanos(now, applier.timeFloorNanos());
+    long timeNanos = shared.time.timeNanos(now, shared.applier.timeFloorNanos());
     long nextNanos = timers.nextNanos();
     if (nextNanos > timeNanos) {
       long waitNanos = nextNanos - timeNanos;
@@ -94,14 +76,14 @@ public final class TimerScheduler implements ReplySink {
     boolean proposed = false;
     for (Firing firing : timers.due(timeNanos, PROPOSALS_MAX)) {
       inFlight.incrementAndGet();
-      if (!batcher.tryAppend(CommandKind.TIMER, firing.encode(), this)) {
+      if (!shared.batcher.tryAppend(CommandKind.TIMER, firing.encode(), this)) {
         inFlight.decrementAndGet();
         break;
       }
       proposed = true;
     }
     if (proposed) {
-      loop.wake();
+      shared.queue.wake();
     }
     return proposed;
   }
@@ -119,6 +101,6 @@ public final class TimerScheduler implements ReplySink {
 
   @Override
   public void flush() {
-    apply.wake();
+    shared.tasks.wake();
   }
 }

@@ -4,19 +4,17 @@ package io.quorate.core.runtime.loop;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.batch.Batch;
-import io.quorate.core.batch.Batcher;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaCore;
-import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Moves batches from the batcher through the protocol to the apply loop, and fails the callers of
  * batches that are rejected or abandoned. Confined to the replica loop.
  */
-public final class CommitPipeline {
+final class CommitPipeline {
   private record ProposedBatch(long slot, Batch batch) {}
 
-  private final Batcher batcher;
-  private final ApplyQueue apply;
-  private final long backlogBytesMax;
-  private final ConsensusMetrics metrics;
+  private final SharedState shared;
 
   /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
   private final ArrayDeque<ProposedBatch> waiting = new ArrayDeque<>();
@@ -40,18 +35,10 @@ public final class CommitPipeline {
   private long committed;
   private long lastQueuedSlot;
 
-  public CommitPipeline(
-      Batcher batcher,
-      ApplyQueue apply,
-      long appliedSlot,
-      long backlogBytesMax,
-      ConsensusMetrics metrics) {
-    this.batcher = batcher;
-    this.apply = apply;
-    this.backlogBytesMax = backlogBytesMax;
-    this.metrics = metrics;
-    this.committed = appliedSlot;
-    this.lastQueuedSlot = appliedSlot;
+  CommitPipeline(SharedState shared) {
+    this.shared = shared;
+    this.committed = shared.applier.appliedSlot();
+    this.lastQueuedSlot = committed;
   }
 
   long committedSlot() {
@@ -59,7 +46,7 @@ public final class CommitPipeline {
   }
 
   boolean isBacklogged() {
-    return apply.backlogBytes() > backlogBytesMax;
+    return shared.tasks.backlogBytes() > shared.limits.applyBacklogBytesMax();
   }
 
   /**
@@ -75,20 +62,20 @@ public final class CommitPipeline {
    * submits as many batches as the protocol accepts.
    */
   void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
-    core.gathered(batcher.pendingCommands());
-    while (!paused && !core.saturated(batcher.hasFullBatch(), now)) {
-      Batch batch = batcher.pollBatch();
+    core.gathered(shared.batcher.pendingCommands());
+    while (!paused && !core.saturated(shared.batcher.hasFullBatch(), now)) {
+      Batch batch = shared.batcher.pollBatch();
       if (batch == null) {
         break;
       }
       batch.markProposed(now.monotonicNanos());
-      metrics.queueTimes().add(batch.proposedNanos() - batch.openedNanos(), batch.count());
+      shared.metrics.queueTimes().add(batch.proposedNanos() - batch.openedNanos(), batch.count());
       core.step(new Event.Submitted(batch), now, out);
     }
   }
 
   void onProposed(long slot, Batch batch) {
-    metrics.batchesProposed().increment();
+    shared.metrics.batchesProposed().increment();
     ProposedBatch last = waiting.peekLast();
     Check.that(last == null || last.slot < slot, "slot %s was already proposed", slot);
     waiting.add(new ProposedBatch(slot, batch));
@@ -106,7 +93,7 @@ public final class CommitPipeline {
       long slot = lastQueuedSlot + 1;
       Entry entry = log.get(slot);
       if (entry != null) {
-        apply.offerEntry(entry, take(slot));
+        shared.tasks.offerEntry(entry, take(slot));
         lastQueuedSlot = slot;
       } else {
         // The entry was evicted from memory, which happens only after it is durable. The apply loop
@@ -117,13 +104,13 @@ public final class CommitPipeline {
         for (int i = 0; i < batches.length; i++) {
           batches[i] = take(slot + i);
         }
-        apply.offerRange(slot, batches);
+        shared.tasks.offerRange(slot, batches);
         lastQueuedSlot = slot + batches.length - 1;
       }
       offered = true;
     }
     if (offered) {
-      apply.wake();
+      shared.tasks.wake();
     }
   }
 
@@ -148,8 +135,8 @@ public final class CommitPipeline {
     // applied.
     lastQueuedSlot = Math.max(lastQueuedSlot, snapshot.slot());
     committed = Math.max(committed, lastQueuedSlot);
-    metrics.snapshotsInstalled().increment();
-    apply.offerSnapshot(snapshot);
+    shared.metrics.snapshotsInstalled().increment();
+    shared.tasks.offerSnapshot(snapshot);
   }
 
   /**
@@ -157,18 +144,20 @@ public final class CommitPipeline {
    * then appended to the log again.
    */
   void resetDuplicateDetection() {
-    batcher.resetDuplicateDetection();
+    shared.batcher.resetDuplicateDetection();
   }
 
   void reject(Batch batch, Refusal refusal) {
     // Reset duplicate detection first, because the callers may retry as soon as they are rejected.
     resetDuplicateDetection();
-    metrics.commandsRefused().add(batch.count());
-    batcher.reject(batch, refusal);
+    shared.metrics.commandsRefused().add(batch.count());
+    shared.batcher.reject(batch, refusal);
   }
 
   void rejectUnproposed(Refusal refusal) {
-    for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
+    for (Batch batch = shared.batcher.pollBatch();
+        batch != null;
+        batch = shared.batcher.pollBatch()) {
       reject(batch, refusal);
     }
   }
@@ -181,7 +170,7 @@ public final class CommitPipeline {
         committed);
     resetDuplicateDetection();
     while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
-      batcher.reject(waiting.removeLast().batch, refusal);
+      shared.batcher.reject(waiting.removeLast().batch, refusal);
     }
   }
 
@@ -191,14 +180,16 @@ public final class CommitPipeline {
   void abandonProposed(@Nullable NodeId leader, String reason) {
     Refusal refusal = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
     for (ProposedBatch next = waiting.poll(); next != null; next = waiting.poll()) {
-      batcher.reject(next.batch, refusal);
+      shared.batcher.reject(next.batch, refusal);
     }
   }
 
   void rejectAll(Refusal halted) {
     abandonProposed(null, halted.text());
-    for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
-      batcher.reject(batch, halted);
+    for (Batch batch = shared.batcher.pollBatch();
+        batch != null;
+        batch = shared.batcher.pollBatch()) {
+      shared.batcher.reject(batch, halted);
     }
   }
 }

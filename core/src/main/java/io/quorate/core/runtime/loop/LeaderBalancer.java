@@ -2,24 +2,19 @@
 
 package io.quorate.core.runtime.loop;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.balance.PreferredLeaderTracker;
-import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Seat;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
+import io.quorate.core.protocol.ServingState;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,14 +39,11 @@ public final class LeaderBalancer {
    */
   private static final int HOLD_DELAYS = 60;
 
-  private final GroupId group;
+  private final SharedState shared;
   private final NodeId self;
   private final LeaderPreference preference;
-  private final Transport transport;
-  private final MembershipTracker members;
-  private final ApplyProgress progress;
   private final PendingRequests calls;
-  private final BooleanSupplier healthy;
+  private final Supplier<ServingState> state;
   private final PreferredLeaderTracker candidates;
 
   private @Nullable RoleChange lastRole;
@@ -61,22 +53,12 @@ public final class LeaderBalancer {
   private boolean mismatchLogged;
   private volatile boolean stopped;
 
-  public LeaderBalancer(
-      Seat seat,
-      LeaderPreference preference,
-      Transport transport,
-      MembershipTracker members,
-      ApplyProgress progress,
-      PendingRequests calls,
-      BooleanSupplier healthy) {
-    this.group = seat.group();
-    this.self = seat.self();
-    this.preference = preference;
-    this.transport = transport;
-    this.members = members;
-    this.progress = progress;
+  LeaderBalancer(SharedState shared, PendingRequests calls, Supplier<ServingState> state) {
+    this.shared = shared;
+    this.self = shared.seat.self();
+    this.preference = shared.components.leaderPreference();
     this.calls = calls;
-    this.healthy = healthy;
+    this.state = state;
     this.candidates = new PreferredLeaderTracker(preference.delay());
   }
 
@@ -95,7 +77,7 @@ public final class LeaderBalancer {
       lastRole = role;
       mismatchLogged = false;
       candidates.onLeader(leader, nowNanos);
-      candidates.retain(members.latest()::has);
+      candidates.retain(shared.group.latest()::has);
       candidates.resetWaitingPeriods();
     }
     AdminCommand.TransferLeadership manual = calls.takeManualTransfer();
@@ -120,13 +102,13 @@ public final class LeaderBalancer {
     LeaderBalanceMessage message;
     if (nowNanos < holdUntilNanos) {
       message = new LeaderBalanceMessage.Hold();
-    } else if (outranks(self, leader) && healthy.getAsBoolean()) {
-      long slot = Math.min(progress.appliedSlot(), core.status().durableSlot());
+    } else if (outranks(self, leader) && isHealthy()) {
+      long slot = Math.min(shared.progress.appliedSlot(), core.status().durableSlot());
       message = new LeaderBalanceMessage.Offer(preference.fingerprint(), slot);
     } else {
       return false;
     }
-    transport.send(leader, List.of(message));
+    shared.transport.send(leader, List.of(message));
     return true;
   }
 
@@ -143,15 +125,23 @@ public final class LeaderBalancer {
         && checkRanking(from, offer)
         && !calls.hasPendingAdmin()
         && !candidates.isAnyDueSoon(other -> outranks(other, from), nowNanos)) {
-      LOG.info("{}/{} is transferring leadership to the preferred leader {}", group, self, from);
+      LOG.info(
+          "{}/{} is transferring leadership to the preferred leader {}",
+          shared.seat.group(),
+          self,
+          from);
       candidates.onTransfer(from);
-      AdminCommand transfer = new AdminCommand.TransferLeadership(from);
-      core.step(calls.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+      core.step(calls.transferLeadership(from), now, out);
     }
   }
 
+  private boolean isHealthy() {
+    return state.get() == ServingState.SERVING && shared.disk.health().isEmpty();
+  }
+
   private boolean outranks(NodeId node, NodeId other) {
-    return members.latest().staysVoter(node) && preference.prefers(group, node, other);
+    return shared.group.latest().staysVoter(node)
+        && preference.prefers(shared.seat.group(), node, other);
   }
 
   /**
@@ -166,7 +156,7 @@ public final class LeaderBalancer {
           "{}/{} will not transfer leadership to {}, because the two replicas have"
               + " different leader preferences. Use the same 'leader.preferred' and"
               + " 'leader.spread' settings on all replicas",
-          group,
+          shared.seat.group(),
           self,
           from);
     }

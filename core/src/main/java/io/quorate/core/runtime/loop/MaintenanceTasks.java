@@ -3,66 +3,37 @@
 package io.quorate.core.runtime.loop;
 
 import io.quorate.api.Role;
-import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.LogView;
-import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.apply.ApplyHealthChecker;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.ControlStateTracker;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
+import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.shared.SharedState;
 
 /**
  * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
  * internal commands. Methods that return a deadline must be called again by that deadline. Confined
  * to the replica loop.
  */
-public final class MaintenanceTasks {
+final class MaintenanceTasks {
   /** The minimum interval between leadership transfers to correct consensus time. */
   private static final long TRANSFER_INTERVAL_NANOS = 10_000_000_000L;
 
   private static final long POLL_NANOS = 50_000_000;
 
-  private final ApplyProgress progress;
-  private final Batcher batcher;
-  private final PendingRequests requests;
-  private final DiskMonitor disk;
-  private final GroupIdentityTracker identity;
-  private final ControlStateTracker control;
-  private final StateMachineVersionManager versions;
-  private final ApplyHealthChecker healthChecker;
+  private final SharedState shared;
+  private final ApplyWatchdog watchdog;
   private final SessionExpirer sessions;
   private final IdleLogShrinker shrinker = new IdleLogShrinker();
   private long nextTransferNanos = Long.MIN_VALUE;
 
   private long checkpointAtBytes;
 
-  public MaintenanceTasks(
-      ApplyProgress progress,
-      ApplyQueue tasks,
-      Batcher batcher,
-      PendingRequests requests,
-      DiskMonitor disk,
-      GroupIdentityTracker identity,
-      ControlStateTracker control,
-      StateMachineVersionManager versions,
-      ApplyHealthChecker healthChecker) {
-    this.progress = progress;
-    this.batcher = batcher;
-    this.requests = requests;
-    this.disk = disk;
-    this.identity = identity;
-    this.control = control;
-    this.versions = versions;
-    this.healthChecker = healthChecker;
-    this.sessions = new SessionExpirer(progress, tasks, batcher);
+  MaintenanceTasks(SharedState shared, ApplyWatchdog watchdog) {
+    this.shared = shared;
+    this.watchdog = watchdog;
+    this.sessions = new SessionExpirer(shared);
   }
 
   /**
@@ -71,14 +42,13 @@ public final class MaintenanceTasks {
    * @param timeLags whether consensus time must jump ahead, which it can only do in a new epoch
    */
   long supervise(ReplicaCore core, boolean timeLags, Now now, OutputDispatcher out) {
-    long sampleNanos = healthChecker.watchdog().turn(now.monotonicNanos());
+    long sampleNanos = watchdog.turn(now.monotonicNanos());
     if (!timeLags || out.role().role() != Role.LEADER) {
       return sampleNanos;
     }
     if (now.monotonicNanos() >= nextTransferNanos) {
       nextTransferNanos = now.monotonicNanos() + TRANSFER_INTERVAL_NANOS;
-      AdminCommand transfer = new AdminCommand.TransferLeadership(null);
-      core.step(requests.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+      core.step(out.calls.transferLeadership(null), now, out);
     }
     return Math.min(sampleNanos, nextTransferNanos);
   }
@@ -86,24 +56,24 @@ public final class MaintenanceTasks {
   long beforeProposals(Now now, RoleChange role, LogView log) {
     long nowNanos = now.monotonicNanos();
     long due = Long.MAX_VALUE;
-    if (!disk.isExhausted()) {
+    if (!shared.disk.isExhausted()) {
       // A new group's id and first record share one entry.
-      if (needsIdentity(role) && progress.appliedEpoch() == role.epoch()) {
-        due = identity.turn(nowNanos);
+      if (needsIdentity(role) && shared.progress.appliedEpoch() == role.epoch()) {
+        due = shared.identity.turn(nowNanos);
       }
-      due = Math.min(due, control.turn(nowNanos, role, log, progress.appliedSlot()));
+      due = Math.min(due, shared.control.turn(nowNanos, role, log, shared.progress.appliedSlot()));
     }
     due = Math.min(due, shrinker.turn(log, nowNanos));
-    return Math.min(due, versions.turn(nowNanos, role, log));
+    return Math.min(due, shared.versions.turn(nowNanos, role, log));
   }
 
   /** Returns true if this replica is the leader and no group id has been applied yet. */
   boolean needsIdentity(RoleChange role) {
-    return role.role() == Role.LEADER && identity.isMissing();
+    return role.role() == Role.LEADER && shared.identity.isMissing();
   }
 
   void afterProposals(Now now, long lateNanos, RoleChange role) {
-    if (disk.isExhausted()) {
+    if (shared.disk.isExhausted()) {
       sessions.pause();
       return;
     }
@@ -117,12 +87,12 @@ public final class MaintenanceTasks {
    * applied since the last checkpoint has doubled.
    */
   private void proposeCheckpoint(boolean leader) {
-    long dueBytes = progress.checkpointDueBytes();
+    long dueBytes = shared.progress.checkpointDueBytes();
     if (!leader || dueBytes < checkpointAtBytes) {
       checkpointAtBytes = 0;
     }
     boolean due = leader && dueBytes > 0 && dueBytes >= 2 * checkpointAtBytes;
-    if (due && batcher.tryAppend(CommandKind.CHECKPOINT, new byte[0], null)) {
+    if (due && shared.batcher.tryAppend(CommandKind.CHECKPOINT, new byte[0], null)) {
       checkpointAtBytes = dueBytes;
     }
   }
@@ -130,7 +100,7 @@ public final class MaintenanceTasks {
   /** Returns the deadline of the tasks that otherwise rely on heartbeats to run the loop. */
   long idleDeadlineNanos(Now now) {
     // Check well before a session expires, because only a late turn reveals a process pause.
-    long waitNanos = batcher.pendingCommands() > 0 ? 0 : sessions.remainingNanos() / 4;
+    long waitNanos = shared.batcher.pendingCommands() > 0 ? 0 : sessions.remainingNanos() / 4;
     return now.monotonicNanos() + Math.max(POLL_NANOS, waitNanos);
   }
 }

@@ -10,7 +10,6 @@ import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
@@ -21,12 +20,10 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
 import io.quorate.core.runtime.shared.PendingReadRequest;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogWriter;
 import java.util.List;
@@ -34,16 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes protocol outputs to the components that execute them. Confined to the replica loop. */
 public final class OutputDispatcher implements Effects {
-  private final ReplicaEventQueue loop;
-  private final PendingRequests calls;
-  private final CommitPipeline commits;
+  private final SharedState shared;
+  final PendingRequests calls;
+  final CommitPipeline commits;
   private final LogWriter writer;
   private final LogReader reader;
-  private final ObjectStore objects;
   private final PeerSender sender;
-  private final MembershipTracker group;
-  private final HaltController halt;
-  private final ReplicaObserver observer;
   private final Runnable onRole;
 
   private boolean written;
@@ -53,29 +46,16 @@ public final class OutputDispatcher implements Effects {
   private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
   private volatile long lostEpoch = -1;
 
-  public OutputDispatcher(
-      ReplicaEventQueue loop,
-      PendingRequests calls,
-      CommitPipeline commits,
-      LogWriter writer,
-      LogReader reader,
-      ObjectStore objects,
-      PeerSender sender,
-      MembershipTracker group,
-      HaltController halt,
-      ReplicaObserver observer,
-      Runnable onRole) {
-    this.loop = loop;
-    this.calls = calls;
-    this.commits = commits;
+  public OutputDispatcher(SharedState shared, LogWriter writer, LogReader reader, Runnable onRole) {
+    this.shared = shared;
     this.writer = writer;
     this.reader = reader;
-    this.objects = objects;
-    this.sender = sender;
-    this.group = group;
-    this.halt = halt;
-    this.observer = observer;
     this.onRole = onRole;
+    calls =
+        new PendingRequests(
+            shared.queue, shared.tasks, shared.limits.readTimeout(), shared.metrics);
+    commits = new CommitPipeline(shared);
+    sender = new PeerSender(shared);
   }
 
   /** Returns the last role change. Thread-safe. */
@@ -110,7 +90,7 @@ public final class OutputDispatcher implements Effects {
    * of the replica loop.
    */
   public void flush(LogView log) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       return;
     }
     sender.flush();
@@ -145,7 +125,7 @@ public final class OutputDispatcher implements Effects {
   @Override
   public void commit(long slot) {
     commits.commit(slot);
-    observer.onCommit(slot);
+    shared.components.observer().onCommit(slot);
   }
 
   @Override
@@ -160,8 +140,13 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void object(long requestId, ObjectRequest request, long timeoutNanos) {
-    objects.submit(
-        request, timeoutNanos, result -> loop.report(new Event.ObjectDone(requestId, result)));
+    shared
+        .storage
+        .objects()
+        .submit(
+            request,
+            timeoutNanos,
+            result -> shared.queue.report(new Event.ObjectDone(requestId, result)));
   }
 
   @Override
@@ -197,7 +182,7 @@ public final class OutputDispatcher implements Effects {
     role = change;
     expected = null;
     roleChanged = true;
-    observer.onRole(change);
+    shared.components.observer().onRole(change);
     onRole.run();
     if (deposed) {
       commits.abandonProposed(
@@ -234,7 +219,7 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void members(Configuration inForce) {
-    group.setLatestConfiguration(inForce);
+    shared.group.setLatestConfiguration(inForce);
   }
 
   /**
@@ -242,7 +227,9 @@ public final class OutputDispatcher implements Effects {
    * suspended}.
    */
   long deadlineNanos(ReplicaCore core) {
-    return group.mustNotTimeOut(core.log().lastSlot()) ? Long.MAX_VALUE : core.deadlineNanos();
+    return shared.group.mustNotTimeOut(core.log().lastSlot())
+        ? Long.MAX_VALUE
+        : core.deadlineNanos();
   }
 
   @Override
@@ -257,12 +244,12 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void stop(StopReason reason, String message) {
-    halt.stop(reason, message);
+    shared.halt.stop(reason, message);
   }
 
   @Override
   public void trace(Trace trace) {
-    observer.onTrace(trace);
+    shared.components.observer().onTrace(trace);
   }
 
   boolean isWriterBacklogged() {

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.loop;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ReplyUtils;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Submits reads and admin requests to the protocol, and tracks them until the protocol responds.
  * Confined to the replica loop.
  */
-public final class PendingRequests {
+final class PendingRequests {
   private static final int READS_PER_TURN_MAX = 4096;
 
   private final ReplicaEventQueue queue;
@@ -50,7 +51,7 @@ public final class PendingRequests {
   private long lastSlotAtRead;
   private AdminCommand.@Nullable TransferLeadership manualTransfer;
 
-  public PendingRequests(
+  PendingRequests(
       ReplicaEventQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
     this.queue = queue;
     this.apply = apply;
@@ -69,6 +70,11 @@ public final class PendingRequests {
     long id = nextId++;
     adminCalls.put(id, call);
     return new Event.Admin(id, call.command());
+  }
+
+  /** Returns the event for a leadership transfer that no caller waits for. */
+  Event transferLeadership(@Nullable NodeId target) {
+    return add(new AdminCall(new AdminCommand.TransferLeadership(target), ReplyUtils.IGNORED, 0));
   }
 
   boolean hasAdminCalls() {

@@ -10,6 +10,7 @@ import io.quorate.core.balance.LeaderBalanceMessage;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.port.Actor;
+import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
@@ -17,13 +18,11 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.ServingReport;
-import io.quorate.core.runtime.shared.ApplyLagDetector;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
-import io.quorate.core.runtime.shared.ReplicationStallDetector;
-import io.quorate.core.time.ConsensusClock;
+import io.quorate.core.protocol.ServingState;
+import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.shared.SharedState;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The event loop that drives the protocol core. Each iteration (turn) passes the queued inputs to
@@ -35,20 +34,14 @@ public final class ReplicaLoop implements Actor {
   private static final long STATUS_EVERY_NANOS = 20_000_000;
 
   private final SleepingCore core;
-  private final ReplicaEventQueue queue;
+  private final SharedState shared;
   private final OutputDispatcher out;
   private final PendingRequests calls;
   private final CommitPipeline commits;
   private final MaintenanceTasks maintenance;
   private final LeaderBalancer balancer;
   private final ServingMonitor serving;
-  private final ApplyProgress progress;
-  private final ReplicationStallDetector stall;
-  private final ApplyLagDetector lag;
-  private final DiskMonitor disk;
-  private final ConsensusClock time;
   private final ClockMonitor clocks;
-  private final HaltController halt;
   private final ElectionCommandBuffer electionBuffer = new ElectionCommandBuffer();
   private final EarlyElectionTrigger earlyElection = new EarlyElectionTrigger();
 
@@ -62,47 +55,52 @@ public final class ReplicaLoop implements Actor {
 
   private volatile ReplicaStatus status;
 
+  /**
+   * Creates the loop with a new protocol core.
+   *
+   * @param mayWinElection returns false while no election can succeed before a peer connects
+   */
   public ReplicaLoop(
-      SleepingCore core,
-      ReplicaEventQueue queue,
+      SharedState shared,
       OutputDispatcher out,
-      PendingRequests calls,
-      CommitPipeline commits,
-      MaintenanceTasks maintenance,
-      LeaderBalancer balancer,
-      ServingMonitor serving,
-      ApplyProgress progress,
-      ReplicationStallDetector stall,
-      ApplyLagDetector lag,
-      DiskMonitor disk,
-      ConsensusClock time,
-      ClockMonitor clocks,
-      HaltController halt) {
-    this.core = core;
-    this.queue = queue;
+      ApplyWatchdog watchdog,
+      Supplier<ServingState> state,
+      BooleanSupplier mayWinElection) {
+    this.shared = shared;
     this.out = out;
-    this.calls = calls;
-    this.commits = commits;
-    this.maintenance = maintenance;
-    this.balancer = balancer;
-    this.serving = serving;
-    this.progress = progress;
-    this.stall = stall;
-    this.lag = lag;
-    this.disk = disk;
-    this.time = time;
-    this.clocks = clocks;
-    this.halt = halt;
-    this.status = core.status();
+    Backend backend = shared.components.backend();
+    var throttle =
+        new TickThrottle(
+            shared.seat.self(), shared.transport, backend.needs().objects(), mayWinElection);
+    core =
+        new SleepingCore(
+            backend.core(shared.seat),
+            shared.seat,
+            shared.transport,
+            out,
+            shared.queue::wake,
+            throttle);
+    calls = out.calls;
+    commits = out.commits;
+    maintenance = new MaintenanceTasks(shared, watchdog);
+    balancer = new LeaderBalancer(shared, calls, state);
+    serving = new ServingMonitor(shared, state);
+    clocks = new ClockMonitor(shared.time);
+    status = core.status();
+  }
+
+  /** See {@link LeaderBalancer#stop}. */
+  public void stopBalancing() {
+    balancer.stop();
   }
 
   /** Restores the protocol state from disk. Must be called before the loop starts. */
   public void restore(DurableState state, GroupView members, Now now) {
-    Now steady = time.beginTurn(now, progress.timeFloorNanos(), out.role());
+    Now steady = shared.time.beginTurn(now, shared.progress.timeFloorNanos(), out.role());
     core.restore(state, steady, out);
     core.restoreMembers(members);
     out.flush(core.log());
-    time.endTurn(steady, out.role());
+    shared.time.endTurn(steady, out.role());
     status = core.status();
   }
 
@@ -164,8 +162,8 @@ public final class ReplicaLoop implements Actor {
    */
   @Override
   public void gather() {
-    completionsGathered = queue.completions.size();
-    messagesGathered = queue.messages.size();
+    completionsGathered = shared.queue.completions.size();
+    messagesGathered = shared.queue.messages.size();
     calls.gather();
   }
 
@@ -176,27 +174,27 @@ public final class ReplicaLoop implements Actor {
 
   @Override
   public long turn(Now read) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       core.onHalted();
       rejectAll();
       return Long.MAX_VALUE;
     }
     long nowNanos = read.monotonicNanos();
     long lateNanos = nowNanos > dueNanos ? nowNanos - dueNanos : 0;
-    Now steady = time.beginTurn(read, progress.timeFloorNanos(), out.role());
+    Now steady = shared.time.beginTurn(read, shared.progress.timeFloorNanos(), out.role());
     clocks.check(read, steady, out.role());
     dueNanos = Math.max(turnAt(steady, lateNanos), nowNanos);
-    time.endTurn(steady, out.role());
+    shared.time.endTurn(steady, out.role());
     return dueNanos;
   }
 
   private long turnAt(Now now, long lateNanos) {
     core.beginTurn(now.monotonicNanos());
     for (int left = completionsGathered; left > 0; left--) {
-      core.step(requireNonNull(queue.completions.poll()), now, out);
+      core.step(requireNonNull(shared.queue.completions.poll()), now, out);
     }
     boolean more = stepMessages(now);
-    long applied = progress.appliedSlot();
+    long applied = shared.progress.appliedSlot();
     if (applied > appliedSeen) {
       appliedSeen = applied;
       core.step(new Event.Applied(applied), now, out);
@@ -230,8 +228,8 @@ public final class ReplicaLoop implements Actor {
     due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     core.endTurn(now.monotonicNanos());
-    stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
-    lag.turn(commits.committedSlot(), applied, now.monotonicNanos());
+    shared.stall.turn(out.role().role() == Role.LEADER, now.monotonicNanos());
+    shared.lag.turn(commits.committedSlot(), applied, now.monotonicNanos());
     due = Math.min(due, serving.turn(core, out.role(), now.monotonicNanos()));
     if (core.isAsleep()) {
       due = Math.min(due, Math.min(core.wakeUpNanos(), maintenance.idleDeadlineNanos(now)));
@@ -242,14 +240,14 @@ public final class ReplicaLoop implements Actor {
             || commits.hasUnqueuedCommits()
             || needsIdentity
             || serving.isJoining();
-    queue.setWakeOnApply(wantsApplied);
+    shared.queue.setWakeOnApply(wantsApplied);
     boolean changedAsleep = core.takeStatusChanged();
     if (out.takeRoleChanged() || changedAsleep || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();
       statusDueNanos = now.monotonicNanos() + STATUS_EVERY_NANOS;
     }
     boolean free = !electionBuffer.shouldBuffer(out.role(), now.monotonicNanos()) && held;
-    if (more || free || (wantsApplied && progress.appliedSlot() > appliedSeen)) {
+    if (more || free || (wantsApplied && shared.progress.appliedSlot() > appliedSeen)) {
       return now.monotonicNanos();
     }
     due = Math.min(due, Math.min(out.deadlineNanos(core), electionBuffer.deadlineNanos()));
@@ -258,7 +256,7 @@ public final class ReplicaLoop implements Actor {
 
   private boolean stepMessages(Now now) {
     for (int left = Math.min(messagesGathered, MESSAGES_PER_TURN_MAX); left > 0; left--) {
-      Event message = requireNonNull(queue.messages.poll());
+      Event message = requireNonNull(shared.queue.messages.poll());
       if (message instanceof Event.Received received
           && received.message() instanceof LeaderBalanceMessage balance) {
         balancer.receive(received.from(), balance, core, now, out);
@@ -270,16 +268,16 @@ public final class ReplicaLoop implements Actor {
         continue;
       }
       if (message instanceof Event.Received received) {
-        stall.onPeerCommit(
+        shared.stall.onPeerCommit(
             received.message().committedSlot(), received.from().equals(out.role().leader()));
       }
       electionBuffer.onEvent(message, out.role());
-      if ((disk.isExhausted() || out.isWriterBacklogged())
+      if ((shared.disk.isExhausted() || out.isWriterBacklogged())
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
         // Drop messages that carry log entries, to keep the remaining disk space for persisting
         // votes, and so that a hung disk does not fill the heap.
-        queue.countDropped();
+        shared.queue.countDropped();
       } else {
         core.step(message, now, out);
       }
@@ -291,8 +289,8 @@ public final class ReplicaLoop implements Actor {
    * Rejects the waiting commands when the disks become full. Later commands are checked on arrival.
    */
   private void rejectIfDisksFull() {
-    disk.setRemoteFullReason(core.withoutRoom());
-    Refusal full = disk.refusal();
+    shared.disk.setRemoteFullReason(core.withoutRoom());
+    Refusal full = shared.disk.refusal();
     if (full != null && !refused) {
       commits.rejectUnproposed(full);
     }
@@ -316,9 +314,9 @@ public final class ReplicaLoop implements Actor {
    * new calls can still arrive.
    */
   public void rejectAll() {
-    commits.rejectAll(halt.refusal());
-    calls.rejectAll(halt.refusal());
-    queue.messages.clear();
-    queue.completions.clear();
+    commits.rejectAll(shared.halt.refusal());
+    calls.rejectAll(shared.halt.refusal());
+    shared.queue.messages.clear();
+    shared.queue.completions.clear();
   }
 }

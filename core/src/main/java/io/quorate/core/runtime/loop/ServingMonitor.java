@@ -6,18 +6,13 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
-import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.port.Transport;
-import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.ServingReport;
 import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.ServingView;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.ReplicaEventQueue.AdminCall;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,17 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the replica loop.
  */
-public final class ServingMonitor {
+final class ServingMonitor {
   private static final long REPORT_INTERVAL_NANOS = 250_000_000;
   private static final long REPORT_LIFETIME_NANOS = 2_000_000_000;
   private static final long HANDOVER_INTERVAL_NANOS = 1_000_000_000;
 
   private final NodeId self;
   private final Supplier<ServingState> state;
-  private final Transport transport;
-  private final MembershipTracker members;
-  private final ApplyProgress progress;
-  private final PendingRequests calls;
+  private final SharedState shared;
 
   private final Map<NodeId, ServingReport> reports = new TreeMap<>();
   private final Map<NodeId, Long> expiryNanos = new TreeMap<>();
@@ -57,19 +49,10 @@ public final class ServingMonitor {
   private long nextReportNanos = Long.MIN_VALUE;
   private long nextHandoverNanos = Long.MIN_VALUE;
 
-  public ServingMonitor(
-      NodeId self,
-      Supplier<ServingState> state,
-      Transport transport,
-      MembershipTracker members,
-      ApplyProgress progress,
-      PendingRequests calls) {
-    this.self = self;
+  ServingMonitor(SharedState shared, Supplier<ServingState> state) {
+    this.shared = shared;
+    this.self = shared.seat.self();
     this.state = state;
-    this.transport = transport;
-    this.members = members;
-    this.progress = progress;
-    this.calls = calls;
   }
 
   /** Sends the reports that are due. Returns the time at which this method must be called again. */
@@ -77,7 +60,7 @@ public final class ServingMonitor {
     ServingState current = state.get();
     boolean changed = current != ownState;
     ownState = current;
-    Member member = members.latest().member(self);
+    Member member = shared.group.latest().member(self);
     joining = member != null && member.part() == Part.JOINING;
     boolean repeats = current != ServingState.SERVING || joining;
     boolean due =
@@ -103,7 +86,7 @@ public final class ServingMonitor {
     record(self, report, core, nowNanos);
     NodeId leader = role.leader();
     if (role.role() == Role.LEADER) {
-      members.latest().voters().forEach(voter -> send(voter, report));
+      shared.group.latest().voters().forEach(voter -> send(voter, report));
     } else if (leader != null) {
       send(leader, report);
     }
@@ -111,12 +94,12 @@ public final class ServingMonitor {
 
   private ServingReport ownReport(ReplicaCore core) {
     return new ServingReport(
-        ownState, Math.min(progress.appliedSlot(), core.status().durableSlot()));
+        ownState, Math.min(shared.progress.appliedSlot(), core.status().durableSlot()));
   }
 
   private void send(NodeId to, ServingReport report) {
     if (!to.equals(self)) {
-      transport.send(to, List.of(report));
+      shared.transport.send(to, List.of(report));
     }
   }
 
@@ -137,11 +120,10 @@ public final class ServingMonitor {
     // A follower that lags is skipped, because a transfer to it could time out again and again.
     if (ownState != ServingState.SERVING
         && now.monotonicNanos() >= nextHandoverNanos
-        && members.latest().staysVoter(follower)
+        && shared.group.latest().staysVoter(follower)
         && report.servesAt(core.status().commitSlot())) {
       nextHandoverNanos = now.monotonicNanos() + HANDOVER_INTERVAL_NANOS;
-      AdminCommand transfer = new AdminCommand.TransferLeadership(follower);
-      core.step(calls.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+      core.step(out.calls.transferLeadership(follower), now, out);
     }
   }
 

@@ -3,13 +3,11 @@
 package io.quorate.core.runtime.loop;
 
 import io.quorate.api.Role;
-import io.quorate.core.batch.Batcher;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ConsensusTimeEstimator;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.session.ExpireSessionsCommand;
 
 /**
@@ -23,9 +21,7 @@ import io.quorate.core.session.ExpireSessionsCommand;
 final class SessionExpirer {
   private static final long PROPOSE_INTERVAL_NANOS = 1_000_000_000;
 
-  private final ApplyProgress apply;
-  private final ApplyQueue queue;
-  private final Batcher batcher;
+  private final SharedState shared;
   private final ConsensusTimeEstimator time = new ConsensusTimeEstimator();
   private long nextNanos = Long.MIN_VALUE;
   private long leaderEpoch = -1;
@@ -34,10 +30,8 @@ final class SessionExpirer {
   private boolean isLeader;
   private long remainingNanos;
 
-  SessionExpirer(ApplyProgress apply, ApplyQueue queue, Batcher batcher) {
-    this.apply = apply;
-    this.queue = queue;
-    this.batcher = batcher;
+  SessionExpirer(SharedState shared) {
+    this.shared = shared;
   }
 
   /**
@@ -67,15 +61,15 @@ final class SessionExpirer {
             : 0;
     leaderEpoch = role.epoch();
     lastCheckNanos = nowNanos;
-    long cutoffNanos = time.estimate(apply.timeFloorNanos(), nowNanos) - unavailableNanos;
-    remainingNanos = apply.earliestExpiryNanos() - Math.max(0, cutoffNanos);
-    if (nowNanos < nextNanos || apply.earliestExpiryNanos() > cutoffNanos) {
+    long cutoffNanos = time.estimate(shared.progress.timeFloorNanos(), nowNanos) - unavailableNanos;
+    remainingNanos = shared.progress.earliestExpiryNanos() - Math.max(0, cutoffNanos);
+    if (nowNanos < nextNanos || shared.progress.earliestExpiryNanos() > cutoffNanos) {
       return;
     }
-    if (queue.hasSubmissions()) {
+    if (shared.tasks.hasSubmissions()) {
       // Queue the expiry behind the commands that are waiting for validation, because they may
       // renew their sessions.
-      queue.offerSubmission(() -> propose(cutoffNanos));
+      shared.tasks.offerSubmission(() -> propose(cutoffNanos));
     } else if (!propose(cutoffNanos)) {
       return;
     }
@@ -83,7 +77,7 @@ final class SessionExpirer {
   }
 
   private boolean propose(long cutoffNanos) {
-    return batcher.tryAppend(
+    return shared.batcher.tryAppend(
         CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(cutoffNanos), null);
   }
 

@@ -3,39 +3,23 @@
 package io.quorate.core.runtime.replica;
 
 import io.quorate.api.Role;
-import io.quorate.core.apply.Applier;
-import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;
-import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.ServingState;
-import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.apply.ApplyLoop;
-import io.quorate.core.runtime.apply.ApplyTracer;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
-import io.quorate.core.runtime.apply.CommittedEntryProcessor;
-import io.quorate.core.runtime.apply.EntryApplier;
-import io.quorate.core.runtime.apply.FailureReporter;
-import io.quorate.core.runtime.apply.QueryExecutor;
-import io.quorate.core.runtime.apply.ReplyBuffer;
-import io.quorate.core.runtime.apply.RescueSnapshotWriter;
 import io.quorate.core.runtime.apply.ResultHashFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
-import io.quorate.core.runtime.apply.RetryDeduplicator;
-import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWatchdog;
 import io.quorate.core.runtime.apply.SnapshotWriter;
-import io.quorate.core.runtime.apply.TimerScheduler;
+import io.quorate.core.runtime.shared.ReplicaComponents;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.runtime.storage.SnapshotLeases;
-import io.quorate.core.snapshot.SnapshotInterval;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** The actors that run a replica's state machine, verify its results and write its snapshots. */
@@ -46,14 +30,12 @@ final class ApplyActors {
   final SnapshotWriter snapshotWriter;
   final ApplyLoop loop;
 
-  private final Replica.Components components;
   private final Replica.Generation generation;
   private final SharedState shared;
   private final ReplicaActors actors;
   private final Supplier<RoleChange> role;
 
   ApplyActors(
-      Replica.Components components,
       Replica.Generation generation,
       SharedState shared,
       ReplicaActors actors,
@@ -61,32 +43,22 @@ final class ApplyActors {
       SnapshotWatchdog snapshotWatchdog,
       Supplier<RoleChange> role,
       Runnable onEffects) {
-    this.components = components;
     this.generation = generation;
     this.shared = shared;
     this.actors = actors;
     this.role = role;
-    verifier = newVerifier(role);
+    verifier = newVerifier();
     watchdog =
-        new ApplyWatchdog(shared.applier, shared.tasks, components.applyOptions().applyTimeout());
+        new ApplyWatchdog(
+            shared.applier, shared.tasks, shared.components.applyOptions().applyTimeout());
     watchdog.include(snapshotWatchdog);
     snapshotWatchdog.setListener(() -> {
       shared.disk.setSnapshotStall(snapshotWatchdog.stallReason());
       shared.queue.wake();
     });
-    health = new ApplyHealthChecker(shared.applier, verifier, watchdog, role, components.metrics());
-    snapshotWriter =
-        new SnapshotWriter(
-            this::onSnapshotSaved,
-            components.storage().snapshots(),
-            leases,
-            components.seat().self(),
-            components.limits().snapshotsKept(),
-            shared.halt,
-            components.metrics(),
-            shared.disk,
-            verifier);
-    loop = newLoop(role, onEffects);
+    health = new ApplyHealthChecker(shared.applier, verifier, watchdog, role, shared.metrics);
+    snapshotWriter = new SnapshotWriter(shared, leases, verifier, this::onSnapshotSaved);
+    loop = new ApplyLoop(shared, health, snapshotWriter, role, generation.onChange(), onEffects);
     verifier
         .hasher()
         .start(
@@ -98,96 +70,23 @@ final class ApplyActors {
             snapshotWriter::isBusy);
   }
 
-  private ResultVerifier newVerifier(Supplier<RoleChange> role) {
+  private ResultVerifier newVerifier() {
+    ReplicaComponents components = shared.components;
     return new ResultVerifier(
         new ResultVerifier.Setup(
             components.host()::reserveRoutineWork,
-            () -> components.transport().congestionNanos() > 0,
-            components.seat().self(),
+            () -> shared.transport.congestionNanos() > 0,
+            shared.seat.self(),
             components.applyOptions().verifyResults(),
             components.backend().needs().objects(),
-            new ResultHashFile(components.storage().results()),
+            new ResultHashFile(shared.storage.results()),
             shared.group::latest,
-            (peer, message) -> components.transport().send(peer, List.of(message))),
+            (peer, message) -> shared.transport.send(peer, List.of(message))),
         shared.versions.version(),
         shared.applier.history(),
         role,
         shared.halt,
         this::onVerdict);
-  }
-
-  private ApplyLoop newLoop(Supplier<RoleChange> role, Runnable onEffects) {
-    RuntimeLimits limits = components.limits();
-    ConsensusMetrics metrics = components.metrics();
-    FailureReporter failures = new FailureReporter(metrics, components.effects());
-
-    Clock clock = components.clock();
-    Seat seat = components.seat();
-    Applier applier = shared.applier;
-    var snapshots =
-        new SnapshotManager(
-            applier,
-            components.storage().snapshots(),
-            snapshotWriter,
-            new RescueSnapshotWriter(
-                applier, components.storage().snapshots(), seat.self(), shared.halt, verifier),
-            shared.disk,
-            new SnapshotInterval(
-                limits.snapshotEveryLogBytes(),
-                components.backend().needs().snapshotEverySlots(),
-                components.snapshotIntervalFactorMax()),
-            components.backend().needs(),
-            generation.onChange());
-    var replies = new ReplyBuffer(shared.batcher, metrics, clock);
-    var entries =
-        new EntryApplier(
-            applier,
-            health,
-            replies,
-            snapshots,
-            shared.progress,
-            shared.group,
-            shared.identity,
-            shared.control,
-            metrics,
-            components.observer(),
-            components.tracer() == null ? null : new ApplyTracer(components.tracer(), seat, clock),
-            () -> {
-              failures.checkHandlers(applier.outbox());
-              onEffects.run();
-            });
-    applier.setFailureListener(failures);
-    BooleanSupplier hasLeader = () -> role.get().leader() != null;
-    return new ApplyLoop(
-        new CommittedEntryProcessor(
-            shared.tasks,
-            components.storage().log(),
-            shared.corruption,
-            health,
-            entries,
-            components.clock()),
-        entries,
-        new QueryExecutor(
-            applier,
-            limits.readsWaitingMax(),
-            clock,
-            shared.time,
-            metrics,
-            shared.queue,
-            replies,
-            shared.tasks.limiter().readTime()),
-        new WatchRequestQueue(
-            applier.events(),
-            applier::appliedIndex,
-            hasLeader,
-            shared.stall::isStalled,
-            replies::markForFlush),
-        new RetryDeduplicator(applier, shared.batcher, metrics, role, shared.queue::wake, replies),
-        new TimerScheduler(applier, shared.batcher, shared.time, role, shared.queue, shared.tasks),
-        snapshots,
-        replies,
-        shared.queue,
-        shared.halt);
   }
 
   /**

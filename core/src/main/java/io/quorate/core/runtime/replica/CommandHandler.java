@@ -5,13 +5,10 @@ package io.quorate.core.runtime.replica;
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.CallingReplica;
-import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
-import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.ForwardingSink;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplyUtils;
@@ -19,14 +16,9 @@ import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.StateMachineVersionManager;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.GroupIdentityTracker;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.KeepAliveCommand;
 import io.quorate.core.session.Nonce;
@@ -40,55 +32,23 @@ import org.jspecify.annotations.Nullable;
 final class CommandHandler {
   private final ReplicaHealthReporter health;
   private final ReplicaLoop loop;
-  private final Runnable wakeLoop;
+  private final SharedState shared;
   private final boolean validatesConcurrently;
-  private final Batcher batcher;
-  private final ApplyQueue apply;
-  private final ApplyProgress progress;
-  private final GroupIdentityTracker identity;
-  private final StateMachineVersionManager versions;
   private final @Nullable CallingReplica replica;
   private final MachineDescriptionProposer description;
-  private final DiskMonitor disk;
-  private final RuntimeLimits limits;
-  private final ConsensusMetrics metrics;
-  private final Clock clock;
   private final @Nullable SessionOwnerChecker owners; // Null without access control.
   private final SessionNonceChecker nonces;
   private final AtomicInteger sealsInFlight = new AtomicInteger();
 
-  CommandHandler(
-      ReplicaHealthReporter health,
-      ReplicaLoop loop,
-      Runnable wakeLoop,
-      Batcher batcher,
-      ApplyQueue apply,
-      ApplyProgress progress,
-      GroupIdentityTracker identity,
-      StateMachineVersionManager versions,
-      @Nullable CallingReplica replica,
-      DiskMonitor disk,
-      RuntimeLimits limits,
-      ConsensusMetrics metrics,
-      Clock clock,
-      boolean accessControl) {
+  CommandHandler(SharedState shared, ReplicaHealthReporter health, ReplicaLoop loop) {
+    this.shared = shared;
     this.health = health;
     this.loop = loop;
-    this.wakeLoop = wakeLoop;
-    this.validatesConcurrently = versions.validatesConcurrently();
-    this.batcher = batcher;
-    this.apply = apply;
-    this.progress = progress;
-    this.identity = identity;
-    this.versions = versions;
-    this.replica = replica;
-    this.description = new MachineDescriptionProposer(progress, batcher);
-    this.disk = disk;
-    this.limits = limits;
-    this.metrics = metrics;
-    this.clock = clock;
-    this.nonces = new SessionNonceChecker(progress);
-    this.owners = accessControl ? new SessionOwnerChecker(progress) : null;
+    validatesConcurrently = shared.versions.validatesConcurrently();
+    replica = shared.applier.replica();
+    description = new MachineDescriptionProposer(shared.progress, shared.batcher);
+    nonces = new SessionNonceChecker(shared.progress);
+    owners = shared.components.accessControl() ? new SessionOwnerChecker(shared.progress) : null;
   }
 
   /**
@@ -105,10 +65,10 @@ final class CommandHandler {
     // Route all commands through the apply loop, even those that need no validation, to preserve
     // their order.
     SubmitRequest copy = command.copy();
-    apply.offerSubmission(() -> {
-      batcher.admission().release(copy.sizeBytes());
+    shared.tasks.offerSubmission(() -> {
+      shared.batcher.admission().release(copy.sizeBytes());
       if (submitNow(copy, sink, tag)) {
-        wakeLoop.run();
+        shared.queue.wake();
       }
     });
     return true;
@@ -119,7 +79,7 @@ final class CommandHandler {
     Nonce nonce = command.nonce();
     Refusal refusal = refusalOf(command);
     if (refusal == null && kind.usesSession()) {
-      refusal = identity.check(command.openedIn(), command.session());
+      refusal = shared.identity.check(command.openedIn(), command.session());
     }
     long unconfirmed = 0;
     if (refusal == null && nonce != null && kind.usesSession()) {
@@ -149,7 +109,7 @@ final class CommandHandler {
         || kind == CommandKind.MACHINE) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit " + kind + " commands");
     }
-    if (refusal == null && kind.isUserCommand() && !apply.limiter().admitsCommand(sink)) {
+    if (refusal == null && kind.isUserCommand() && !shared.tasks.limiter().admitsCommand(sink)) {
       refusal = WaitingTimeLimiter.REFUSAL;
     }
     if (refusal == null) {
@@ -168,18 +128,18 @@ final class CommandHandler {
       description.proposeIfMissing();
     }
     if (kind == CommandKind.SESSION) {
-      long repeated = batcher.appendUnlessDuplicate(command, sink, tag);
+      long repeated = shared.batcher.appendUnlessDuplicate(command, sink, tag);
       if (repeated != 0) {
-        long deadline = clock.monotonicNanos() + limits.readTimeout().toNanos();
-        apply.offer(new Retry(command.copy(), sink, tag, repeated, deadline));
+        long deadline = shared.clock.monotonicNanos() + shared.limits.readTimeout().toNanos();
+        shared.tasks.offer(new Retry(command.copy(), sink, tag, repeated, deadline));
       }
     } else if (kind == CommandKind.OPEN_SESSION) {
       openSession(command.payload(), sink, tag);
     } else {
       if (kind.isUserCommand()) {
-        identity.proposeIfNone();
+        shared.identity.proposeIfNone();
       }
-      batcher.append(command, sink, tag);
+      shared.batcher.append(command, sink, tag);
     }
     return true;
   }
@@ -189,8 +149,10 @@ final class CommandHandler {
     CallingReplica outer = CallingReplica.swap(replica);
     try {
       Refusal refusal =
-          command.kind().isUserCommand() ? versions.validate(command.payload(), loop.role()) : null;
-      return refusal == null ? disk.refusalOf(command) : refusal;
+          command.kind().isUserCommand()
+              ? shared.versions.validate(command.payload(), loop.role())
+              : null;
+      return refusal == null ? shared.disk.refusalOf(command) : refusal;
     } finally {
       CallingReplica.swap(outer);
     }
@@ -204,7 +166,7 @@ final class CommandHandler {
       return false;
     }
     var reply = new SessionNonceChecker.LookupReply(session, sink);
-    batcher.append(keepAlive, reply, tag);
+    shared.batcher.append(keepAlive, reply, tag);
     return true;
   }
 
@@ -213,16 +175,16 @@ final class CommandHandler {
       @Nullable Refusal earlier, SubmitRequest command, ReplySink sink, long tag) {
     Refusal refusal = earlier;
 
-    if (refusal == null && !batcher.admission().tryAdmit(command.sizeBytes())) {
+    if (refusal == null && !shared.batcher.admission().tryAdmit(command.sizeBytes())) {
       refusal =
           Refusal.of(
               RefusalCode.OVERLOADED,
               "too many commands in flight: the replica has reached its limit of "
-                  + batcher.admission().bytesMax()
+                  + shared.batcher.admission().bytesMax()
                   + " bytes (limits.in-flight)");
     }
     if (refusal != null) {
-      metrics.commandsRefused().increment();
+      shared.metrics.commandsRefused().increment();
       ReplyUtils.reject(sink, tag, refusal);
       return false;
     }
@@ -239,8 +201,8 @@ final class CommandHandler {
     if (admit(refusalOf(SubmitRequest.of(CommandKind.SEAL, new byte[0])), command, sink, tag)) {
       sealsInFlight.incrementAndGet();
       ReplySink reply = new SealReply(sink, sealsInFlight, this::announceCommit);
-      batcher.append(command, reply, tag);
-      wakeLoop.run();
+      shared.batcher.append(command, reply, tag);
+      shared.queue.wake();
     }
   }
 
@@ -253,8 +215,9 @@ final class CommandHandler {
 
   /** Proposes a no-op, so that followers learn the commit slot before the next heartbeat. */
   private void announceCommit() {
-    if (batcher.tryAppend(CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[0], 0), null)) {
-      wakeLoop.run();
+    if (shared.batcher.tryAppend(
+        CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[0], 0), null)) {
+      shared.queue.wake();
     }
   }
 
@@ -274,30 +237,23 @@ final class CommandHandler {
     }
   }
 
-  long appliedIndex() {
-    return progress.appliedIndex();
-  }
-
-  boolean hasAppliedGroupId() {
-    return !identity.isMissing();
-  }
-
   void upgrade(UpgradeRequest request, ReplySink sink, long tag) {
-    versions.upgrade(request, loop.role(), sink, tag);
+    shared.versions.upgrade(request, loop.role(), sink, tag);
   }
 
   private void openSession(byte[] payload, ReplySink sink, long tag) {
     byte[] request = payload;
     if (OpenSessionCommand.usesDefaultExpiry(payload, 0, payload.length)) {
       // Write the default timeout into the command, so that all replicas apply the same value.
-      request = OpenSessionCommand.withExpiry(payload, 0, limits.sessionExpireAfter().toNanos());
+      request =
+          OpenSessionCommand.withExpiry(payload, 0, shared.limits.sessionExpireAfter().toNanos());
     }
     if (payload.length == OpenSessionCommand.BYTES) {
       SessionOwner owner = owners == null ? SessionOwner.UNCHECKED : SessionOwner.of(sink.client());
       request = OpenSessionCommand.withOwner(request, 0, owner);
     }
-    identity.proposeIfMissing();
-    batcher.append(SubmitRequest.of(CommandKind.OPEN_SESSION, request), sink, tag);
+    shared.identity.proposeIfMissing();
+    shared.batcher.append(SubmitRequest.of(CommandKind.OPEN_SESSION, request), sink, tag);
   }
 
   private @Nullable Refusal refusalOf(SubmitRequest command) {
@@ -307,16 +263,18 @@ final class CommandHandler {
     if (unavailable != null) {
       return unavailable;
     }
-    if (command.length() > limits.commandBytesMax()) {
+    if (command.length() > shared.limits.commandBytesMax()) {
       return Refusal.of(
           RefusalCode.TOO_LARGE,
           "a command of "
               + command.length()
               + " bytes exceeds the limit of "
-              + limits.commandBytesMax()
+              + shared.limits.commandBytesMax()
               + " bytes (limits.command). Split the command, or raise the limit on all nodes");
     }
-    boolean full = kind == CommandKind.OPEN_SESSION && progress.sessions() >= limits.sessionsMax();
+    boolean full =
+        kind == CommandKind.OPEN_SESSION
+            && shared.progress.sessions() >= shared.limits.sessionsMax();
     RoleChange role = loop.role();
     if (role.role() != Role.LEADER) {
       loop.sleep().onCallerWaiting();
@@ -328,14 +286,14 @@ final class CommandHandler {
       }
       return Refusal.notLeader(role.leader());
     }
-    if (full && progress.appliedEpoch() != role.epoch()) {
+    if (full && shared.progress.appliedEpoch() != role.epoch()) {
       return Refusal.of(RefusalCode.NOT_READY, "the new leader has not counted its sessions yet");
     }
     if (full) {
       return Refusal.of(
           RefusalCode.SESSION_LIMIT,
           "the group has reached its limit of "
-              + limits.sessionsMax()
+              + shared.limits.sessionsMax()
               + " sessions. Close unused sessions, wait for them to expire, or increase"
               + " 'sessions.max' on all nodes");
     }

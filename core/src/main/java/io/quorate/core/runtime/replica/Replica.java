@@ -5,63 +5,45 @@ package io.quorate.core.runtime.replica;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
-import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.CallingReplica;
 import io.quorate.core.apply.FatalApplyException;
-import io.quorate.core.apply.RocksDigest;
-import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
 import io.quorate.core.identity.Exclusion;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
 import io.quorate.core.port.ActorHost;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
-import io.quorate.core.port.CommandTracer;
-import io.quorate.core.port.EffectHost;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.port.Transport;
-import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.ReplicaLogger;
-import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.FailureReporter;
 import io.quorate.core.runtime.apply.SnapshotWatchdog;
-import io.quorate.core.runtime.loop.ClockMonitor;
-import io.quorate.core.runtime.loop.CommitPipeline;
-import io.quorate.core.runtime.loop.LeaderBalancer;
-import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
-import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.ServingMonitor;
 import io.quorate.core.runtime.loop.SleepingCore;
-import io.quorate.core.runtime.loop.TickThrottle;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.ReplicaComponents;
+import io.quorate.core.runtime.shared.ReplicaStorage;
+import io.quorate.core.runtime.shared.SharedState;
+import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
-import io.quorate.core.session.SessionLimits;
+import io.quorate.core.runtime.storage.LogWriter;
 import io.quorate.core.sleep.SleepMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -72,35 +54,6 @@ import org.slf4j.Logger;
  */
 public final class Replica implements AutoCloseable {
   private static final Logger LOG = ReplicaLogger.of(Replica.class);
-
-  /**
-   * The components of a replica. It takes ownership of the transport and the storage.
-   *
-   * @param stateMachine the user's state machine, which only the apply loop calls
-   * @param effects the side effect handlers, or {@link EffectHost#NONE} if there are none
-   * @param tracer receives the executed commands; may be null
-   * @param transport must encode messages with a {@link io.quorate.core.verify.PeerMessageCodec}
-   * @param accessControl whether a session belongs to the caller that opened it
-   */
-  public record Components(
-      Seat seat,
-      Backend backend,
-      StateMachine stateMachine,
-      ReplicaStorage storage,
-      Transport transport,
-      Clock clock,
-      ActorHost host,
-      RuntimeLimits limits,
-      SessionLimits sessionLimits,
-      ConsensusMetrics metrics,
-      ReplicaObserver observer,
-      EffectHost effects,
-      @Nullable CommandTracer tracer,
-      ApplyOptions applyOptions,
-      LeaderPreference leaderPreference,
-      int snapshotIntervalFactorMax,
-      RocksDigest rocksDigest,
-      boolean accessControl) {}
 
   /**
    * The parameters of a replica whose backend can be switched.
@@ -114,14 +67,15 @@ public final class Replica implements AutoCloseable {
   public record Generation(
       int number, @Nullable Applier state, boolean wasLeader, Runnable onChange) {}
 
-  private final Components components;
+  private final ReplicaComponents components;
   private final Generation generation;
   private final HaltController halt;
   private final SharedState shared;
-  private final StorageActors io;
+  private final LogWriter writer;
+  private final LogReader reader;
   private final OutputDispatcher effects;
   private final ApplyActors apply;
-  private final LeaderBalancer balancer;
+
   private final ReplicaLoop loop;
   private final CommandHandler commands;
   private final RequestHandler requests;
@@ -137,7 +91,7 @@ public final class Replica implements AutoCloseable {
   private boolean mayStartTransport = true; // Guarded by transportLock.
 
   private Replica(
-      Components components,
+      ReplicaComponents components,
       Generation generation,
       Applier applier,
       SnapshotWatchdog snapshotWatchdog,
@@ -152,44 +106,40 @@ public final class Replica implements AutoCloseable {
     shared =
         new SharedState(
             components,
-            generation,
             halt,
             applier,
             restored,
             durable.head(),
+            generation.state() != null,
             this::excludeIfRequired);
-    io = new StorageActors(components, shared);
-    var calls =
-        new PendingRequests(
-            shared.queue, shared.tasks, components.limits().readTimeout(), components.metrics());
-    CommitPipeline commits = newCommitPipeline();
-    effects = newOutputDispatcher(calls, commits);
+    writer = new LogWriter(shared);
+    reader = new LogReader(shared);
+    effects = new OutputDispatcher(shared, writer, reader, this::onRoleChanged);
     apply =
         new ApplyActors(
-            components,
             generation,
             shared,
             actors,
-            io.leases,
+            reader.leases,
             snapshotWatchdog,
             effects::role,
             this::wakeRunner);
     if (restored != null) {
       apply.snapshotWriter.recordNewest(restored);
     }
-    ReplicaCore core = components.backend().core(seat);
-    balancer = newBalancer(calls);
-    loop = newLoop(core, calls, commits);
-    ReplicaHealthReporter health = newHealthReporter();
-    commands = newCommandHandler(health);
-    requests = newRequestHandler(health);
+    loop =
+        new ReplicaLoop(shared, effects, apply.watchdog, apply::servingState, this::mayWinElection);
+    var health = new ReplicaHealthReporter(shared, loop, apply);
+    commands = new CommandHandler(shared, health, loop);
+    requests = new RequestHandler(shared, commands, health, reader.snapshotServer);
     peers = newPeerListener();
     runner = components.effects().types().isEmpty() ? null : newOutboxRunner();
   }
 
   private void startActors() {
     applyHandle = apply.start();
-    io.start(actors);
+    writer.waker.attach(actors.start("log", writer));
+    reader.waker.attach(actors.start("catch-up", reader));
     shared.queue.waker.attach(actors.start("loop", loop));
     startBackgroundActors();
     onGroupIdResolved();
@@ -232,144 +182,12 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  private static Applier newApplier(Components components) {
+  private static Applier newApplier(ReplicaComponents components) {
     return new Applier(
         components.seat().group(),
         components.stateMachine(),
         components.sessionLimits(),
         components.applyOptions());
-  }
-
-  private CommitPipeline newCommitPipeline() {
-    return new CommitPipeline(
-        shared.batcher,
-        shared.tasks,
-        shared.applier.appliedSlot(),
-        components.limits().applyBacklogBytesMax(),
-        components.metrics());
-  }
-
-  private OutputDispatcher newOutputDispatcher(PendingRequests calls, CommitPipeline commits) {
-    return new OutputDispatcher(
-        shared.queue,
-        calls,
-        commits,
-        io.writer,
-        io.reader,
-        components.storage().objects(),
-        new PeerSender(
-            components.transport(), shared.time, components.clock(), components.metrics()),
-        shared.group,
-        halt,
-        components.observer(),
-        this::onRoleChanged);
-  }
-
-  private LeaderBalancer newBalancer(PendingRequests calls) {
-    BooleanSupplier healthy =
-        () -> apply.servingState() == ServingState.SERVING && shared.disk.health().isEmpty();
-    return new LeaderBalancer(
-        components.seat(),
-        components.leaderPreference(),
-        components.transport(),
-        shared.group,
-        shared.progress,
-        calls,
-        healthy);
-  }
-
-  private ReplicaLoop newLoop(ReplicaCore core, PendingRequests calls, CommitPipeline commits) {
-    var maintenance =
-        new MaintenanceTasks(
-            shared.progress,
-            shared.tasks,
-            shared.batcher,
-            calls,
-            shared.disk,
-            shared.identity,
-            shared.control,
-            shared.versions,
-            apply.health);
-    return new ReplicaLoop(
-        new SleepingCore(
-            core,
-            components.seat(),
-            components.transport(),
-            effects,
-            shared.queue::wake,
-            new TickThrottle(
-                components.seat().self(),
-                components.transport(),
-                components.backend().needs().objects(),
-                this::mayWinElection)),
-        shared.queue,
-        effects,
-        calls,
-        commits,
-        maintenance,
-        balancer,
-        new ServingMonitor(
-            components.seat().self(),
-            apply::servingState,
-            components.transport(),
-            shared.group,
-            shared.progress,
-            calls),
-        shared.progress,
-        shared.stall,
-        shared.lag,
-        shared.disk,
-        shared.time,
-        new ClockMonitor(shared.time),
-        halt);
-  }
-
-  private ReplicaHealthReporter newHealthReporter() {
-    return new ReplicaHealthReporter(
-        components.seat().group(),
-        components.backend().name(),
-        loop,
-        shared.progress,
-        halt,
-        shared.applier.seal(),
-        apply.health,
-        apply::servingState,
-        shared.disk,
-        shared.tasks.limiter(),
-        components.storage(),
-        components.transport(),
-        components.metrics(),
-        components.clock());
-  }
-
-  private CommandHandler newCommandHandler(ReplicaHealthReporter health) {
-    return new CommandHandler(
-        health,
-        loop,
-        shared.queue::wake,
-        shared.batcher,
-        shared.tasks,
-        shared.progress,
-        shared.identity,
-        shared.versions,
-        shared.applier.replica(),
-        shared.disk,
-        components.limits(),
-        components.metrics(),
-        components.clock(),
-        components.accessControl());
-  }
-
-  private RequestHandler newRequestHandler(ReplicaHealthReporter health) {
-    return new RequestHandler(
-        commands,
-        health,
-        shared.queue,
-        shared.tasks,
-        io.snapshotServer,
-        shared.group,
-        components.limits().readTimeout(),
-        components.clock());
   }
 
   private PeerListener newPeerListener() {
@@ -418,18 +236,10 @@ public final class Replica implements AutoCloseable {
 
   private void startBackgroundActors() {
     if (components.backend().repairs() && !components.limits().scrubEvery().isZero()) {
-      LogScrubber scrubber =
-          new LogScrubber(
-              components.storage().log(),
-              loop::status,
-              shared.corruption,
-              halt,
-              components.metrics(),
-              components.limits().scrubEvery());
-      actors.start("scrub", scrubber).wake();
+      actors.start("scrub", new LogScrubber(shared, loop::status)).wake();
     }
-    if (io.snapshotScrubber.hasWork()) {
-      actors.start("snapshot-scrub", io.snapshotScrubber).wake();
+    if (reader.scrubber.hasWork()) {
+      actors.start("snapshot-scrub", reader.scrubber).wake();
     }
     if (runner != null) {
       runner.begin(actors.start("effects", runner));
@@ -492,7 +302,7 @@ public final class Replica implements AutoCloseable {
 
   /** Stops transfers to preferred leaders from or to this replica. Call this before a shutdown. */
   public void stopBalancing() {
-    balancer.stop();
+    loop.stopBalancing();
   }
 
   private static long wallMillis(Clock clock) {
@@ -634,7 +444,7 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns the components with which this replica was started. */
-  public Components components() {
+  public ReplicaComponents components() {
     return components;
   }
 
@@ -644,12 +454,15 @@ public final class Replica implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    * @throws FatalApplyException if the state machine cannot restore the snapshot
    */
-  public static Replica start(Components components) {
+  public static Replica start(ReplicaComponents components) {
     return start(components, new Generation(0, null, false, () -> {}));
   }
 
-  /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
-  public static Replica start(Components components, Generation generation) {
+  /**
+   * Starts a replica like {@link #start(ReplicaComponents)}, in a group that can switch its
+   * backend.
+   */
+  public static Replica start(ReplicaComponents components, Generation generation) {
     ReplicaStorage storage = components.storage();
     Applier inherited = generation.state();
     Applier applier = inherited != null ? inherited : newApplier(components);
@@ -739,7 +552,7 @@ public final class Replica implements AutoCloseable {
       // The last turn also saves a rescue snapshot that the apply loop had not started yet.
       var _ = apply.loop.turn(components.clock().now());
     }
-    io.snapshotServer.rejectAll();
-    io.snapshotScrubber.close();
+    reader.snapshotServer.rejectAll();
+    reader.scrubber.close();
   }
 }

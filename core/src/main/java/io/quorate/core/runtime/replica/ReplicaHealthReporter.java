@@ -2,22 +2,16 @@
 
 package io.quorate.core.runtime.replica;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.Role;
 import io.quorate.core.apply.ControlState;
 import io.quorate.core.apply.LogSealTracker;
-import io.quorate.core.batch.WaitingTimeLimiter;
-import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.ReplyUtils;
-import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -25,67 +19,30 @@ import io.quorate.core.protocol.ServingState;
 import io.quorate.core.protocol.StopReason;
 import io.quorate.core.runtime.apply.ApplyHealthChecker;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports whether a replica can serve clients, and builds its status report. Thread-safe. */
 final class ReplicaHealthReporter {
   private static final String RESTORING = "restoring a snapshot from the group";
 
-  private final GroupId group;
-  private final String backend;
+  private final SharedState shared;
   private final ReplicaLoop loop;
-  private final ApplyProgress progress;
-  private final HaltController halt;
-  private final LogSealTracker seal;
   private final ApplyHealthChecker healthChecker;
-  private final Supplier<ServingState> serving;
-  private final DiskMonitor disk;
-  private final WaitingTimeLimiter limiter;
-  private final ReplicaStorage storage;
-  private final Transport transport;
-  private final ConsensusMetrics metrics;
-  private final Clock clock;
+  private final ApplyActors apply;
   private final long startedNanos;
 
-  ReplicaHealthReporter(
-      GroupId group,
-      String backend,
-      ReplicaLoop loop,
-      ApplyProgress progress,
-      HaltController halt,
-      LogSealTracker seal,
-      ApplyHealthChecker healthChecker,
-      Supplier<ServingState> serving,
-      DiskMonitor disk,
-      WaitingTimeLimiter limiter,
-      ReplicaStorage storage,
-      Transport transport,
-      ConsensusMetrics metrics,
-      Clock clock) {
-    this.group = group;
-    this.backend = backend;
+  ReplicaHealthReporter(SharedState shared, ReplicaLoop loop, ApplyActors apply) {
+    this.shared = shared;
     this.loop = loop;
-    this.progress = progress;
-    this.halt = halt;
-    this.seal = seal;
-    this.healthChecker = healthChecker;
-    this.serving = serving;
-    this.disk = disk;
-    this.limiter = limiter;
-    this.storage = storage;
-    this.transport = transport;
-    this.metrics = metrics;
-    this.clock = clock;
-    this.startedNanos = clock.monotonicNanos();
+    this.apply = apply;
+    this.healthChecker = apply.health;
+    this.startedNanos = shared.clock.monotonicNanos();
   }
 
   /**
@@ -93,10 +50,10 @@ final class ReplicaHealthReporter {
    * otherwise null.
    */
   @Nullable Refusal refusalIfHalted() {
-    if (halt.isHalted()) {
-      return halt.refusal();
+    if (shared.halt.isHalted()) {
+      return shared.halt.refusal();
     }
-    return seal.isSealed() ? LogSealTracker.SWITCHING : null;
+    return shared.applier.seal().isSealed() ? LogSealTracker.SWITCHING : null;
   }
 
   /**
@@ -112,14 +69,14 @@ final class ReplicaHealthReporter {
     if (suspension != null) {
       return Refusal.of(RefusalCode.HALTED, "the replica is suspended: " + suspension);
     }
-    return serving.get() == ServingState.RESTORING
+    return apply.servingState() == ServingState.RESTORING
         ? Refusal.of(RefusalCode.NOT_READY, "the replica is " + RESTORING)
         : null;
   }
 
   /** Ends a suspension for disputed results, on an operator's request. */
   void acceptState(Gateway.ReplySink sink, long tag) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       ReplyUtils.reject(
           sink,
           tag,
@@ -135,22 +92,18 @@ final class ReplicaHealthReporter {
     }
   }
 
-  GroupHistory history() {
-    return storage.members().history();
-  }
-
   ReplicaReport report() {
     ReplicaStatus status = loop.status();
-    String halted = halt.reason();
+    String halted = shared.halt.reason();
     String suspension = halted == null ? healthChecker.suspensionReason() : null;
     boolean healthy = halted == null && suspension == null && status.leader() != null;
-    ServingState state = serving.get();
+    ServingState state = apply.servingState();
     boolean catchingUp = false;
     String stateWarning = healthChecker.verifier().stateWarning();
     // An overloaded replica stays healthy, because taking it out of service would not help.
-    String health = limiter.health();
+    String health = shared.tasks.limiter().health();
     if (halted != null) {
-      health = (halt.excluded() ? "excluded from the group: " : "halted: ") + halted;
+      health = (shared.halt.excluded() ? "excluded from the group: " : "halted: ") + halted;
     } else if (suspension != null) {
       health = "suspended: " + suspension;
     } else if (state == ServingState.RESTORING) {
@@ -160,8 +113,8 @@ final class ReplicaHealthReporter {
       healthy = false;
       health = "lost contact with a peer while asleep; the group will wake shortly";
     } else if (!healthy) {
-      String waitReason = storage.members().waitReason();
-      String goal = storage.members().awaitsGroupId() ? "for the group id: " : "to join: ";
+      String waitReason = shared.storage.members().waitReason();
+      String goal = shared.storage.members().awaitsGroupId() ? "for the group id: " : "to join: ";
       health =
           waitReason == null
               ? "no leader known: " + status.roleReason()
@@ -182,46 +135,50 @@ final class ReplicaHealthReporter {
       health = "applying a backlog of committed entries";
     }
     healthy &= !catchingUp;
-    String diskProblem = halted == null ? disk.health() : "";
+    String diskProblem = halted == null ? shared.disk.health() : "";
     if (!diskProblem.isEmpty() && !diskProblem.equals(suspension)) {
       health = healthy ? diskProblem : health + "; " + diskProblem;
       healthy = false;
       catchingUp = false;
     }
-    List<SnapshotRef> taken = storage.snapshots().list();
+    List<SnapshotRef> taken = shared.storage.snapshots().list();
     return new ReplicaReport(
-        group,
-        backend,
+        shared.seat.group(),
+        shared.components.backend().name(),
         withRuntimeState(status, halted, suspension, state, catchingUp),
-        progress.appliedSlot(),
-        progress.appliedIndex(),
-        storage.log().sizeBytes(),
+        shared.progress.appliedSlot(),
+        shared.progress.appliedIndex(),
+        shared.storage.log().sizeBytes(),
         taken.isEmpty() ? null : taken.get(taken.size() - 1),
-        progress.sessions(),
+        shared.progress.sessions(),
         healthy,
         health,
         counters(),
-        metrics.roles().moments());
+        shared.metrics.roles().moments());
   }
 
   private SortedMap<String, Long> counters() {
-    SortedMap<String, Long> counters = metrics.snapshot();
-    counters.putAll(transport.counters());
-    limiter.addCountersTo(counters);
-    progress.outbox().addCountersTo(counters, clock.now().wallNanos() + loop.clocks().aheadNanos());
+    SortedMap<String, Long> counters = shared.metrics.snapshot();
+    counters.putAll(shared.transport.counters());
+    shared.tasks.limiter().addCountersTo(counters);
+    shared
+        .progress
+        .outbox()
+        .addCountersTo(counters, shared.clock.now().wallNanos() + loop.clocks().aheadNanos());
     counters.put(ReplicaReport.VERSION, (long) healthChecker.verifier().version());
-    counters.put(ReplicaReport.ACTIVE_VERSION, (long) progress.version());
+    counters.put(ReplicaReport.ACTIVE_VERSION, (long) shared.progress.version());
     counters.put(ReplicaReport.VERIFIED_INDEX, healthChecker.verifier().verifiedIndex());
     counters.put(
         ReplicaReport.STATE_DIFFERS, healthChecker.verifier().stateWarning() == null ? 0L : 1L);
-    counters.put("uptime_ms", (clock.monotonicNanos() - startedNanos) / 1_000_000);
-    counters.put("clock_ms", clock.now().wallNanos() / 1_000_000);
+    counters.put("uptime_ms", (shared.clock.monotonicNanos() - startedNanos) / 1_000_000);
+    counters.put("clock_ms", shared.clock.now().wallNanos() / 1_000_000);
     counters.put("consensus_time_ahead_ms", loop.clocks().aheadNanos() / 1_000_000);
-    storage
+    shared
+        .storage
         .objects()
         .counters()
         .forEach((name, count) -> counters.put("object_" + name.replace('.', '_'), count));
-    metrics.backups().count(counters, clock.now().wallNanos());
+    shared.metrics.backups().count(counters, shared.clock.now().wallNanos());
     return counters;
   }
 
@@ -232,16 +189,16 @@ final class ReplicaHealthReporter {
       ServingState state,
       boolean catchingUp) {
     SortedMap<String, String> details = new TreeMap<>(status.details());
-    details.put(ControlState.LEVEL_DETAIL, Integer.toString(progress.featureLevel()));
-    GroupIdentity identity = storage.members().identity();
+    details.put(ControlState.LEVEL_DETAIL, Integer.toString(shared.progress.featureLevel()));
+    GroupIdentity identity = shared.storage.members().identity();
     if (identity.isKnown()) {
       details.put(GroupIdentity.DETAIL, identity.toString());
     }
-    long directory = storage.members().directoryId();
+    long directory = shared.storage.members().directoryId();
     if (directory != 0) {
       details.put(Membership.DIRECTORY_DETAIL, HexFormat.of().toHexDigits(directory));
     }
-    StopReason stopReason = halt.stopReason();
+    StopReason stopReason = shared.halt.stopReason();
     if (suspension != null) {
       details.put(ReplicaReport.SUSPENDED, suspension);
       boolean stalled = healthChecker.watchdog().stallReason() != null;
@@ -250,7 +207,7 @@ final class ReplicaHealthReporter {
     if (stopReason != null) {
       details.put(StopReason.DETAIL, stopReason.label());
     }
-    String trouble = metrics.backups().trouble();
+    String trouble = shared.metrics.backups().trouble();
     if (!trouble.isEmpty()) {
       details.put("last_backup_failed", trouble);
     }
@@ -267,8 +224,8 @@ final class ReplicaHealthReporter {
     if (catchingUp) {
       details.put(ReplicaReport.CATCHING_UP, "true");
     }
-    Role stoppedRole = halt.excluded() ? Role.RECOVERING : Role.HALTED;
-    String stoppedPhase = halt.excluded() ? ReplicaStatus.ASIDE : "halted";
+    Role stoppedRole = shared.halt.excluded() ? Role.RECOVERING : Role.HALTED;
+    String stoppedPhase = shared.halt.excluded() ? ReplicaStatus.ASIDE : "halted";
     return new ReplicaStatus(
         status.self(),
         running ? status.role() : stoppedRole,
@@ -282,7 +239,7 @@ final class ReplicaHealthReporter {
         status.commitSlot(),
         running
             ? status.peers().stream()
-                .map(peer -> loop.sleep().refresh(peer, clock.monotonicNanos()))
+                .map(peer -> loop.sleep().refresh(peer, shared.clock.monotonicNanos()))
                 .toList()
             : List.of(),
         Collections.unmodifiableSortedMap(details));

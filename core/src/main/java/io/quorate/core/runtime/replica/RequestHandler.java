@@ -14,7 +14,6 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
@@ -23,17 +22,14 @@ import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PendingReadRequest;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.SnapshotDownloadInfo;
 import io.quorate.core.version.UpgradeRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,30 +40,18 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   private final CommandHandler commands;
   private final ReplicaHealthReporter health;
-  private final ReplicaEventQueue queue;
-  private final ApplyQueue apply;
+  private final SharedState shared;
   private final SnapshotServer snapshots;
-  private final MembershipTracker members;
-  private final Duration readTimeout;
-  private final Clock clock;
 
   RequestHandler(
+      SharedState shared,
       CommandHandler commands,
       ReplicaHealthReporter health,
-      ReplicaEventQueue queue,
-      ApplyQueue apply,
-      SnapshotServer snapshots,
-      MembershipTracker members,
-      Duration readTimeout,
-      Clock clock) {
+      SnapshotServer snapshots) {
+    this.shared = shared;
     this.commands = commands;
     this.health = health;
-    this.queue = queue;
-    this.apply = apply;
     this.snapshots = snapshots;
-    this.members = members;
-    this.readTimeout = readTimeout;
-    this.clock = clock;
   }
 
   @Override
@@ -89,7 +73,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
    */
   private void wakeIfHalted() {
     if (health.refusalIfHalted() != null) {
-      queue.wake();
+      shared.queue.wake();
     }
   }
 
@@ -125,7 +109,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
             read(ReadConsistency.LINEARIZABLE, EMPTY, PendingReadRequest.WHOLE_LOG, sink, tag);
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.submit(SnapshotDownloadInfo.Query.decode(question), sink, tag);
-        case MEMBERS -> members.handleQuery(sink, tag);
+        case MEMBERS -> shared.group.handleQuery(sink, tag);
         case SWITCH, DESTROY -> ReplicaDoor.super.ask(subject, question, sink, tag);
         case ACCEPT -> health.acceptState(sink, tag);
         case UPGRADE -> {
@@ -145,9 +129,9 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
       return;
     }
-    long wait = Math.clamp(query.waitNanos(), 0, readTimeout.toNanos());
-    long deadline = clock.monotonicNanos() + wait;
-    apply.offer(
+    long wait = Math.clamp(query.waitNanos(), 0, shared.limits.readTimeout().toNanos());
+    long deadline = shared.clock.monotonicNanos() + wait;
+    shared.tasks.offer(
         new Task.Watch(new WatchRequestQueue.WatchRequest(query.from(), sink, tag, deadline)));
   }
 
@@ -166,7 +150,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     // The id of a session is the index of the command that opened it. Do not wait for that index,
     // because a group that was rolled back may never reach it.
     read(
-        session <= commands.appliedIndex()
+        session <= shared.progress.appliedIndex()
             ? ReadConsistency.local(session)
             : ReadConsistency.LINEARIZABLE,
         EMPTY,
@@ -196,15 +180,15 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     if (rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
       return;
     }
-    long deadline = clock.monotonicNanos() + readTimeout.toNanos();
+    long deadline = shared.clock.monotonicNanos() + shared.limits.readTimeout().toNanos();
     PendingReadRequest call =
         new PendingReadRequest(consistency, query, runtimeQuery, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
       PendingReadRequest.Preconditions terms =
           new PendingReadRequest.Preconditions(
               0, local.minIndex(), PendingReadRequest.NO_EXPIRY, PendingReadRequest.ANY_EPOCH);
-      apply.offer(new Task.Reads(List.of(call), terms));
-    } else if (queue.offerRead(call)) {
+      shared.tasks.offer(new Task.Reads(List.of(call), terms));
+    } else if (shared.queue.offerRead(call)) {
       wakeIfHalted();
     } else {
       ReplyUtils.reject(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
@@ -220,14 +204,14 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       return;
     }
     if (rejectIfPresent(health.refusalIfHalted(), sink, tag)
-        || rejectIfPresent(members.refusalIfUnrecoverable(command), sink, tag)) {
+        || rejectIfPresent(shared.group.refusalIfUnrecoverable(command), sink, tag)) {
       return;
     }
     if (command instanceof AdminCommand.TakeSnapshot) {
       if (!rejectIfPresent(health.refusalIfUnavailable(), sink, tag)) {
-        apply.offer(new Task.TakeSnapshot(sink, tag));
+        shared.tasks.offer(new Task.TakeSnapshot(sink, tag));
       }
-    } else if (!queue.offerAdmin(members.withLoggedAddresses(command), sink, tag)) {
+    } else if (!shared.queue.offerAdmin(shared.group.withLoggedAddresses(command), sink, tag)) {
       ReplyUtils.reject(
           sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending admin requests"));
     }
@@ -235,12 +219,12 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public void flush() {
-    queue.wake();
+    shared.queue.wake();
   }
 
   @Override
   public void flushHere() {
-    queue.wakeHere();
+    shared.queue.wakeHere();
   }
 
   @Override
@@ -250,16 +234,16 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public long appliedIndex() {
-    return commands.appliedIndex();
+    return shared.progress.appliedIndex();
   }
 
   @Override
   public GroupPast past() {
-    return new GroupPast(commands.hasAppliedGroupId(), List.of());
+    return new GroupPast(!shared.identity.isMissing(), List.of());
   }
 
   @Override
   public GroupHistory history() {
-    return health.history();
+    return shared.storage.members().history();
   }
 }

@@ -3,13 +3,9 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.metrics.ConsensusMetrics;
-import io.quorate.core.port.Clock;
-import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.time.ClockReading;
-import io.quorate.core.time.ConsensusClock;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class PeerSender {
   private static final long READING_INTERVAL_NANOS = 1_000_000_000;
 
-  private final Transport transport;
-  private final ConsensusClock time;
-  private final Clock clock;
+  private final SharedState shared;
   private final List<Long> readingDueNanos = new ArrayList<>();
-  private final ConsensusMetrics metrics;
   private final List<NodeId> peers = new ArrayList<>();
   private final List<@Nullable List<ProtocolMessage>> pending = new ArrayList<>();
 
-  public PeerSender(
-      Transport transport, ConsensusClock time, Clock clock, ConsensusMetrics metrics) {
-    this.time = time;
-    this.clock = clock;
-    this.transport = transport;
-    this.metrics = metrics;
+  public PeerSender(SharedState shared) {
+    this.shared = shared;
   }
 
   public void enqueue(Outgoing message) {
@@ -65,13 +54,14 @@ public final class PeerSender {
       List<ProtocolMessage> messages = pending.get(peer);
       if (messages != null) {
         pending.set(peer, null);
-        metrics.messagesSent().add(messages.size());
-        long nowNanos = clock.monotonicNanos();
+        shared.metrics.messagesSent().add(messages.size());
+        long nowNanos = shared.clock.monotonicNanos();
         if (nowNanos >= readingDueNanos.get(peer)) {
           readingDueNanos.set(peer, nowNanos + READING_INTERVAL_NANOS);
-          messages.addFirst(time.readingForPeer(clock.now(), messages.getFirst().mayOvertake()));
+          messages.addFirst(
+              shared.time.readingForPeer(shared.clock.now(), messages.getFirst().mayOvertake()));
         }
-        transport.send(peers.get(peer), messages);
+        shared.transport.send(peers.get(peer), messages);
       }
     }
   }

@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Actor;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -15,9 +14,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.ActorWaker;
-import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -44,14 +41,11 @@ public final class LogReader implements Actor {
   // snapshot chunks per peer at a time.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(64);
-  private final LogStore log;
+  private final SharedState shared;
   private final SnapshotStore snapshots;
-  private final SnapshotLeases leases;
-  private final HaltController halt;
-  private final ReplicaEventQueue loop;
-  private final CorruptionReporter corruption;
-  private final SnapshotServer snapshotServer;
-  private final SnapshotScrubber scrubber;
+  public final SnapshotLeases leases = new SnapshotLeases();
+  public final SnapshotServer snapshotServer;
+  public final SnapshotScrubber scrubber;
   public final ActorWaker waker;
 
   /**
@@ -65,24 +59,12 @@ public final class LogReader implements Actor {
   /** When to repeat a read for which no file descriptor was free. */
   private long retryNanos = Long.MIN_VALUE;
 
-  public LogReader(
-      LogStore log,
-      SnapshotStore snapshots,
-      SnapshotLeases leases,
-      HaltController halt,
-      ReplicaEventQueue loop,
-      CorruptionReporter corruption,
-      SnapshotServer snapshotServer,
-      SnapshotScrubber scrubber) {
-    this.log = log;
-    this.snapshots = snapshots;
-    this.leases = leases;
-    this.halt = halt;
-    this.loop = loop;
-    this.corruption = corruption;
-    this.snapshotServer = snapshotServer;
-    this.scrubber = scrubber;
-    this.waker = snapshotServer.reader;
+  public LogReader(SharedState shared) {
+    this.shared = shared;
+    snapshots = shared.storage.snapshots();
+    scrubber = new SnapshotScrubber(snapshots, shared.disk, shared.tasks::wake, shared.halt);
+    snapshotServer = new SnapshotServer(snapshots, leases, shared.halt, scrubber);
+    waker = snapshotServer.reader;
   }
 
   public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
@@ -109,14 +91,14 @@ public final class LogReader implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       snapshotServer.rejectAll();
       return Long.MAX_VALUE;
     }
     Event.SnapshotReceived late = postponed;
     if (late != null && now.monotonicNanos() >= postponedUntilNanos) {
       postponed = null;
-      loop.report(late);
+      shared.queue.report(late);
     }
     if (now.monotonicNanos() >= retryNanos) {
       serveNext(now);
@@ -138,7 +120,7 @@ public final class LogReader implements Actor {
       Event answer = request.serve(now);
       queue.remove();
       if (answer != null) {
-        loop.report(answer);
+        shared.queue.report(answer);
       }
     } catch (NoSpace e) {
       LOG.warn("cannot read the log, and will retry: {}", e.getMessage());
@@ -181,9 +163,9 @@ public final class LogReader implements Actor {
    */
   private List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
     try {
-      return log.read(fromSlot, throughSlot, bytesMax);
+      return shared.storage.log().read(fromSlot, throughSlot, bytesMax);
     } catch (DamagedEntries damage) {
-      corruption.report(damage);
+      shared.corruption.report(damage);
       return damage.before();
     }
   }

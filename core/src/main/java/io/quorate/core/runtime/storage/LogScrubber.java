@@ -3,17 +3,13 @@
 package io.quorate.core.runtime.storage;
 
 import io.quorate.core.log.Entry;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
-import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.ReplicaLogger;
-import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.HaltController;
-import java.time.Duration;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,30 +26,18 @@ public final class LogScrubber implements Actor {
   // The pause between reads, which limits scrubbing to about 12 MiB/s.
   private static final long PAUSE_NANOS = 20_000_000;
 
-  private final LogStore log;
+  private final SharedState shared;
   private final Supplier<ReplicaStatus> status;
-  private final CorruptionReporter corruption;
-  private final HaltController halt;
-  private final ConsensusMetrics metrics;
   private final long intervalNanos;
   private boolean started;
   private long dueNanos;
   private long nextSlot;
   private long lastSlot;
 
-  public LogScrubber(
-      LogStore log,
-      Supplier<ReplicaStatus> status,
-      CorruptionReporter corruption,
-      HaltController halt,
-      ConsensusMetrics metrics,
-      Duration interval) {
-    this.log = log;
+  public LogScrubber(SharedState shared, Supplier<ReplicaStatus> status) {
+    this.shared = shared;
     this.status = status;
-    this.corruption = corruption;
-    this.halt = halt;
-    this.metrics = metrics;
-    this.intervalNanos = interval.toNanos();
+    this.intervalNanos = shared.limits.scrubEvery().toNanos();
   }
 
   @Override
@@ -63,7 +47,7 @@ public final class LogScrubber implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       return Long.MAX_VALUE;
     }
     if (!started) {
@@ -85,7 +69,7 @@ public final class LogScrubber implements Actor {
       }
     }
     nextSlot = 0;
-    metrics.logScrubs().increment();
+    shared.metrics.logScrubs().increment();
     dueNanos = now.monotonicNanos() + intervalNanos;
     return dueNanos;
   }
@@ -93,9 +77,9 @@ public final class LogScrubber implements Actor {
   private void step() {
     List<Entry> entries;
     try {
-      entries = log.read(nextSlot, lastSlot, BYTES_PER_TURN_MAX);
+      entries = shared.storage.log().read(nextSlot, lastSlot, BYTES_PER_TURN_MAX);
     } catch (DamagedEntries damage) {
-      corruption.report(damage);
+      shared.corruption.report(damage);
       nextSlot = damage.slots().getLast().slot() + 1;
       return;
     } catch (NoSpace e) {

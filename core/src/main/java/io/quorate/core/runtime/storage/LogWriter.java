@@ -4,20 +4,15 @@ package io.quorate.core.runtime.storage;
 
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
-import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
-import io.quorate.core.port.Clock;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.runtime.shared.ActorWaker;
-import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.PeerSender;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
+import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,14 +46,9 @@ public final class LogWriter implements Actor {
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(64);
   private final AtomicLong queuedBytes = new AtomicLong();
+  private final SharedState shared;
   private final LogStore store;
   private final PeerSender sender;
-  private final HaltController halt;
-  private final ConsensusMetrics metrics;
-  private final ReplicaEventQueue loop;
-  private final ApplyQueue apply;
-  private final DiskMonitor disk;
-  private final Clock clock;
   public final ActorWaker waker = new ActorWaker();
 
   // The writes of the next group commit. They are kept for a retry if the disk is full.
@@ -72,23 +62,10 @@ public final class LogWriter implements Actor {
   private boolean used = true;
   private long releaseNanos;
 
-  public LogWriter(
-      LogStore store,
-      PeerSender sender,
-      HaltController halt,
-      ConsensusMetrics metrics,
-      ReplicaEventQueue loop,
-      ApplyQueue apply,
-      DiskMonitor disk,
-      Clock clock) {
-    this.store = store;
-    this.sender = sender;
-    this.halt = halt;
-    this.metrics = metrics;
-    this.loop = loop;
-    this.apply = apply;
-    this.disk = disk;
-    this.clock = clock;
+  public LogWriter(SharedState shared) {
+    this.shared = shared;
+    this.store = shared.storage.log();
+    this.sender = new PeerSender(shared);
   }
 
   /** Queues a write. The replica loop calls this method and then wakes the writer. */
@@ -113,7 +90,7 @@ public final class LogWriter implements Actor {
 
   @Override
   public long turn(Now now) {
-    if (halt.isHalted()) {
+    if (shared.halt.isHalted()) {
       return Long.MAX_VALUE;
     }
     if (group.isEmpty()) {
@@ -123,11 +100,11 @@ public final class LogWriter implements Actor {
       checkFreeSpace(0, now);
       return whileIdle(now);
     }
-    long begunNanos = clock.monotonicNanos();
+    long begunNanos = shared.clock.monotonicNanos();
     try {
       store.write(group);
     } catch (NoSpace full) {
-      if (disk.onNoSpace(full)) {
+      if (shared.disk.onNoSpace(full)) {
         reportFreeSpace();
       }
       return now.monotonicNanos() + RETRY_INTERVAL_NANOS;
@@ -135,22 +112,22 @@ public final class LogWriter implements Actor {
     group.clear();
     used = true;
     if (synced) {
-      metrics.syncs().increment();
-      metrics.syncTimes().add(clock.monotonicNanos() - begunNanos, 1);
+      shared.metrics.syncs().increment();
+      shared.metrics.syncTimes().add(shared.clock.monotonicNanos() - begunNanos, 1);
     }
-    metrics.logBytesWritten().add(bytes);
+    shared.metrics.logBytesWritten().add(bytes);
     if (repaired > 0) {
-      metrics.entriesRepaired().add(repaired);
-      apply.onRepaired();
+      shared.metrics.entriesRepaired().add(repaired);
+      shared.tasks.onRepaired();
     }
     sender.flush();
     checkFreeSpace(bytes, now);
     if (queue.isEmpty()) {
-      loop.reportInline(new Event.Persisted(token));
+      shared.queue.reportInline(new Event.Persisted(token));
     } else {
       // More writes are queued, so do not run the replica loop on this thread, which would delay
       // them.
-      loop.report(new Event.Persisted(token));
+      shared.queue.report(new Event.Persisted(token));
     }
     return queue.isEmpty() ? whileIdle(now) : now.monotonicNanos();
   }
@@ -165,18 +142,20 @@ public final class LogWriter implements Actor {
       store.releaseResources();
     }
     // Writes check the free space themselves, so the check after the last one can share this turn.
-    return disk.hasSpace() ? releaseNanos : Math.min(releaseNanos, disk.nextCheckNanos());
+    return shared.disk.hasSpace()
+        ? releaseNanos
+        : Math.min(releaseNanos, shared.disk.nextCheckNanos());
   }
 
   private void checkFreeSpace(long written, Now now) {
-    if (disk.onWrite(written, now)) {
+    if (shared.disk.onWrite(written, now)) {
       reportFreeSpace();
     }
   }
 
   private void reportFreeSpace() {
-    loop.report(new Event.Room(disk.hasSpace()));
-    apply.wake(); // Wake the apply loop, which may take a snapshot to free space.
+    shared.queue.report(new Event.Room(shared.disk.hasSpace()));
+    shared.tasks.wake(); // Wake the apply loop, which may take a snapshot to free space.
   }
 
   /** Moves queued writes into the next group commit, up to the size limit. */

@@ -11,6 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -82,7 +83,7 @@ final class GracefulShutdown implements Actor {
   }
 
   private void begin(Step step, Gateway.ReplySink sink) {
-    Replica.Components components = replica.components();
+    ReplicaComponents components = replica.components();
     switch (step) {
       case SAVE_RESULTS -> replica.saveResults(hashTimeout, () -> complete(sink));
       case TRANSFER_LEADERSHIP ->

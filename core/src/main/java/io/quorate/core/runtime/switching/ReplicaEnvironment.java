@@ -15,7 +15,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -65,7 +65,7 @@ public interface ReplicaEnvironment {
    * recovered yet. The state machine, metrics, observer and snapshot store are the same in every
    * call. The transport must reject peers of other generations.
    */
-  Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects);
+  ReplicaComponents open(BackendSpec spec, InitialMembership members, ObjectStore objects);
 
   /** Returns the snapshot store, which all generations share. */
   SnapshotStore snapshots();

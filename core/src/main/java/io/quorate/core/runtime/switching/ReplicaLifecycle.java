@@ -27,6 +27,7 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -209,7 +210,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
 
   private void startBackend(ObjectStore objects, @Nullable Applier applier, boolean wasLeader) {
     int generation = directory.generation();
-    Replica.Components components = environment.open(directory.backend(), members, objects);
+    ReplicaComponents components = environment.open(directory.backend(), members, objects);
     if (!transitionTo(LifecycleState.RUNNING)) {
       return; // A backend listener may have closed the node on this thread.
     }

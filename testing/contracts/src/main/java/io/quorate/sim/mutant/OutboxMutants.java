@@ -62,7 +62,9 @@ public final class OutboxMutants {
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
         .replace(
-            "TimerScheduler", "time.timeNanos(now, applier.timeFloorNanos());", "now.wallNanos();")
+            "TimerScheduler",
+            "shared.time.timeNanos(now, shared.applier.timeFloorNanos());",
+            "now.wallNanos();")
         .replace("Outbox", "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 

@@ -136,7 +136,7 @@ class BackendSwitchMutantsTest implements MutantSuite {
             .replace(EntryApplier.class, "if (applier.seal().isSealed())", "if (false)")
             .failsSeeds(BackendSwitchMutantsTest::simulate, 1, 400, "after the seal at slot"),
         named("serve a read after the seal")
-            .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)")
+            .replace(QueryExecutor.class, "if (shared.applier.seal().isSealed())", "if (false)")
             .failsSeeds(
                 BackendSwitchMutantsTest::simulate,
                 11,

@@ -39,7 +39,9 @@ final class OperatorMutantsTest implements MutantSuite {
     return List.of(
         named("read before the read index is applied")
             .replace(
-                QueryExecutor.class, "applier.appliedSlot() >= preconditions.minSlot()", "true")
+                QueryExecutor.class,
+                "shared.applier.appliedSlot() >= preconditions.minSlot()",
+                "true")
             .failsSeeds(
                 OperatorMutantsTest::minimizedSeeds, 1, 100, "a linearizable read is stale"),
         named("activate a version without migrating the state")

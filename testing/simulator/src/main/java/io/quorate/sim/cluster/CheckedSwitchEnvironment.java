@@ -8,6 +8,7 @@ import io.quorate.core.port.LogStore;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import java.util.List;
@@ -71,7 +72,7 @@ final class CheckedSwitchEnvironment extends SwitchingReplicaEnvironment {
   }
 
   @Override
-  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+  public ReplicaComponents open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
     int generation = members.directory().generation();
     history.checkSuccessor(node.id().value(), generation, spec);
     history.checkStart(node, generation, converted);

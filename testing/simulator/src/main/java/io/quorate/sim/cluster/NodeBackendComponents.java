@@ -13,8 +13,8 @@ import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.replica.ReplicaStorage;
+import io.quorate.core.runtime.shared.ReplicaComponents;
+import io.quorate.core.runtime.shared.ReplicaStorage;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.verify.PeerMessageCodec;
 import io.quorate.sim.disk.SimDisk;
@@ -64,7 +64,7 @@ final class NodeBackendComponents {
    *
    * @param agreement the value that peers must share in order to connect
    */
-  Replica.Components open(
+  ReplicaComponents open(
       SimNode.ProcessContext process,
       SimBackendGeneration next,
       InitialMembership initial,
@@ -121,7 +121,7 @@ final class NodeBackendComponents {
             .decorate(
                 node,
                 new PerNodeSettings.Application(process.machine(), process.host(), applyOptions));
-    return new Replica.Components(
+    return new ReplicaComponents(
         new Seat(
             cluster.group(), id, initial.voters(), node.location().address(), own.child("core")),
         backend,

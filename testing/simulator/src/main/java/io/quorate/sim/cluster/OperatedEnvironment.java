@@ -12,6 +12,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.sim.trace.TraceKind;
 import java.util.List;
@@ -55,7 +56,7 @@ final class OperatedEnvironment extends SwitchingReplicaEnvironment implements R
   }
 
   @Override
-  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+  public ReplicaComponents open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
     if (node.isUp()) {
       steps.accept(BackendSwitchStep.STARTING);
     }

@@ -15,7 +15,7 @@ import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.ReplicaComponents;
 import io.quorate.core.runtime.switching.InitialMembership;
 import io.quorate.core.runtime.switching.ReplicaEnvironment;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
@@ -121,7 +121,7 @@ sealed class SimReplicaEnvironment implements ReplicaEnvironment
   }
 
   @Override
-  public Replica.Components open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
+  public ReplicaComponents open(BackendSpec spec, InitialMembership members, ObjectStore objects) {
     return node.backend().open(process, cluster.generation(), members, objects, "", observer());
   }
 

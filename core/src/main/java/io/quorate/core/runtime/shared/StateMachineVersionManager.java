@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.runtime.loop;
+package io.quorate.core.runtime.shared;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
@@ -16,9 +16,6 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaLogger;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.UserFailureLog;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.version.ExpectedVoters;
 import io.quorate.core.version.PeerVersions;
@@ -100,7 +97,7 @@ public final class StateMachineVersionManager {
    *
    * @return the time of the next call
    */
-  long turn(long nowNanos, RoleChange role, LogView log) {
+  public long turn(long nowNanos, RoleChange role, LogView log) {
     if (expected != null) {
       expected.update(group.latest(), nowNanos);
     }

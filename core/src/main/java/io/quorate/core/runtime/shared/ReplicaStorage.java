@@ -1,9 +1,10 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.runtime.replica;
+package io.quorate.core.runtime.shared;
 
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.apply.RestoreFailedException;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -14,9 +15,9 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.runtime.ReplicaLogger;
-import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
+import io.quorate.core.snapshot.SnapshotSectionLocator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -45,24 +46,22 @@ public record ReplicaStorage(
    * @param snapshot the restored snapshot, or null if there is none
    * @param rejection why the state machine could not restore a newer one, or null
    */
-  record Restored(@Nullable SnapshotRef snapshot, @Nullable FatalApplyException rejection) {}
+  public record Restored(@Nullable SnapshotRef snapshot, @Nullable FatalApplyException rejection) {}
 
   /**
    * Restores the newest readable snapshot. An older snapshot can be used as long as the log still
    * has all the entries after it. Content that the state machine skips is verified later, in the
    * background.
    */
-  Restored restoreNewest(Applier applier) {
+  public Restored restoreNewest(Applier applier) {
     snapshots.deferVerification();
     List<SnapshotRef> complete = snapshots.found();
     RuntimeException first = null;
     for (int i = complete.size() - 1; i >= 0; i--) {
       SnapshotRef snapshot = complete.get(i);
-      try (InputStream in = snapshots.open(snapshot)) {
+      try {
         // Seeking is allowed only if the snapshot will be verified in the background.
-        boolean maySeek = snapshots.unverified().contains(snapshot);
-        applier.restore(
-            snapshot, new SnapshotInput(in, SnapshotManager.locator(snapshots, snapshot), maySeek));
+        restore(applier, snapshot, snapshots.unverified().contains(snapshot));
         // A store that does not support deferred verification verifies its snapshots in list().
         // Call list() now, so that the replica does not block on it later.
         LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
@@ -74,7 +73,7 @@ public record ReplicaStorage(
       } catch (IOException | StorageFault e) {
         LOG.warn("cannot restore {}: {}", snapshot, e.getMessage());
         if (first == null) {
-          first = SnapshotManager.restoreFailure(snapshot, e);
+          first = restoreFailure(snapshot, e);
         }
       }
     }
@@ -84,10 +83,28 @@ public record ReplicaStorage(
     return new Restored(null, null);
   }
 
+  /** Replaces the applier's state with a stored snapshot. */
+  public void restore(Applier applier, SnapshotRef snapshot, boolean maySeek) throws IOException {
+    var locator =
+        new SnapshotSectionLocator(
+            snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
+    try (InputStream in = snapshots.open(snapshot)) {
+      applier.restore(snapshot, new SnapshotInput(in, locator, maySeek));
+    }
+  }
+
+  /** Attributes a failed restore to the state machine or to the storage. */
+  public static RuntimeException restoreFailure(SnapshotRef snapshot, Exception cause) {
+    String message = "cannot restore " + snapshot + ": " + cause.getMessage();
+    return cause instanceof RestoreFailedException || cause instanceof SnapshotMismatchException
+        ? new FatalApplyException(message, cause.getCause())
+        : new StorageFault(message, cause);
+  }
+
   /**
    * Recovers the log, and checks that there is no gap between the restored snapshot and the log.
    */
-  DurableState recoverLog(Backend backend, Restored outcome, long tailBytesMax) {
+  public DurableState recoverLog(Backend backend, Restored outcome, long tailBytesMax) {
     SnapshotRef restored = outcome.snapshot();
     DurableState durable = log.recover(restored, tailBytesMax);
     if (!durable.faulty().isEmpty() && !backend.repairs()) {
@@ -115,7 +132,7 @@ public record ReplicaStorage(
     return durable;
   }
 
-  void close() {
+  public void close() {
     objects.close();
     snapshots.close();
     log.close();

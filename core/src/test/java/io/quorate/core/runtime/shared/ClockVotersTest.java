@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.runtime.replica;
+package io.quorate.core.runtime.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

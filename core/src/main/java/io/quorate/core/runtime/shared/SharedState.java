@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.runtime.replica;
+package io.quorate.core.runtime.shared;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.Applier;
@@ -10,63 +10,66 @@ import io.quorate.core.batch.Batcher;
 import io.quorate.core.batch.WaitingTimeLimiter;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.RuntimeLimits;
-import io.quorate.core.runtime.loop.StateMachineVersionManager;
-import io.quorate.core.runtime.shared.ApplyLagDetector;
-import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.ControlStateTracker;
-import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.GroupIdentityTracker;
-import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.ReplicaEventQueue;
-import io.quorate.core.runtime.shared.ReplicationStallDetector;
-import io.quorate.core.runtime.shared.StartupReplay;
 import io.quorate.core.time.ConsensusClock;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The queues and trackers that the actors of one replica share. */
-final class SharedState {
-  final ApplyQueue tasks;
-  final HaltController halt;
-  final Applier applier;
-  final MembershipTracker group;
-  final Batcher batcher;
-  final ReplicaEventQueue queue;
-  final GroupIdentityTracker identity;
-  final ControlStateTracker control;
-  final DiskMonitor disk;
-  final ApplyProgress progress;
-  final ReplicationStallDetector stall;
-  final ApplyLagDetector lag = new ApplyLagDetector();
-  final CorruptionReporter corruption;
-  final ConsensusClock time;
-  final StateMachineVersionManager versions;
+/** The components, queues and trackers that the actors of one replica share. */
+public final class SharedState {
+  public final ReplicaComponents components;
+  public final Seat seat;
+  public final RuntimeLimits limits;
+  public final ReplicaStorage storage;
+  public final Transport transport;
+  public final Clock clock;
+  public final ConsensusMetrics metrics;
+  public final ApplyQueue tasks;
+  public final HaltController halt;
+  public final Applier applier;
+  public final MembershipTracker group;
+  public final Batcher batcher;
+  public final ReplicaEventQueue queue;
+  public final GroupIdentityTracker identity;
+  public final ControlStateTracker control;
+  public final DiskMonitor disk;
+  public final ApplyProgress progress;
+  public final ReplicationStallDetector stall;
+  public final ApplyLagDetector lag = new ApplyLagDetector();
+  public final CorruptionReporter corruption;
+  public final ConsensusClock time;
+  public final StateMachineVersionManager versions;
 
-  /** Creates the state for an applier that has loaded {@code restored}, if there is a snapshot. */
-  SharedState(
-      Replica.Components components,
-      Replica.Generation generation,
+  /**
+   * Creates the state for an applier that has loaded {@code restored}, if there is a snapshot.
+   *
+   * @param afterSwitch whether the applier was taken over from the previous backend
+   */
+  public SharedState(
+      ReplicaComponents components,
       HaltController halt,
       Applier applier,
       @Nullable SnapshotRef restored,
       LogHead head,
+      boolean afterSwitch,
       Runnable excludeIfRequired) {
     this.halt = halt;
     this.applier = applier;
-    RuntimeLimits limits = components.limits();
-    ReplicaStorage storage = components.storage();
-    Seat seat = components.seat();
-    Clock clock = components.clock();
+    this.components = components;
+    seat = components.seat();
+    limits = components.limits();
+    storage = components.storage();
+    transport = components.transport();
+    clock = components.clock();
+    metrics = components.metrics();
     boolean onObjectStore = components.backend().needs().objects();
-    group = new MembershipTracker(storage.members(), components.transport(), seat);
+    group = new MembershipTracker(storage.members(), transport, seat);
     if (restored != null) {
       group.onSnapshotInstalled(restored);
     }
@@ -78,7 +81,7 @@ final class SharedState {
             () -> clock.monotonicNanos());
     batcher.recordRocksDigest(knownRocksDigest(components).orElse(RocksDigest.CONTENTS).number());
     tasks = new ApplyQueue(new WaitingTimeLimiter(batcher, () -> clock.monotonicNanos()));
-    queue = new ReplicaEventQueue(limits, components.metrics());
+    queue = new ReplicaEventQueue(limits, metrics);
     var replay = new StartupReplay(head.slot(), head.epoch());
     identity = new GroupIdentityTracker(storage.members(), replay, batcher, halt);
     control =
@@ -90,9 +93,7 @@ final class SharedState {
             batcher,
             queue::wake,
             excludeIfRequired);
-    disk =
-        new DiskMonitor(
-            storage.log(), components.stateMachine(), !onObjectStore, components.clock());
+    disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore, clock);
     progress = new ApplyProgress(applier);
     stall = new ReplicationStallDetector(progress::appliedSlot, tasks::isApplying);
     corruption = new CorruptionReporter(queue, components.backend().repairs());
@@ -103,7 +104,7 @@ final class SharedState {
                 onObjectStore ? null : group, () -> storage.objects().wallNanos(), clock),
             2 * components.backend().clockTolerance().toNanos(),
             head.timeFloorNanos(),
-            onObjectStore && generation.state() != null && seat.members().size() > 1,
+            onObjectStore && afterSwitch && seat.members().size() > 1,
             clock.now());
     boolean autoUpgrade = components.applyOptions().autoUpgrade();
     versions =
@@ -136,7 +137,7 @@ final class SharedState {
   }
 
   /** Returns the definition that the setting or the data directory specifies. */
-  static RocksDigest knownRocksDigest(Replica.Components components) {
+  public static RocksDigest knownRocksDigest(ReplicaComponents components) {
     boolean history = components.storage().members().hasHistoryDigests();
     return components.rocksDigest().orElse(history ? RocksDigest.HISTORY : RocksDigest.AUTO);
   }
