@@ -61,8 +61,7 @@ class ApplierTest {
 
   private long open(long nonce) {
     long index = log.nextIndex();
-    var request = new OpenSessionCommand(new Nonce(1, nonce), Order.SUBMISSION, TTL);
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
+    log.openSession(nonce, TTL);
     apply();
     return index;
   }
@@ -92,9 +91,8 @@ class ApplierTest {
           public void restore(InputStream in, int version) {}
         };
     Applier own = new Applier(GROUP, reusing, LIMITS);
-    var request = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, TTL);
     long session = log.nextIndex();
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
+    log.openSession(1, TTL);
     log.add(CommandKind.SESSION, session, 1, 1, new byte[] {'a'});
     log.add(CommandKind.SESSION, session, 2, 1, new byte[] {'b'});
     log.add(CommandKind.SESSION, session, 1, 1, new byte[] {'a'});
@@ -275,7 +273,7 @@ class ApplierTest {
   void uncacheableResultIsReturnedOnlyOnce() {
     var small = new Applier(GROUP, machine, new SessionLimits(2, 8, 10, 100));
     var request = new OpenSessionCommand(new Nonce(1, 1), Order.NONE, TTL);
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode())
+    log.add(CommandKind.OPEN_SESSION, request.encode())
         .command(1, 1, 1, "big:11")
         .command(1, 1, 1, "big:11");
     small.apply(log.seal(), replies);
@@ -299,11 +297,11 @@ class ApplierTest {
   void idleSessionsExpireOnlyByConsensusTime() {
     long session = open(1);
     assertThat(applier.sessions().earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(Long.MAX_VALUE));
+    log.add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(Long.MAX_VALUE));
     apply();
     assertThat(replies.last()).isEqualTo("2@1 \0\0\0\0\0\0\0\0");
     log.timeNanos += TTL;
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(log.timeNanos));
     log.command(session, 1, 1, "a");
     apply();
     assertThat(replies.lines.get(2)).isEqualTo("3@1 \u0001\0\0\0\0\0\0\0");
@@ -316,8 +314,8 @@ class ApplierTest {
     long session = open(1);
     log.timeNanos += TTL;
     long cutoff = log.timeNanos;
-    log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAliveCommand.encode(new long[] {session, 55}, 2))
-        .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(cutoff));
+    log.add(CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[] {session, 55}, 2))
+        .add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(cutoff));
     apply();
     assertThat(replies.lines.get(1))
         .describedAs("unknown session ids")
@@ -332,7 +330,7 @@ class ApplierTest {
     log.timeNanos += 100 * TTL;
     log.epoch = 2;
     apply(log.control(EntryKind.TAKEOVER, new byte[0]));
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(log.timeNanos));
     apply();
     assertThat(applier.sessions().has(session)).isTrue();
     assertThat(applier.appliedEpoch()).isEqualTo(2);
@@ -342,9 +340,9 @@ class ApplierTest {
   @Test
   void malformedPayloadFailsOnlyItsCommand() {
     byte[] odd = new byte[9];
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, odd)
-        .add(CommandKind.KEEP_ALIVE, 0, 0, 0, odd)
-        .add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, odd);
+    log.add(CommandKind.OPEN_SESSION, odd)
+        .add(CommandKind.KEEP_ALIVE, odd)
+        .add(CommandKind.EXPIRE_SESSIONS, odd);
     apply();
     assertThat(replies.lines).hasSize(3).allMatch(line -> line.startsWith("COMMAND_FAILED"));
   }

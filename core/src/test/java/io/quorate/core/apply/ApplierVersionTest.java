@@ -14,14 +14,11 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.ExpireSessionsCommand;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.verify.ResultHashCheckpoint;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -98,7 +95,7 @@ final class ApplierVersionTest {
   }
 
   private TestLog activate(int version) {
-    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(version));
+    return log.add(CommandKind.OPEN_SESSION, GroupMetadata.versionProposal(version));
   }
 
   @Test
@@ -122,7 +119,7 @@ final class ApplierVersionTest {
     activate(2).add(CommandKind.CLOSE_SESSION, 1, 0, 0, new byte[0]);
     applier.apply(log.seal(), null);
     log.timeNanos += Duration.ofDays(36_500).toNanos();
-    log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
+    log.add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(log.timeNanos));
     applier.apply(log.seal(), null);
 
     assertThat(applier.version()).isEqualTo(3);
@@ -153,19 +150,13 @@ final class ApplierVersionTest {
   void snapshotKeepsActiveVersion() throws IOException {
     Applier writer = applier(2);
     writer.apply(activate(2).seal(), null);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    SnapshotRef ref;
-    try (CapturedSnapshot capture = writer.capture()) {
-      ref = capture.draft("id");
-      capture.writeTo(out);
-    }
-    Applier restored = applier(2);
+    TestSnapshot snapshot = TestSnapshot.of(writer);
 
-    restored.restore(ref, new ByteArrayInputStream(out.toByteArray()));
+    Applier restored = snapshot.restoreInto(applier(2));
 
     assertThat(restored.version()).isEqualTo(2);
     assertThat(upgrades).hasSize(1);
-    assertThatThrownBy(() -> applier(1).restore(ref, new ByteArrayInputStream(out.toByteArray())))
+    assertThatThrownBy(() -> snapshot.restoreInto(applier(1)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("supports only version 1");
   }

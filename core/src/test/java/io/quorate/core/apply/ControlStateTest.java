@@ -113,7 +113,7 @@ final class ControlStateTest {
             Configuration.ofVoters(List.of(N1)),
             backend,
             fromObjectStore ? id : null);
-    applier.apply(log.add(CommandKind.SEAL, 0, 0, 0, seal.encode()).seal(), null);
+    applier.apply(log.add(CommandKind.SEAL, seal.encode()).seal(), null);
     assertThat(applier.control().level()).isOne();
     assertThat(applier.control().directories()).hasSize(fromObjectStore ? 0 : 1);
   }
@@ -125,7 +125,7 @@ final class ControlStateTest {
     var seal =
         new LogSeal(1, id, backend, Configuration.ofVoters(List.of(N1, N2)), backend, id)
             .withDirectories(Map.of(N1, 7L));
-    applier.apply(log.add(CommandKind.SEAL, 0, 0, 0, seal.encode()).seal(), null);
+    applier.apply(log.add(CommandKind.SEAL, seal.encode()).seal(), null);
     restartIf(true);
     assertThat(applier.control().directories())
         .isEqualTo(Map.of(N1, new MemberDirectory(7, 1), N2, new MemberDirectory(0, 1)));
@@ -134,7 +134,7 @@ final class ControlStateTest {
   @Test
   void restoredBackupHasNoRecords() throws IOException {
     apply(command(ACTIVATE, assign(N1, 7)));
-    SnapshotInput backup = snapshot();
+    var backup = new SnapshotInput(TestSnapshot.of(applier).open());
     var out = new ByteArrayOutputStream();
     BackupSnapshotConverter.copy(backup, backup.header(), out);
     applier.restore(backup.header().draft("s"), new ByteArrayInputStream(out.toByteArray()));
@@ -155,7 +155,7 @@ final class ControlStateTest {
   }
 
   private void apply(byte[] command) {
-    applier.apply(log.add(CommandKind.CONTROL, 0, 0, 0, command).seal(), null);
+    applier.apply(log.add(CommandKind.CONTROL, command).seal(), null);
   }
 
   private void configure(NodeId... voters) {
@@ -163,20 +163,9 @@ final class ControlStateTest {
     applier.apply(log.control(EntryKind.CONFIGURATION, body), null);
   }
 
-  private SnapshotInput snapshot() throws IOException {
-    var out = new ByteArrayOutputStream();
-    try (CapturedSnapshot capture = applier.capture()) {
-      capture.writeTo(out);
-    }
-    SnapshotInput.Opener opener = () -> new ByteArrayInputStream(out.toByteArray());
-    return new SnapshotInput(opener.open(), SnapshotInput.measureState(opener));
-  }
-
   private void restartIf(boolean restart) throws IOException {
     if (restart) {
-      SnapshotInput snapshot = snapshot();
-      applier = create();
-      applier.restore(snapshot.header().draft("s"), snapshot);
+      applier = TestSnapshot.of(applier).restoreInto(create());
     }
   }
 

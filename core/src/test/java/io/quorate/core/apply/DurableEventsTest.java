@@ -9,6 +9,8 @@ import io.quorate.api.GroupId;
 import io.quorate.core.events.EventRetentionConfig;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.recovery.RestoredGroupState;
 import io.quorate.core.session.GroupMetadata;
@@ -44,6 +46,34 @@ class DurableEventsTest {
   }
 
   @Test
+  void forcedRecoveryKeepsEarlierEventsAndReportsAGap() {
+    Applier applier = create(EventRetentionConfig.DEFAULT);
+    apply(applier, "publish a");
+    Entry last = log.entries.getLast();
+
+    applier.apply(
+        Entry.control(EntryKind.TAKEOVER, 2, 1, 5_000_001, log.timeNanos, last.hash(), new byte[0]),
+        null);
+
+    assertThat(applier.appliedIndex()).isEqualTo(5_000_000);
+    assertThat(events(applier)).containsExactly("1.0 a");
+    assertThat(applier.events().isGone(new Origin(2, 0))).isTrue();
+    assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
+  }
+
+  @Test
+  void withoutGroupIdOnlyReplayRecreatesEvents() throws IOException {
+    Applier source = create(EventRetentionConfig.DEFAULT);
+    apply(source, "publish a", "publish b");
+    Applier restored = restore(snapshot(source), EventRetentionConfig.DEFAULT);
+
+    apply(restored, "publish c d");
+
+    assertThat(restored.events().isGone(new Origin(2, 1))).isTrue();
+    assertThat(events(restored)).containsExactly("3.0 c", "3.1 d");
+  }
+
+  @Test
   void reportsNoGapIfNoEventsWerePublished() throws IOException {
     Applier source = start(EventRetentionConfig.DEFAULT);
     apply(source, "hello");
@@ -62,7 +92,7 @@ class DurableEventsTest {
     CapturedSnapshot capture = source.capture();
     apply(source, "publish" + " b".repeat(20));
 
-    Applier restored = restore(write(capture), EventRetentionConfig.DEFAULT);
+    Applier restored = restore(TestSnapshot.write(capture).bytes(), EventRetentionConfig.DEFAULT);
 
     assertThat(events(restored)).containsExactly("16.0 a", "17.0 a", "18.0 a");
     assertThat(restored.events().isGone(new Origin(15, 0))).isTrue();
@@ -155,16 +185,17 @@ class DurableEventsTest {
     table.load(SnapshotLoader.readRecord(rows));
     assertThat(rows.read()).isEqualTo(-1);
     byte[] copied =
-        write(
-            new CapturedSnapshot(
-                input.header(),
-                table.snapshot(),
-                ControlState.INITIAL,
-                new RecordingStateMachine().capture(),
-                SnapshotRecords.forWriting(),
-                MachineSection.EMPTY,
-                null,
-                null));
+        TestSnapshot.write(
+                new CapturedSnapshot(
+                    input.header(),
+                    table.snapshot(),
+                    ControlState.INITIAL,
+                    new RecordingStateMachine().capture(),
+                    SnapshotRecords.forWriting(),
+                    MachineSection.EMPTY,
+                    null,
+                    null))
+            .bytes();
     assertThat(copied).hasSizeGreaterThan(20_000);
 
     Applier restored = restore(copied, EventRetentionConfig.DEFAULT);
@@ -190,7 +221,7 @@ class DurableEventsTest {
   private Applier start(EventRetentionConfig retention) {
     Applier applier = create(retention);
     byte[] proposal = GroupMetadata.groupIdProposal(new GroupIdentity(Long.MAX_VALUE));
-    applier.apply(log.add(CommandKind.OPEN_SESSION, 0, 0, 0, proposal).seal(), null);
+    applier.apply(log.add(CommandKind.OPEN_SESSION, proposal).seal(), null);
     return applier;
   }
 
@@ -201,15 +232,7 @@ class DurableEventsTest {
   }
 
   private static byte[] snapshot(Applier applier) throws IOException {
-    return write(applier.capture());
-  }
-
-  private static byte[] write(CapturedSnapshot capture) throws IOException {
-    try (capture) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      capture.writeTo(out);
-      return out.toByteArray();
-    }
+    return TestSnapshot.of(applier).bytes();
   }
 
   private static Applier restore(byte[] snapshot, EventRetentionConfig retention)
@@ -220,7 +243,7 @@ class DurableEventsTest {
     return applier;
   }
 
-  private static List<String> events(Applier applier) {
+  static List<String> events(Applier applier) {
     return applier.events().readFrom(START).stream()
         .map(event ->
             event.index() + "." + event.ordinal() + " " + new String(event.payload(), UTF_8))

@@ -15,12 +15,9 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.GroupMetadata;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.SnapshotMismatchException;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -111,20 +108,13 @@ class MachineGuardTest {
     }
   }
 
-  private record Snapshot(SnapshotRef ref, byte[] bytes) {
-    static Snapshot of(Applier applier) throws IOException {
-      try (CapturedSnapshot captured = applier.capture()) {
-        var out = new ByteArrayOutputStream();
-        captured.writeTo(out);
-        return new Snapshot(captured.draft("s"), out.toByteArray());
-      }
-    }
+  private static Applier restore(TestSnapshot snapshot, StateMachine machine) throws IOException {
+    return snapshot.restoreInto(applier(machine));
+  }
 
-    Applier restore(StateMachine machine) throws IOException {
-      Applier applier = applier(machine);
-      applier.restore(ref, new ByteArrayInputStream(bytes));
-      return applier;
-    }
+  /** Restores a snapshot of the applier into a state machine. */
+  private static Applier copy(Applier applier, StateMachine machine) throws IOException {
+    return restore(TestSnapshot.of(applier), machine);
   }
 
   private static Applier applier(StateMachine machine) {
@@ -132,11 +122,11 @@ class MachineGuardTest {
   }
 
   private Entry describe(StateMachine machine) {
-    return log.add(CommandKind.MACHINE, 0, 0, 0, MachineDescription.of(machine).encode()).seal();
+    return log.add(CommandKind.MACHINE, MachineDescription.of(machine).encode()).seal();
   }
 
   private Entry command() {
-    return log.add(CommandKind.PLAIN, 0, 0, 0, Codec.of(String.class).encode("")).seal();
+    return log.add(CommandKind.PLAIN, Codec.of(String.class).encode("")).seal();
   }
 
   @Test
@@ -162,8 +152,7 @@ class MachineGuardTest {
       Applier applier = applier(new Machine<>(type));
       log.entries.forEach(entry -> applier.apply(entry, null));
       assertThat(applier.guard().isOwnLogged()).isEqualTo(type.equals(Pay.class));
-      assertThat(Snapshot.of(applier).restore(new Machine<>(Pay.class)).guard().isOwnLogged())
-          .isTrue();
+      assertThat(copy(applier, new Machine<>(Pay.class)).guard().isOwnLogged()).isTrue();
     }
   }
 
@@ -174,7 +163,7 @@ class MachineGuardTest {
     applier.apply(describe(new Machine<>(Inserted.Pay.class)), null);
 
     assertThat(applier.guard().isOwnLogged()).isTrue();
-    assertThatThrownBy(() -> Snapshot.of(applier).restore(new Machine<>(Inserted.Pay.class)))
+    assertThatThrownBy(() -> copy(applier, new Machine<>(Inserted.Pay.class)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("Pay.cents");
   }
@@ -192,7 +181,7 @@ class MachineGuardTest {
     applier.apply(describe(new Machine<>(Inserted.Pay.class)), null);
     applier.apply(describe(custom), null);
 
-    assertThat(Snapshot.of(applier).restore(new Machine<>(Pay.class)).appliedSlot()).isEqualTo(2);
+    assertThat(copy(applier, new Machine<>(Pay.class)).appliedSlot()).isEqualTo(2);
   }
 
   private static Machine<String> reading(Class<?> state) {
@@ -205,26 +194,26 @@ class MachineGuardTest {
   void snapshotRefusesAReaderThatWouldMisreadIt() throws IOException {
     var machine = new Machine<>(String.class);
     machine.writer = () -> Codec.of(Pay.class).encode(new Pay("ann", 200));
-    Snapshot snapshot = Snapshot.of(applier(machine));
+    TestSnapshot snapshot = TestSnapshot.of(applier(machine));
 
-    assertThatThrownBy(() -> snapshot.restore(reading(Inserted.Pay.class)))
+    assertThatThrownBy(() -> restore(snapshot, reading(Inserted.Pay.class)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("Pay.cents is component 2 in the stored state");
-    assertThatThrownBy(() -> snapshot.restore(reading(Removed.Pay.class)))
+    assertThatThrownBy(() -> restore(snapshot, reading(Removed.Pay.class)))
         .as("a failed restore")
         .isInstanceOf(SnapshotMismatchException.class);
-    snapshot.restore(reading(Appended.Pay.class));
-    snapshot.restore(reading(Renamed.class));
+    restore(snapshot, reading(Appended.Pay.class));
+    restore(snapshot, reading(Renamed.class));
   }
 
   @Test
   void streamedSnapshotRefusesAReaderThatWouldMisreadIt() throws IOException {
-    Snapshot snapshot = Snapshot.of(applier(streaming(new Pay("ann", 200), Pay.class)));
+    TestSnapshot snapshot = TestSnapshot.of(applier(streaming(new Pay("ann", 200), Pay.class)));
 
-    assertThatThrownBy(() -> snapshot.restore(streaming(new Pay("", 0), Inserted.Pay.class)))
+    assertThatThrownBy(() -> restore(snapshot, streaming(new Pay("", 0), Inserted.Pay.class)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("Pay.cents is component 2 in the stored state");
-    snapshot.restore(streaming(new Pay("", 0), Appended.Pay.class));
+    restore(snapshot, streaming(new Pay("", 0), Appended.Pay.class));
   }
 
   private static Machine<String> streaming(Pay written, Class<?> read) {
@@ -249,11 +238,11 @@ class MachineGuardTest {
     next.version = 2;
     next.snapshotVersion = 2;
     next.writer = () -> Codec.of(Inserted.Pay.class).encode(new Inserted.Pay("ann", 0, 200));
-    Snapshot migrated = Snapshot.of(Snapshot.of(applier(machine)).restore(next));
+    TestSnapshot migrated = TestSnapshot.of(copy(applier(machine), next));
 
     List<Inserted.Pay> read = new ArrayList<>();
     next.reader = bytes -> read.add(Codec.of(Inserted.Pay.class).decode(bytes));
-    migrated.restore(next);
+    restore(migrated, next);
     assertThat(read).containsExactly(new Inserted.Pay("ann", 0, 200));
   }
 
@@ -277,18 +266,18 @@ class MachineGuardTest {
     Applier applier = holding(machine, Pay.class, "moved.Pay");
     applier.apply(command(), null);
     var next = new Machine<>(String.class);
-    Snapshot snapshot = Snapshot.of(Snapshot.of(applier).restore(next));
+    TestSnapshot snapshot = TestSnapshot.of(copy(applier, next));
     Entry entry = command();
 
     next.onApply = () -> Codec.of(Inserted.Pay.class).decode(next.state);
     var replies = new RecordingReplyHandler();
-    assertThatThrownBy(() -> snapshot.restore(next).apply(entry, replies))
+    assertThatThrownBy(() -> restore(snapshot, next).apply(entry, replies))
         .isInstanceOf(FatalApplyException.class)
         .hasMessageStartingWith("cannot apply command 2: Pay.cents is component 2");
     assertThat(replies.lines).isEmpty();
 
     next.onApply = () -> Codec.of(Appended.Pay.class).decode(next.state);
-    snapshot.restore(next).apply(entry, replies);
+    restore(snapshot, next).apply(entry, replies);
     assertThat(replies.lines).hasSize(1);
   }
 
@@ -305,39 +294,38 @@ class MachineGuardTest {
 
   @Test
   void editedClassOfAHeldRecordIsRefusedAtTheRestore() throws IOException {
-    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+    TestSnapshot snapshot = TestSnapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
 
-    assertThatThrownBy(() -> snapshot.restore(new Machine<>(String.class)))
+    assertThatThrownBy(() -> restore(snapshot, new Machine<>(String.class)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("Pay.cents is component 3 in the stored state");
   }
 
   @Test
   void heldRecordChangesOnlyInANewSnapshotVersionThatIsActive() throws IOException {
-    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+    TestSnapshot snapshot = TestSnapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
     var next = new Machine<>(String.class);
     next.version = 2;
     next.onApply = () -> next.state = Codec.of(Pay.class).encode(new Pay("ann", 200));
-    Entry early =
-        new TestLog().add(CommandKind.PLAIN, 0, 0, 0, Codec.of(String.class).encode("")).seal();
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(2));
+    Entry early = new TestLog().add(CommandKind.PLAIN, Codec.of(String.class).encode("")).seal();
+    log.add(CommandKind.OPEN_SESSION, GroupMetadata.versionProposal(2));
     Entry activated = command();
 
-    assertThatThrownBy(() -> snapshot.restore(next).apply(activated, null))
+    assertThatThrownBy(() -> restore(snapshot, next).apply(activated, null))
         .hasMessageContaining("Pay.cents");
     next.snapshotVersion = 2;
-    assertThatThrownBy(() -> snapshot.restore(next).apply(early, null))
+    assertThatThrownBy(() -> restore(snapshot, next).apply(early, null))
         .hasMessageContaining("Pay.cents");
 
-    Applier migrated = snapshot.restore(next);
+    Applier migrated = restore(snapshot, next);
     migrated.apply(activated, null);
     next.onApply = () -> Codec.of(Pay.class).decode(next.state);
-    Snapshot.of(migrated).restore(next).apply(command(), null);
+    copy(migrated, next).apply(command(), null);
   }
 
   @Test
   void upgradeMayMigrateBeforeItRaisesTheSnapshotVersion() throws IOException {
-    Snapshot snapshot = Snapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
+    TestSnapshot snapshot = TestSnapshot.of(holdingAnEarlierPay(new Machine<>(String.class)));
     Machine<String> next =
         new Machine<>(String.class) {
           @Override
@@ -348,8 +336,8 @@ class MachineGuardTest {
         };
     next.version = 2;
     next.onApply = () -> Codec.of(Pay.class).decode(next.state);
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, GroupMetadata.versionProposal(2));
-    Applier applier = snapshot.restore(next);
+    log.add(CommandKind.OPEN_SESSION, GroupMetadata.versionProposal(2));
+    Applier applier = restore(snapshot, next);
     applier.apply(command(), null);
 
     assertThat(applier.guard().held.list())
@@ -372,11 +360,11 @@ class MachineGuardTest {
           Codec.of(Removed.Pay.class).decode(stored);
         };
     Applier applier = applier(machine);
-    Snapshot.of(applier).restore(machine);
+    copy(applier, machine);
 
     var replies = new RecordingReplyHandler();
     applier.apply(command(), replies);
     assertThat(replies.lines).hasSize(1);
-    assertThat(Snapshot.of(applier).restore(machine).appliedSlot()).isEqualTo(1);
+    assertThat(copy(applier, machine).appliedSlot()).isEqualTo(1);
   }
 }

@@ -21,8 +21,6 @@ import io.quorate.core.outbox.WaitingEffect;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.session.SessionLimits;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,7 +73,7 @@ class OutboxTest {
   }
 
   private byte[] apply(CommandKind kind, byte[] payload) {
-    log.add(kind, 0, 0, 0, payload);
+    log.add(kind, payload);
     applier.apply(log.seal(), replies);
     return replies.results.getLast();
   }
@@ -172,8 +170,15 @@ class OutboxTest {
 
     assertThat(applier.failureCount()).isOne();
     assertThat(due("p")).isEmpty();
-    assertThat(events()).containsExactly("1.0 before", "3.0 after");
+    assertThat(DurableEventsTest.events(applier)).containsExactly("1.0 before", "3.0 after");
     assertThat(fireAll()).containsExactly("first", "second");
+  }
+
+  @Test
+  void eventsHaveTheIndexOfTheirCommandInABatch() {
+    apply("publish a b", "fail publish lost", "publish c");
+
+    assertThat(DurableEventsTest.events(applier)).containsExactly("1.0 a", "1.1 b", "3.0 c");
   }
 
   @Test
@@ -197,7 +202,7 @@ class OutboxTest {
     apply("fail in 3 s a replaced; cancel b; do p k 1; publish kept");
 
     assertThat(due("p")).containsExactly("1");
-    assertThat(events()).containsExactly("2.0 kept");
+    assertThat(DurableEventsTest.events(applier)).containsExactly("2.0 kept");
     assertThat(fireAll()).containsExactly("replaced");
   }
 
@@ -223,7 +228,7 @@ class OutboxTest {
     fireDue();
 
     assertThat(due("p")).isEmpty();
-    assertThat(events()).isEmpty();
+    assertThat(DurableEventsTest.events(applier)).isEmpty();
     assertThat(fireAll()).containsExactly("again", "other");
   }
 
@@ -318,12 +323,6 @@ class OutboxTest {
 
   private Settlement.Result retry(Origin effect) {
     return Settlement.Result.decode(settle(new Settlement.Again(effect, false)));
-  }
-
-  private List<String> events() {
-    return applier.events().readFrom(new Origin(1, 0)).stream()
-        .map(event -> event.index() + "." + event.ordinal() + " " + text(event.payload()))
-        .toList();
   }
 
   /** Fires the pending timers, and returns their commands. */
@@ -425,7 +424,7 @@ class OutboxTest {
   void rejectsMalformedRecordsWithoutStateChange() {
     apply("do p a 1");
     for (CommandKind kind : List.of(CommandKind.EFFECT, CommandKind.TIMER)) {
-      log.add(kind, 0, 0, 0, new byte[] {99, 1});
+      log.add(kind, new byte[] {99, 1});
       applier.apply(log.seal(), replies);
       assertThat(replies.refusals.getLast().code()).isEqualTo(RefusalCode.COMMAND_FAILED);
     }
@@ -463,11 +462,9 @@ class OutboxTest {
       randomEntry(random);
     }
     RecordingStateMachine other = new RecordingStateMachine();
-    Applier restored = new Applier(GROUP, other, SessionLimits.DEFAULT);
-    try (CapturedSnapshot capture = applier.capture()) {
-      restored.restore(capture.draft("s"), new ByteArrayInputStream(snapshot(applier)));
-    }
-    assertThat(snapshot(restored)).isEqualTo(snapshot(applier));
+    Applier restored =
+        TestSnapshot.of(applier).restoreInto(new Applier(GROUP, other, SessionLimits.DEFAULT));
+    assertThat(TestSnapshot.of(restored).bytes()).isEqualTo(TestSnapshot.of(applier).bytes());
     int before = log.entries.size();
     for (int i = 0; i < 150; i++) {
       randomEntry(random);
@@ -476,7 +473,7 @@ class OutboxTest {
       restored.apply(entry, null);
     }
     assertThat(other.lines()).isEqualTo(machine.lines()).hasSizeGreaterThan(200);
-    assertThat(snapshot(restored)).isEqualTo(snapshot(applier));
+    assertThat(TestSnapshot.of(restored).bytes()).isEqualTo(TestSnapshot.of(applier).bytes());
   }
 
   private void randomEntry(Random random) {
@@ -508,13 +505,5 @@ class OutboxTest {
       case 3 -> new Settlement.Died(origin, effect.failures() + 1, "no");
       default -> new Settlement.Again(origin, random.nextBoolean());
     };
-  }
-
-  private static byte[] snapshot(Applier source) throws IOException {
-    var out = new ByteArrayOutputStream();
-    try (CapturedSnapshot capture = source.capture()) {
-      capture.writeTo(out);
-    }
-    return out.toByteArray();
   }
 }

@@ -21,7 +21,6 @@ import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,25 +38,9 @@ class RestoreTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final SessionLimits LIMITS = new SessionLimits(20, 6, 300, 100);
 
-  private record Snapshot(SnapshotRef ref, byte[] bytes) {}
-
-  private static Snapshot takeSnapshot(Applier applier) throws IOException {
-    try (CapturedSnapshot capture = applier.capture()) {
-      return write(capture);
-    }
-  }
-
-  private static Snapshot write(CapturedSnapshot capture) throws IOException {
-    var out = new ByteArrayOutputStream();
-    capture.writeTo(out);
-    return new Snapshot(capture.draft("s" + capture.slot()), out.toByteArray());
-  }
-
-  private static Applier restore(Snapshot snapshot, CountingStateMachine machine)
+  private static Applier restore(TestSnapshot snapshot, CountingStateMachine machine)
       throws IOException {
-    var applier = new Applier(GROUP, machine, LIMITS);
-    applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
-    return applier;
+    return snapshot.restoreInto(new Applier(GROUP, machine, LIMITS));
   }
 
   /** Generates a log in which sessions open, retry commands, close and expire. */
@@ -94,13 +77,13 @@ class RestoreTest {
       Order order = random.nextBoolean() ? Order.SUBMISSION : Order.NONE;
       sessions.put(log.nextIndex(), 1L);
       var request = new OpenSessionCommand(new Nonce(random.nextInt(60), 1), order, 30_000);
-      log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
+      log.add(CommandKind.OPEN_SESSION, request.encode());
     } else if (roll < 10) {
       log.add(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0]);
     } else if (roll < 13) {
-      log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAliveCommand.encode(new long[] {session, 3}, 2));
+      log.add(CommandKind.KEEP_ALIVE, KeepAliveCommand.encode(new long[] {session, 3}, 2));
     } else if (roll < 16) {
-      log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessionsCommand.encode(log.timeNanos));
+      log.add(CommandKind.EXPIRE_SESSIONS, ExpireSessionsCommand.encode(log.timeNanos));
     } else if (roll < 25) {
       log.plain("p" + random.nextInt(5));
     } else {
@@ -135,12 +118,11 @@ class RestoreTest {
 
     // Serialize the captured snapshots only now, to check that later entries did not change them.
     for (int i = 0; i < captures.size(); i++) {
-      Snapshot snapshot = write(captures.get(i));
-      captures.get(i).close();
+      TestSnapshot snapshot = TestSnapshot.write(captures.get(i));
       var copyTally = new CountingStateMachine();
       Applier copy = restore(snapshot, copyTally);
       var copyAnswers = new RecordingReplyHandler();
-      for (Entry entry : entries.subList((int) snapshot.ref.slot(), entries.size())) {
+      for (Entry entry : entries.subList((int) snapshot.ref().slot(), entries.size())) {
         copyAnswers.begin();
         copy.apply(entry, copyAnswers);
       }
@@ -150,7 +132,7 @@ class RestoreTest {
       assertThat(copy.sessions().digest()).isEqualTo(applier.sessions().digest());
       assertThat(copy.configuration()).isEqualTo(applier.configuration());
       assertThat(copy.appliedHash()).isEqualTo(applier.appliedHash());
-      assertThat(takeSnapshot(copy).bytes).isEqualTo(takeSnapshot(applier).bytes);
+      assertThat(TestSnapshot.of(copy).bytes()).isEqualTo(TestSnapshot.of(applier).bytes());
     }
     assertThat(machine.sourcesOpen).isZero();
   }
@@ -159,12 +141,11 @@ class RestoreTest {
   void retryAfterRestoreGetsTheSameRejection() throws IOException {
     var log = new TestLog();
     var applier = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
-    var open = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, 30_000);
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode());
+    log.openSession(1, 30_000);
     applier.apply(log.command(1, 1, 1, "reject:no seats").seal(), null);
-    Snapshot snapshot = takeSnapshot(applier);
+    TestSnapshot snapshot = TestSnapshot.of(applier);
     var restored = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
-    restored.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
+    snapshot.restoreInto(restored);
 
     var replies = new RecordingReplyHandler();
     restored.apply(log.command(1, 1, 1, "reject:not executed").seal(), replies);
@@ -181,7 +162,7 @@ class RestoreTest {
     var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     applier.apply(log.seal(), null);
     applier.apply(log.control(EntryKind.CONFIGURATION, new byte[] {4}), null);
-    Applier copy = restore(takeSnapshot(applier), new CountingStateMachine());
+    Applier copy = restore(TestSnapshot.of(applier), new CountingStateMachine());
     assertThat(copy.appliedSlot()).isEqualTo(2);
     assertThat(copy.appliedIndex()).isEqualTo(2);
     assertThat(copy.appliedEpoch()).isEqualTo(3);
@@ -193,12 +174,11 @@ class RestoreTest {
   void deduplicationSurvivesRestore() throws IOException {
     var log = new TestLog();
     var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
-    var open = new OpenSessionCommand(new Nonce(1, 1), Order.SUBMISSION, 1_000);
-    log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode()).command(1, 1, 1, "a");
+    log.openSession(1, 1_000).command(1, 1, 1, "a");
     applier.apply(log.seal(), null);
     var machine = new CountingStateMachine();
-    Applier copy = restore(takeSnapshot(applier), machine);
-    log.command(1, 1, 1, "a").add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode());
+    Applier copy = restore(TestSnapshot.of(applier), machine);
+    log.command(1, 1, 1, "a").openSession(1, 1_000);
     var answers = new RecordingReplyHandler();
     copy.apply(log.seal(), answers);
     assertThat(answers.lines)
@@ -220,12 +200,12 @@ class RestoreTest {
 
   @Test
   void detectsEveryCorruptByteWithoutAdvancing() throws IOException {
-    Snapshot snapshot = takeSnapshot(populatedApplier());
-    for (int at = 0; at < snapshot.bytes.length; at++) {
-      byte[] damaged = snapshot.bytes.clone();
+    TestSnapshot snapshot = TestSnapshot.of(populatedApplier());
+    for (int at = 0; at < snapshot.bytes().length; at++) {
+      byte[] damaged = snapshot.bytes().clone();
       damaged[at] ^= 0x10;
       var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
-      var ref = snapshot.ref;
+      var ref = snapshot.ref();
       assertThatThrownBy(() -> applier.restore(ref, new ByteArrayInputStream(damaged)))
           .describedAs("byte %s", at)
           .isInstanceOf(IOException.class);
@@ -235,24 +215,24 @@ class RestoreTest {
 
   @Test
   void detectsEveryTruncation() throws IOException {
-    Snapshot snapshot = takeSnapshot(populatedApplier());
-    for (int length = 0; length < snapshot.bytes.length; length++) {
-      var in = new ByteArrayInputStream(snapshot.bytes, 0, length);
+    TestSnapshot snapshot = TestSnapshot.of(populatedApplier());
+    for (int length = 0; length < snapshot.bytes().length; length++) {
+      var in = new ByteArrayInputStream(snapshot.bytes(), 0, length);
       var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
-      assertThatThrownBy(() -> applier.restore(snapshot.ref, in))
+      assertThatThrownBy(() -> applier.restore(snapshot.ref(), in))
           .isInstanceOf(CorruptSnapshot.class);
     }
-    byte[] longer = Arrays.copyOf(snapshot.bytes, snapshot.bytes.length + 1);
+    byte[] longer = Arrays.copyOf(snapshot.bytes(), snapshot.bytes().length + 1);
     assertThatThrownBy(
-            () -> restore(new Snapshot(snapshot.ref, longer), new CountingStateMachine()))
+            () -> restore(new TestSnapshot(snapshot.ref(), longer), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("trailing bytes");
   }
 
   @Test
   void rejectsMismatchedSnapshotReference() throws IOException {
-    Snapshot snapshot = takeSnapshot(populatedApplier());
-    SnapshotRef r = snapshot.ref;
+    TestSnapshot snapshot = TestSnapshot.of(populatedApplier());
+    SnapshotRef r = snapshot.ref();
     var other =
         new SnapshotRef(
             r.id(),
@@ -265,7 +245,7 @@ class RestoreTest {
             0,
             new byte[0]);
     assertThatThrownBy(
-            () -> restore(new Snapshot(other, snapshot.bytes), new CountingStateMachine()))
+            () -> restore(new TestSnapshot(other, snapshot.bytes()), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("expected slot 40");
   }
@@ -273,7 +253,7 @@ class RestoreTest {
   @Test
   void newerSnapshotVersionReportsRequiredRelease() throws IOException {
     var newer = new Applier(GROUP, new CountingStateMachine("tally", 3), LIMITS);
-    Snapshot snapshot = takeSnapshot(newer);
+    TestSnapshot snapshot = TestSnapshot.of(newer);
     assertThatThrownBy(() -> restore(snapshot, new CountingStateMachine("tally", 2)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
@@ -286,19 +266,17 @@ class RestoreTest {
 
   @Test
   void rejectsSnapshotWithDifferentStateMachineGroupOrLimits() throws IOException {
-    Snapshot snapshot = takeSnapshot(populatedApplier());
+    TestSnapshot snapshot = TestSnapshot.of(populatedApplier());
     assertThatThrownBy(() -> restore(snapshot, new CountingStateMachine("ledger", 1)))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining(
             "written by state machine tally version 1, but this replica runs ledger");
     var elsewhere = new Applier(GroupId.of("stock"), new CountingStateMachine(), LIMITS);
-    assertThatThrownBy(
-            () -> elsewhere.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
+    assertThatThrownBy(() -> snapshot.restoreInto(elsewhere))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("to group orders, but this replica belongs to group stock");
     var otherwise = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
-    assertThatThrownBy(
-            () -> otherwise.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
+    assertThatThrownBy(() -> snapshot.restoreInto(otherwise))
         .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("session limits differ");
   }
@@ -306,30 +284,31 @@ class RestoreTest {
   @Test
   void earlyRestoreFailureIsHarmlessAndLateFailureRequiresRestore() throws IOException {
     Applier applier = populatedApplier();
-    Snapshot snapshot = takeSnapshot(applier);
-    byte[] early = snapshot.bytes.clone();
+    TestSnapshot snapshot = TestSnapshot.of(applier);
+    byte[] early = snapshot.bytes().clone();
     early[30] ^= 1;
-    assertThatThrownBy(() -> applier.restore(snapshot.ref, new ByteArrayInputStream(early)))
+    assertThatThrownBy(() -> applier.restore(snapshot.ref(), new ByteArrayInputStream(early)))
         .isInstanceOf(CorruptSnapshot.class);
-    assertThat(takeSnapshot(applier).bytes).isEqualTo(snapshot.bytes);
-    byte[] late = snapshot.bytes.clone();
+    assertThat(TestSnapshot.of(applier).bytes()).isEqualTo(snapshot.bytes());
+    byte[] late = snapshot.bytes().clone();
     late[late.length - 30] ^= 1;
-    long stateBytes = SnapshotInput.measureState(() -> new ByteArrayInputStream(snapshot.bytes));
+    long stateBytes = SnapshotInput.measureState(snapshot::open);
     SnapshotInput damaged = new SnapshotInput(new ByteArrayInputStream(late), stateBytes);
-    assertThatThrownBy(() -> applier.restore(snapshot.ref, damaged))
+    assertThatThrownBy(() -> applier.restore(snapshot.ref(), damaged))
         .isInstanceOf(IOException.class);
     assertThatThrownBy(applier::capture).isInstanceOf(InvariantViolation.class);
-    applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
-    assertThat(takeSnapshot(applier).bytes).isEqualTo(snapshot.bytes);
+    snapshot.restoreInto(applier);
+    assertThat(TestSnapshot.of(applier).bytes()).isEqualTo(snapshot.bytes());
   }
 
   @Test
   void replacesAGeneratedNameThatAnEarlierReleaseStored() throws IOException {
-    Snapshot old =
-        takeSnapshot(populatedApplier(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
+    TestSnapshot old =
+        TestSnapshot.of(
+            populatedApplier(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
 
-    assertThat(takeSnapshot(restore(old, new CountingStateMachine("Tally", 1))).bytes)
-        .isEqualTo(takeSnapshot(populatedApplier(new CountingStateMachine("Tally", 1))).bytes);
+    assertThat(TestSnapshot.of(restore(old, new CountingStateMachine("Tally", 1))).bytes())
+        .isEqualTo(TestSnapshot.of(populatedApplier(new CountingStateMachine("Tally", 1))).bytes());
     assertThatThrownBy(() -> restore(old, new CountingStateMachine("Other", 1)))
         .isInstanceOf(SnapshotMismatchException.class);
   }

@@ -13,8 +13,6 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.session.SessionLimits;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashMap;
@@ -64,13 +62,9 @@ class SnapshotOrderTest {
   }
 
   private static Machine restoredFrom(Machine machine) throws IOException {
-    try (CapturedSnapshot captured = applier(machine).capture()) {
-      var out = new ByteArrayOutputStream();
-      captured.writeTo(out);
-      var restored = new Machine();
-      applier(restored).restore(captured.draft("s"), new ByteArrayInputStream(out.toByteArray()));
-      return restored;
-    }
+    var restored = new Machine();
+    TestSnapshot.of(applier(machine)).restoreInto(applier(restored));
+    return restored;
   }
 
   @Test
@@ -86,8 +80,7 @@ class SnapshotOrderTest {
     var first = new Machine("ben", "ann");
     var second = new Machine("ann", "ben");
     for (Machine machine : List.of(first, second)) {
-      applier(machine)
-          .apply(new TestLog().add(CommandKind.PLAIN, 0, 0, 0, new byte[1]).seal(), null);
+      applier(machine).apply(new TestLog().add(CommandKind.PLAIN, new byte[1]).seal(), null);
     }
 
     assertThat(first.result).isNotEmpty().isEqualTo(second.result);

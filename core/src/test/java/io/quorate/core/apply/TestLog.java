@@ -2,12 +2,15 @@
 
 package io.quorate.core.apply;
 
+import io.quorate.api.SessionOptions.Order;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
+import io.quorate.core.session.Nonce;
+import io.quorate.core.session.OpenSessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +38,17 @@ final class TestLog {
     return this;
   }
 
+  TestLog add(CommandKind kind, byte[] payload) {
+    return add(kind, 0, 0, 0, payload);
+  }
+
+  TestLog openSession(long nonce, long ttlNanos) {
+    var request = new OpenSessionCommand(new Nonce(1, nonce), Order.SUBMISSION, ttlNanos);
+    return add(CommandKind.OPEN_SESSION, request.encode());
+  }
+
   TestLog plain(String text) {
-    return add(CommandKind.PLAIN, 0, 0, 0, text.getBytes(StandardCharsets.UTF_8));
+    return add(CommandKind.PLAIN, text.getBytes(StandardCharsets.UTF_8));
   }
 
   TestLog command(long session, long sequence, long acknowledged, String text) {
