@@ -10,7 +10,6 @@ import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotSection;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +34,13 @@ record MachineSection(
 
   byte[] encode() {
     ByteWriter out = new ByteWriter().putBytes(logged == null ? new byte[0] : logged.encode());
-    out.putInt(held.size());
-    for (HeldRecords.Held each : held) {
-      out.putInt(each.version()).putInt(each.snapshotVersion()).putBytes(each.layout().encode());
-    }
-    out.putInt(written.size());
-    written.forEach(layout -> out.putBytes(layout.encode()));
+    out.putList(
+        held,
+        each ->
+            out.putInt(each.version())
+                .putInt(each.snapshotVersion())
+                .putBytes(each.layout().encode()));
+    out.putList(written, layout -> out.putBytes(layout.encode()));
     return out.toBytes();
   }
 
@@ -59,14 +59,10 @@ record MachineSection(
     var in =
         new ByteReader<>(bytes, ByteReader.Errors.of("the record layouts", CorruptSnapshot::new));
     byte[] logged = in.getBytes();
-    List<HeldRecords.Held> held = new ArrayList<>();
-    for (int left = in.getCount(12); left > 0; left--) {
-      held.add(new HeldRecords.Held(in.getInt(), in.getInt(), Layout.decode(in.getBytes())));
-    }
-    List<Layout> written = new ArrayList<>();
-    for (int left = in.getCount(4); left > 0; left--) {
-      written.add(Layout.decode(in.getBytes()));
-    }
+    List<HeldRecords.Held> held =
+        in.getList(
+            12, () -> new HeldRecords.Held(in.getInt(), in.getInt(), Layout.decode(in.getBytes())));
+    List<Layout> written = in.getList(4, () -> Layout.decode(in.getBytes()));
     in.end();
     return new MachineSection(
         logged.length == 0 ? null : MachineDescription.decode(logged), held, written);

@@ -73,17 +73,12 @@ public record GroupHistory(GroupIdentity id, List<GroupIdentity> ancestors) {
 
   /** Appends this history. */
   public void writeTo(ByteWriter out) {
-    out.putLong(id.value()).putInt(ancestors.size());
-    ancestors.forEach(ancestor -> out.putLong(ancestor.value()));
+    out.putLong(id.value()).putList(ancestors, ancestor -> out.putLong(ancestor.value()));
   }
 
   /** Reads the result of {@link #writeTo}. */
   public static GroupHistory readFrom(ByteReader<IllegalArgumentException> in) {
     var id = new GroupIdentity(in.getLong());
-    List<GroupIdentity> ancestors = new ArrayList<>();
-    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
-      ancestors.add(new GroupIdentity(in.getLong()));
-    }
-    return new GroupHistory(id, ancestors);
+    return new GroupHistory(id, in.getList(Long.BYTES, () -> new GroupIdentity(in.getLong())));
   }
 }

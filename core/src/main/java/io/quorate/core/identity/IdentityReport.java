@@ -6,7 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -52,8 +51,7 @@ public record IdentityReport(
   public void writeTo(ByteWriter out) {
     history.writeTo(out.putText(node.value()).putByte(stage.ordinal()));
     roster.writeTo(out.putLong(directory).putLong(creation).putLong(acceptedList));
-    out.putFlag(hasLeader).putInt(addresses.size());
-    addresses.forEach(out::putText);
+    out.putFlag(hasLeader).putList(addresses, out::putText);
   }
 
   /** Reads the result of {@link #writeTo}, or throws {@link IllegalArgumentException}. */
@@ -67,14 +65,6 @@ public record IdentityReport(
         in.getLong(),
         Roster.readFrom(in),
         in.getFlag(),
-        readTexts(in));
-  }
-
-  private static List<String> readTexts(ByteReader<IllegalArgumentException> in) {
-    List<String> texts = new ArrayList<>();
-    for (int count = in.getCount(1); count > 0; count--) {
-      texts.add(in.getText());
-    }
-    return texts;
+        in.getList(1, in::getText));
   }
 }

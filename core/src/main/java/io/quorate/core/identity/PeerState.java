@@ -6,8 +6,6 @@ import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,14 +49,14 @@ record PeerState(
     out.putLong(creation).putLong(directory.id()).putByte(directory.origin().ordinal());
     out.putLong(directory.replaces()).putFlag(directory.recorded()).putLong(directory.since());
     roster.writeTo(out);
-    writeIds(out.putLong(starts.first()), starts.ids());
+    out.putLong(starts.first()).putList(starts.ids(), out::putLong);
     out.putFlag(receiver != null);
     if (receiver != null) {
       out.putLong(receiver.directory()).putLong(receiver.last().number());
       out.putLong(receiver.last().id()).putLong(receiver.acknowledgedSlot());
     }
     out.putLong(progress.startSlot).putLong(progress.lastSlot).putLong(progress.commitSlot);
-    writeIds(out.putFlag(progress.recovering).putFlag(excluded), destroyed.ids());
+    out.putFlag(progress.recovering).putFlag(excluded).putList(destroyed.ids(), out::putLong);
     return out.toBytes();
   }
 
@@ -72,35 +70,19 @@ record PeerState(
         GroupHistory.readFrom(in),
         in.getLong(),
         new LocalDirectory(
-            in.getLong(), originOf(in.getByte()), in.getLong(), in.getFlag(), in.getLong()),
+            in.getLong(),
+            in.getEnum(LocalDirectory.Origin.values()),
+            in.getLong(),
+            in.getFlag(),
+            in.getLong()),
         Roster.readFrom(in),
-        new Starts(in.getLong(), readIds(in)),
+        new Starts(in.getLong(), in.getList(Long.BYTES, in::getLong)),
         in.getFlag()
             ? new PeerRecord(
                 in.getLong(), new Starts.Start(in.getLong(), in.getLong()), in.getLong(), "")
             : null,
         new Progress(in.getLong(), in.getLong(), in.getLong(), in.getFlag()),
         in.getFlag(),
-        new Tombstone(readIds(in)));
-  }
-
-  private static LocalDirectory.Origin originOf(int number) {
-    if (number >= LocalDirectory.Origin.values().length) {
-      throw new IllegalArgumentException("unknown directory origin " + number);
-    }
-    return LocalDirectory.Origin.values()[number];
-  }
-
-  private static void writeIds(ByteWriter out, List<Long> ids) {
-    out.putInt(ids.size());
-    ids.forEach(out::putLong);
-  }
-
-  private static List<Long> readIds(ByteReader<IllegalArgumentException> in) {
-    List<Long> ids = new ArrayList<>();
-    for (int count = in.getCount(Long.BYTES); count > 0; count--) {
-      ids.add(in.getLong());
-    }
-    return ids;
+        new Tombstone(in.getList(Long.BYTES, in::getLong)));
   }
 }

@@ -3,7 +3,9 @@
 package io.quorate.core.log;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -29,6 +31,11 @@ public final class ByteReader<E extends Exception> {
       return new Errors<>(
           exception, subject + " is truncated", count -> "trailing bytes after " + subject);
     }
+  }
+
+  /** Reads one item of a list. */
+  public interface Item<T, X extends Exception> {
+    T read() throws X;
   }
 
   private final byte[] bytes;
@@ -120,6 +127,25 @@ public final class ByteReader<E extends Exception> {
           "item count " + count + " is invalid for the number of remaining bytes");
     }
     return count;
+  }
+
+  /** Reads a count and that many items, each of which takes at least {@code bytesEach}. */
+  public <T> List<T> getList(int bytesEach, Item<T, E> item) throws E {
+    List<T> items = new ArrayList<>();
+    for (int left = getCount(bytesEach); left > 0; left--) {
+      items.add(item.read());
+    }
+    return items;
+  }
+
+  /** Reads a constant that is encoded as its ordinal in one byte. */
+  public <T extends Enum<T>> T getEnum(T[] values) throws E {
+    int ordinal = getByte();
+    if (ordinal >= values.length) {
+      throw errors.exception.apply(
+          "unknown " + values[0].getDeclaringClass().getSimpleName() + " " + ordinal);
+    }
+    return values[ordinal];
   }
 
   /** Skips {@code length} bytes, and returns the offset of the first skipped byte. */

@@ -5,7 +5,9 @@ package io.quorate.core.log;
 import io.quorate.core.check.Check;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Serializes fields into a byte array that grows as needed. Numbers are little-endian. See {@link
@@ -89,6 +91,13 @@ public final class ByteWriter {
   public ByteWriter putName(String name) {
     byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
     return putByte(encoded.length).putRaw(encoded);
+  }
+
+  /** Appends a four-byte count, and lets {@code writer} append each item. */
+  public <T> ByteWriter putList(List<T> items, Consumer<T> writer) {
+    putInt(items.size());
+    items.forEach(writer);
+    return this;
   }
 
   /** Appends the CRC32C of everything written so far. */

@@ -4,7 +4,6 @@ package io.quorate.core.verify;
 
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,18 +14,10 @@ public record ResultHashSample(long index, int sum) {
   private static final int BYTES = Long.BYTES + Integer.BYTES;
 
   static void write(List<ResultHashSample> samples, ByteWriter out) {
-    out.putInt(samples.size());
-    for (ResultHashSample sample : samples) {
-      out.putLong(sample.index).putInt(sample.sum);
-    }
+    out.putList(samples, sample -> out.putLong(sample.index).putInt(sample.sum));
   }
 
   static List<ResultHashSample> read(ByteReader<IllegalArgumentException> in) {
-    int count = in.getCount(BYTES);
-    List<ResultHashSample> samples = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      samples.add(new ResultHashSample(in.getLong(), in.getInt()));
-    }
-    return samples;
+    return in.getList(BYTES, () -> new ResultHashSample(in.getLong(), in.getInt()));
   }
 }

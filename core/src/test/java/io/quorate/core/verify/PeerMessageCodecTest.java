@@ -2,6 +2,7 @@
 
 package io.quorate.core.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,7 +37,7 @@ final class PeerMessageCodecTest {
   private static final class BackendCodec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
-      return new WireMessage(new byte[((Heartbeat) message).bytes()], List.of());
+      return new WireMessage("x".repeat(((Heartbeat) message).bytes()).getBytes(UTF_8), List.of());
     }
 
     @Override
@@ -67,14 +68,14 @@ final class PeerMessageCodecTest {
   @Test
   void pingWithAnUnknownHopIsMalformed() {
     WireMessage wire = codec.encode(PING);
-    wire.head()[Long.BYTES]++;
+    wire.head()[2]++;
     assertThatThrownBy(() -> codec.decode(wire)).isInstanceOf(MalformedMessage.class);
   }
 
   @Test
   void truncatedResponseIsMalformed() {
     byte[] head = codec.encode(RESPONSE).head();
-    for (int size = codec.encode(REQUEST).head().length + 1; size < head.length; size++) {
+    for (int size = 1; size < head.length; size++) {
       WireMessage truncated = new WireMessage(Arrays.copyOf(head, size), List.of());
       assertThatThrownBy(() -> codec.decode(truncated)).isInstanceOf(MalformedMessage.class);
     }

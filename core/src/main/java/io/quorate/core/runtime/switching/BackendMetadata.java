@@ -11,7 +11,6 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.port.LogStore.StorageFault;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,8 +84,7 @@ public record BackendMetadata(
     if (configured != null) {
       configured.writeTo(out);
     }
-    out.putInt(earlier.size());
-    earlier.forEach(spec -> spec.writeTo(out));
+    out.putList(earlier, spec -> spec.writeTo(out));
     return out.putCrc32c().toBytes();
   }
 
@@ -118,14 +116,6 @@ public record BackendMetadata(
             : null,
         in.getFlag(),
         in.remaining() > Integer.BYTES && in.getFlag() ? BackendSpec.readFrom(in) : null,
-        readEarlier(in));
-  }
-
-  private static List<BackendSpec> readEarlier(ByteReader<StorageFault> in) {
-    List<BackendSpec> earlier = new ArrayList<>();
-    for (int left = in.remaining() > Integer.BYTES ? in.getInt() : 0; left > 0; left--) {
-      earlier.add(BackendSpec.readFrom(in));
-    }
-    return earlier;
+        in.remaining() > Integer.BYTES ? in.getList(1, () -> BackendSpec.readFrom(in)) : List.of());
   }
 }

@@ -140,18 +140,11 @@ public record BackendSwitchStatus(
         IdentityReport.readFrom(in),
         in.getInt(),
         BackendSpec.readFrom(in),
-        phaseOf(in.getByte()),
+        in.getEnum(Phase.values()),
         in.getFlag() ? LogSeal.decode(in.getBytes()) : null,
         Configuration.readFrom(in),
         in.getFlag() ? readSnapshot(in) : null,
         in.getText());
-  }
-
-  private static Phase phaseOf(int number) {
-    if (number >= Phase.values().length) {
-      throw new IllegalArgumentException("unknown switch phase " + number);
-    }
-    return Phase.values()[number];
   }
 
   private static SnapshotRef readSnapshot(ByteReader<IllegalArgumentException> in) {
