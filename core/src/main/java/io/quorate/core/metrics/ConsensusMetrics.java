@@ -11,24 +11,25 @@ import java.util.concurrent.atomic.LongAdder;
  * recent values. Operators depend on the metric names, so they must not change.
  */
 public final class ConsensusMetrics {
-  private final LongAdder commandsApplied = new LongAdder();
-  private final LongAdder commandsFailed = new LongAdder();
-  private final LongAdder resultMismatches = new LongAdder();
-  private final LongAdder backgroundCommandsFailed = new LongAdder();
-  private final LongAdder commandsRefused = new LongAdder();
-  private final LongAdder retriesAnswered = new LongAdder();
-  private final LongAdder batchesProposed = new LongAdder();
-  private final LongAdder readsServed = new LongAdder();
-  private final LongAdder readRounds = new LongAdder();
-  private final LongAdder syncs = new LongAdder();
-  private final LongAdder logBytesWritten = new LongAdder();
-  private final LongAdder logScrubs = new LongAdder();
-  private final LongAdder entriesRepaired = new LongAdder();
-  private final LongAdder messagesSent = new LongAdder();
-  private final LongAdder messagesDropped = new LongAdder();
-  private final LongAdder snapshotsTaken = new LongAdder();
-  private final LongAdder snapshotsInstalled = new LongAdder();
-  private final LongAdder roleChanges = new LongAdder();
+  private final SortedMap<String, LongAdder> counters = new TreeMap<>();
+  private final LongAdder commandsApplied = counter("commands_applied");
+  private final LongAdder commandsFailed = counter("commands_failed");
+  private final LongAdder resultMismatches = counter("result_mismatches");
+  private final LongAdder backgroundCommandsFailed = counter("background_commands_failed");
+  private final LongAdder commandsRefused = counter("commands_refused");
+  private final LongAdder retriesAnswered = counter("retries_answered");
+  private final LongAdder batchesProposed = counter("batches_proposed");
+  private final LongAdder readsServed = counter("reads_served");
+  private final LongAdder readRounds = counter("read_rounds");
+  private final LongAdder syncs = counter("log_syncs");
+  private final LongAdder logBytesWritten = counter("log_bytes_written");
+  private final LongAdder logScrubs = counter("log_scrubs");
+  private final LongAdder entriesRepaired = counter("entries_repaired");
+  private final LongAdder messagesSent = counter("messages_sent");
+  private final LongAdder messagesDropped = counter("messages_dropped");
+  private final LongAdder snapshotsTaken = counter("snapshots_taken");
+  private final LongAdder snapshotsInstalled = counter("snapshots_installed");
+  private final LongAdder roleChanges = counter("role_changes");
   private final Durations commandTimes = new Durations();
   private final Durations queueTimes = new Durations();
   private final Durations syncTimes = new Durations();
@@ -169,27 +170,14 @@ public final class ConsensusMetrics {
   /** Returns the current values of all counters by name. */
   public SortedMap<String, Long> snapshot() {
     SortedMap<String, Long> counts = new TreeMap<>();
-    counts.put("commands_applied", commandsApplied.sum());
-    counts.put("commands_failed", commandsFailed.sum());
-    counts.put("result_mismatches", resultMismatches.sum());
-    counts.put("background_commands_failed", backgroundCommandsFailed.sum());
-    counts.put("commands_refused", commandsRefused.sum());
-    counts.put("retries_answered", retriesAnswered.sum());
-    counts.put("batches_proposed", batchesProposed.sum());
-    counts.put("reads_served", readsServed.sum());
-    counts.put("read_rounds", readRounds.sum());
-    counts.put("log_syncs", syncs.sum());
+    counters.forEach((name, counter) -> counts.put(name, counter.sum()));
     if (syncTimes.count() > 0) {
       counts.put("log_sync_p99_us", syncTimes.most(0.99).toNanos() / 1_000);
     }
-    counts.put("log_bytes_written", logBytesWritten.sum());
-    counts.put("log_scrubs", logScrubs.sum());
-    counts.put("entries_repaired", entriesRepaired.sum());
-    counts.put("messages_sent", messagesSent.sum());
-    counts.put("messages_dropped", messagesDropped.sum());
-    counts.put("snapshots_taken", snapshotsTaken.sum());
-    counts.put("snapshots_installed", snapshotsInstalled.sum());
-    counts.put("role_changes", roleChanges.sum());
     return counts;
+  }
+
+  private LongAdder counter(String name) {
+    return counters.computeIfAbsent(name, _ -> new LongAdder());
   }
 }
