@@ -6,13 +6,11 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartRefusedException;
 import io.quorate.core.lifecycle.StartupPolicy;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,15 +44,12 @@ record DataDirectoryBackendInfo(
     try (StorageEngine.Opened files =
         plugins.storage().open(config.dataDirectory(), config.group(), config.node(), stored)) {
       return new DataDirectoryBackendInfo(
-          policy.originalBackend(stored, newestSeal(files)), stored, null);
+          policy.originalBackend(stored, LogSeal.of(files.snapshots().newestFound())),
+          stored,
+          null);
     } catch (StartRefusedException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
-  }
-
-  static @Nullable LogSeal newestSeal(StorageEngine.Opened files) {
-    List<SnapshotRef> snapshots = files.snapshots().found();
-    return snapshots.isEmpty() ? null : LogSeal.of(snapshots.getLast());
   }
 
   /**
@@ -99,6 +94,6 @@ record DataDirectoryBackendInfo(
   /** Returns true if the replica will replace its log when it starts. */
   boolean isSwitchIncomplete(StorageEngine.Opened files) {
     return (record != null && record.pending() != null)
-        || LogSeal.generationOf(newestSeal(files)) > generation();
+        || LogSeal.generationOf(LogSeal.of(files.snapshots().newestFound())) > generation();
   }
 }

@@ -129,19 +129,17 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   /** Returns the seals of unfinished switches, which may be in the log but in no snapshot yet. */
   private List<LogSeal> pendingSeals(StoppedReplica replica, @Nullable StoredLog current)
       throws IOException {
-    LogSeal saved = DataDirectoryBackendInfo.newestSeal(replica.files());
+    SnapshotRef newest = replica.files().snapshots().newestFound();
+    LogSeal saved = LogSeal.of(newest);
     if (saved != null && saved.generation() > replica.stored().generation()) {
       return List.of(saved);
     }
     if (plugins.remoteLog(config, replica.stored().spec()) != null) {
       return current == null ? List.of() : current.location.findSeals(current.id);
     }
-    List<SnapshotRef> snapshots = replica.files().snapshots().found();
     try {
       LogStore log = replica.files().log();
-      LogSeal logged =
-          SealedLogScanner.findSeal(
-              log, log.recover(snapshots.isEmpty() ? null : snapshots.getLast(), 1));
+      LogSeal logged = SealedLogScanner.findSeal(log, log.recover(newest, 1));
       return logged == null ? List.of() : List.of(logged);
     } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {
       return List.of(); // Damaged entries must not prevent the deletion.

@@ -218,14 +218,8 @@ public final class ReplicaRepair {
 
   private SnapshotRef save(SnapshotHeader header, LentSnapshot snapshot, BackupProgress progress)
       throws IOException {
-    HexFormat hex = HexFormat.of();
-    String id =
-        String.join(
-            "-",
-            hex.toHexDigits(header.slot()),
-            hex.toHexDigits(header.epoch()),
-            config.node().value(),
-            hex.formatHex(snapshot.sha256(), 0, Long.BYTES));
+    String checksum = HexFormat.of().formatHex(snapshot.sha256(), 0, Long.BYTES);
+    String id = SnapshotRef.idOf(header.slot(), header.epoch(), config.node() + "-" + checksum);
     SnapshotRef draft = header.draft(id).completed(snapshot.sizeBytes(), snapshot.sha256());
     CheckedContent content =
         new CheckedContent(

@@ -23,7 +23,6 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.recovery.RecoveryTimestampGenerator;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -317,18 +316,13 @@ public final class RestorePlan {
     for (Map.Entry<NodeId, StorageEngine.Opened> member : staged.entrySet()) {
       StorageEngine.Opened files = member.getValue();
       SnapshotRef saved = files.snapshots().save(seed.snapshot(), state);
-      RestoredGroupState.writeLog(files.log(), saved, hardState);
+      files.log().initialize(hardState, saved.base());
       SmallFile record = files.members();
       if (record != null) {
         start.writeMembers(record, List.copyOf(group.members().keySet()), manifest().sha256());
       }
       // Copy the local snapshot instead of downloading the backup again.
-      state =
-          out -> {
-            try (InputStream in = files.snapshots().open(saved)) {
-              var _ = in.transferTo(out);
-            }
-          };
+      state = out -> files.snapshots().copy(saved, out);
     }
   }
 }

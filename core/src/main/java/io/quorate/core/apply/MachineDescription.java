@@ -10,9 +10,7 @@ import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,15 +35,9 @@ public record MachineDescription(String name, Layouts layouts) {
 
   /** Returns the descriptions in a log entry. */
   public static List<MachineDescription> in(Entry entry) {
-    List<MachineDescription> found = new ArrayList<>();
-    if (entry.kind() == EntryKind.COMMANDS) {
-      for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
-        if (cursor.kind() == CommandKind.MACHINE) {
-          found.add(decode(cursor.payload()));
-        }
-      }
-    }
-    return found;
+    return Slab.payloads(entry, CommandKind.MACHINE).stream()
+        .map(MachineDescription::decode)
+        .toList();
   }
 
   /** Returns why this code cannot continue a log with the given description, or null if it can. */

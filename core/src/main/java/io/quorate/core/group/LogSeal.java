@@ -101,8 +101,8 @@ public record LogSeal(
   }
 
   /** Returns the most recent seal in a snapshot, or null if the backend was never switched. */
-  public static @Nullable LogSeal of(SnapshotRef snapshot) {
-    byte[] bytes = snapshot.configuration();
+  public static @Nullable LogSeal of(@Nullable SnapshotRef snapshot) {
+    byte[] bytes = snapshot == null ? new byte[0] : snapshot.configuration();
     if (bytes.length == 0 || bytes[0] != CONFIGURATION_FORMAT) {
       return null;
     }

@@ -3,7 +3,9 @@
 package io.quorate.core.log;
 
 import io.quorate.core.check.Check;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The concatenated command records of one entry. Commands are encoded once at admission, and are
@@ -203,5 +205,18 @@ public final class Slab {
       int from = at + RECORD_HEADER_BYTES;
       return Arrays.copyOfRange(bytes, from, from + payloadBytes());
     }
+  }
+
+  /** Returns the payloads of an entry's commands of one kind. */
+  public static List<byte[]> payloads(Entry entry, CommandKind kind) {
+    List<byte[]> found = new ArrayList<>();
+    if (entry.kind() == EntryKind.COMMANDS) {
+      for (Cursor cursor = new Cursor().reset(entry); cursor.advance(); ) {
+        if (cursor.kind() == kind) {
+          found.add(cursor.payload());
+        }
+      }
+    }
+    return found;
   }
 }

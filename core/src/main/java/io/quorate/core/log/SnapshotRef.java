@@ -3,6 +3,7 @@
 package io.quorate.core.log;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 
 /**
@@ -58,5 +59,11 @@ public record SnapshotRef(
   @Override
   public String toString() {
     return "snapshot " + id + " (slot " + slot + ", " + sizeBytes + " bytes)";
+  }
+
+  /** Returns an id that sorts by slot and epoch, and ends with a suffix that makes it unique. */
+  public static String idOf(long slot, long epoch, String suffix) {
+    HexFormat hex = HexFormat.of();
+    return hex.toHexDigits(slot) + "-" + hex.toHexDigits(epoch) + "-" + suffix;
   }
 }

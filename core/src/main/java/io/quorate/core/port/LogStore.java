@@ -6,6 +6,7 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
+import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -153,4 +154,12 @@ public interface LogStore extends AutoCloseable {
   /** Closes the files. All writes are already durable. This method is idempotent. */
   @Override
   void close();
+
+  /** Creates an empty log with a hard state, and optionally the snapshot that it follows. */
+  default void initialize(byte @Nullable [] hardState, @Nullable LogBase base) {
+    long token = recover(null, 1).head().slot() + 1;
+    if (hardState != null || base != null) {
+      write(List.of(new DurableWrite(token, hardState, 0, base, List.of())));
+    }
+  }
 }

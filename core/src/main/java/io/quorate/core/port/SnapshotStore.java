@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the most recent snapshots of one replica. After a crash, a snapshot is either complete or
@@ -29,6 +30,12 @@ public interface SnapshotStore extends AutoCloseable {
    */
   default List<SnapshotRef> found() {
     return list();
+  }
+
+  /** Returns the last of the snapshots that are {@linkplain #found found}, or null. */
+  default @Nullable SnapshotRef newestFound() {
+    List<SnapshotRef> all = found();
+    return all.isEmpty() ? null : all.getLast();
   }
 
   /**
@@ -60,6 +67,13 @@ public interface SnapshotStore extends AutoCloseable {
    * checksum is wrong.
    */
   InputStream open(SnapshotRef snapshot);
+
+  /** Copies a whole snapshot, which also verifies it; see {@link #open}. */
+  default void copy(SnapshotRef snapshot, OutputStream out) throws IOException {
+    try (InputStream in = open(snapshot)) {
+      var _ = in.transferTo(out);
+    }
+  }
 
   /**
    * Reads and verifies a chunk for a peer. Returns an empty array if the snapshot no longer exists.

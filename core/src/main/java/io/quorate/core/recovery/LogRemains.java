@@ -8,13 +8,9 @@ import io.quorate.core.apply.BackupSnapshotConverter;
 import io.quorate.core.group.GroupHistory;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
-import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.EntryKind;
-import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.GroupMetadata;
-import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.snapshot.SnapshotInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,21 +109,10 @@ public final class LogRemains {
     var end =
         new Position(
             entry.slot(), entry.epoch(), entry.hash(), entry.lastIndex(), entry.timeNanos());
-    links.add(new Link(end, entry.parentHash(), entry.firstIndex() - 1, proposedId(entry)));
+    GroupIdentity id = GroupMetadata.proposedIds(entry).findFirst().orElse(GroupIdentity.UNKNOWN);
+    links.add(new Link(end, entry.parentHash(), entry.firstIndex() - 1, id));
     addEpoch(entry.epoch(), entry.slot());
     committedSlots.merge(entry.epoch(), committedSlot, Math::max);
-  }
-
-  private static GroupIdentity proposedId(Entry entry) {
-    if (entry.kind() == EntryKind.COMMANDS) {
-      for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
-        if (cursor.kind() == CommandKind.OPEN_SESSION
-            && GroupMetadata.isGroupIdProposal(cursor.payload(), 0, cursor.payloadBytes())) {
-          return new GroupIdentity(OpenSessionCommand.decode(cursor.payload()).ttlNanos());
-        }
-      }
-    }
-    return GroupIdentity.UNKNOWN;
   }
 
   /** Records that an epoch began at or before a slot. */

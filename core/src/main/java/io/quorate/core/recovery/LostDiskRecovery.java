@@ -11,13 +11,11 @@ import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.identity.PeerSurvey;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupConfig;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -122,9 +120,6 @@ public final class LostDiskRecovery {
     if (switched != null && backendFile != null) {
       backendFile.replace(switched.encode());
     }
-    withLog.accept(log -> {
-      long token = log.recover(null, 1).head().slot() + 1;
-      log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
-    });
+    withLog.accept(log -> log.initialize(hardState, null));
   }
 }

@@ -11,7 +11,6 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -24,7 +23,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -37,18 +35,13 @@ import java.util.List;
  *     RecoveryStartPosition}
  */
 public record RestoredGroupState(GroupId group, long restore, long floor) {
-  private static final String ID_INFIX = "-restored-";
+  private static final String ID_INFIX = "restored-";
 
   /** Describes the new group's first snapshot, except for its size and checksum. */
   public SnapshotRef draft(SnapshotHeader backup) {
     SnapshotHeader header = header(backup);
-    HexFormat hex = HexFormat.of();
     return header.draft(
-        hex.toHexDigits(header.slot())
-            + "-"
-            + hex.toHexDigits(header.epoch())
-            + ID_INFIX
-            + Long.toHexString(restore));
+        SnapshotRef.idOf(header.slot(), header.epoch(), ID_INFIX + Long.toHexString(restore)));
   }
 
   /** Converts the content of a backup into the new group's first snapshot. */
@@ -79,19 +72,13 @@ public record RestoredGroupState(GroupId group, long restore, long floor) {
       throws Backend.CannotRecover {
     List<SnapshotRef> found = snapshots.found();
     SnapshotRef only = found.size() == 1 ? found.getFirst() : null;
-    if (only == null || !only.id().contains(ID_INFIX) || !only.base().equals(draft.base())) {
+    if (only == null || !only.id().contains("-" + ID_INFIX) || !only.base().equals(draft.base())) {
       return false;
     }
     DurableState state = log.recover(only, 1);
     return state.headCertain()
         && state.head().slot() == only.slot()
         && Arrays.equals(state.hardState(), backend.afterRestore(only.base(), only.lastIndex()));
-  }
-
-  /** Initializes an empty log that starts after the saved snapshot. */
-  public static void writeLog(LogStore log, SnapshotRef saved, byte[] hardState) {
-    long token = log.recover(null, 1).head().slot() + 1;
-    log.write(List.of(new DurableWrite(token, hardState, 0, saved.base(), List.of())));
   }
 
   /**

@@ -5,9 +5,9 @@ package io.quorate.core.session;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The group's data that is stored in reserved rows of the session table: the group id, the active
@@ -40,20 +40,14 @@ public final class GroupMetadata {
 
   /** Returns the last group id that the entries propose, or else the given one. */
   public static GroupIdentity lastProposedId(List<Entry> entries, GroupIdentity before) {
-    GroupIdentity last = before;
-    var cursor = new Slab.Cursor();
-    for (Entry entry : entries) {
-      if (entry.kind() != EntryKind.COMMANDS) {
-        continue;
-      }
-      for (cursor.reset(entry); cursor.advance(); ) {
-        if (cursor.kind() == CommandKind.OPEN_SESSION
-            && isGroupIdProposal(cursor.payload(), 0, cursor.payloadBytes())) {
-          last = new GroupIdentity(OpenSessionCommand.decode(cursor.payload()).ttlNanos());
-        }
-      }
-    }
-    return last;
+    return entries.stream().flatMap(GroupMetadata::proposedIds).reduce(before, (_, next) -> next);
+  }
+
+  /** Returns the group ids that an entry proposes, in order. */
+  public static Stream<GroupIdentity> proposedIds(Entry entry) {
+    return Slab.payloads(entry, CommandKind.OPEN_SESSION).stream()
+        .filter(payload -> isGroupIdProposal(payload, 0, payload.length))
+        .map(payload -> new GroupIdentity(OpenSessionCommand.decode(payload).ttlNanos()));
   }
 
   /** Returns true if an open-session payload uses a nonce that clients must not use. */

@@ -12,7 +12,6 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.SharedState;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +23,7 @@ import org.slf4j.Logger;
  */
 final class RescueSnapshotWriter {
   private static final Logger LOG = ReplicaLogger.of(RescueSnapshotWriter.class);
+  private static final String SUFFIX = "-rescue";
 
   private final Applier applier;
   private final SnapshotStore store;
@@ -47,11 +47,7 @@ final class RescueSnapshotWriter {
 
   /** Returns true if the given replica saved the snapshot when it halted. */
   static boolean isRescue(SnapshotRef snapshot, NodeId self) {
-    return snapshot.id().endsWith(idSuffix(self));
-  }
-
-  private static String idSuffix(NodeId self) {
-    return "-" + self + "-rescue";
+    return snapshot.id().endsWith("-" + self + SUFFIX);
   }
 
   void onSnapshotInstalled() {
@@ -90,12 +86,7 @@ final class RescueSnapshotWriter {
       return previous;
     }
     SnapshotWriter.requireNotDiverged(verifier, applier.appliedIndex());
-    HexFormat hex = HexFormat.of();
-    String id =
-        hex.toHexDigits(applier.appliedSlot())
-            + "-"
-            + hex.toHexDigits(applier.appliedEpoch())
-            + idSuffix(self);
+    String id = SnapshotRef.idOf(applier.appliedSlot(), applier.appliedEpoch(), self + SUFFIX);
     SnapshotRef saved;
     try (CapturedSnapshot capture = applier.capture(/* mayPreventRollback= */ true)) {
       saved = store.save(capture.draft(id), capture);

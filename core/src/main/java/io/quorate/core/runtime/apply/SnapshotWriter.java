@@ -19,9 +19,8 @@ import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.SharedState;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -162,14 +161,15 @@ public final class SnapshotWriter implements Actor {
       }
       SnapshotRef saved = findExisting(draft.slot());
       if (saved == null) {
-        String slot = HexFormat.of().toHexDigits(draft.slot());
-        String epoch = HexFormat.of().toHexDigits(draft.epoch());
-        String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
         if (lowSpace) {
           // Delete older snapshots first, to free space for the new one.
           store.prune(1, pinned(now));
         }
-        saved = store.save(capture.draft(id), capture);
+        saved =
+            store.save(
+                capture.draft(
+                    SnapshotRef.idOf(draft.slot(), draft.epoch(), self + "-" + work.nonce)),
+                capture);
         store.prune(shared.disk.hasSpace() ? shared.limits.snapshotsKept() : 1, pinned(now));
         shared.metrics.snapshotsTaken().increment();
       }
@@ -199,11 +199,8 @@ public final class SnapshotWriter implements Actor {
    * list.
    */
   private void verify(SnapshotRef snapshot) {
-    try (InputStream in = store.open(snapshot)) {
-      byte[] buffer = new byte[1 << 16];
-      while (in.read(buffer) >= 0) {
-        // Reading is sufficient, because the stream verifies its checksums.
-      }
+    try {
+      store.copy(snapshot, OutputStream.nullOutputStream());
     } catch (IOException e) {
       LOG.warn("cannot verify {}: {}", snapshot, e.getMessage());
     }

@@ -178,18 +178,13 @@ public final class ControlStateTracker {
 
   /** Returns the slot of the next membership change, or 0 if there is none before any record. */
   private static long nextChange(LogView log, long appliedSlot) {
-    var cursor = new Slab.Cursor();
     for (long slot = appliedSlot + 1; slot <= log.lastSlot(); slot++) {
       Entry entry = log.get(slot);
       if (entry == null || entry.kind() == EntryKind.CONFIGURATION) {
         return entry == null ? 0 : slot;
       }
-      if (entry.kind() == EntryKind.COMMANDS) {
-        for (cursor.reset(entry); cursor.advance(); ) {
-          if (cursor.kind() == CommandKind.CONTROL) {
-            return 0;
-          }
-        }
+      if (!Slab.payloads(entry, CommandKind.CONTROL).isEmpty()) {
+        return 0;
       }
     }
     return 0;

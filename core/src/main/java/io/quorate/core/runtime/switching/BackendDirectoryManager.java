@@ -11,7 +11,6 @@ import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.StartupPolicy;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -22,7 +21,7 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,8 +56,7 @@ final class BackendDirectoryManager {
     }
     environment.snapshots().deferVerification();
     verifySuccessorSnapshots();
-    SnapshotRef newest = newestSnapshot();
-    LogSeal saved = newest == null ? null : LogSeal.of(newest);
+    LogSeal saved = LogSeal.of(newestSnapshot());
     BackendMetadata current = record;
     initial =
         current == null
@@ -91,11 +89,8 @@ final class BackendDirectoryManager {
   private void verifySuccessorSnapshots() {
     for (SnapshotRef snapshot : environment.snapshots().found()) {
       if (isOfSuccessor(snapshot)) {
-        try (InputStream in = environment.snapshots().open(snapshot)) {
-          byte[] buffer = new byte[16 * 1024];
-          while (in.read(buffer) >= 0) {
-            // The store verifies the checksum while the snapshot is read.
-          }
+        try {
+          environment.snapshots().copy(snapshot, OutputStream.nullOutputStream());
         } catch (IOException e) {
           if (environment.snapshots().list().contains(snapshot)) {
             throw new StorageFault("cannot read " + snapshot + ": " + e.getMessage(), e);
@@ -126,8 +121,7 @@ final class BackendDirectoryManager {
   }
 
   @Nullable SnapshotRef newestSnapshot() {
-    List<SnapshotRef> all = environment.snapshots().found();
-    return all.isEmpty() ? null : all.getLast();
+    return environment.snapshots().newestFound();
   }
 
   /** Returns the newest snapshot if a later backend can start from it, otherwise null. */
@@ -138,8 +132,7 @@ final class BackendDirectoryManager {
 
   /** Returns true if no snapshot is left from which a peer could start the current backend. */
   boolean lacksSnapshotOfSwitch() {
-    SnapshotRef newest = newestSnapshot();
-    return LogSeal.generationOf(newest == null ? null : LogSeal.of(newest)) < generation();
+    return LogSeal.generationOf(LogSeal.of(newestSnapshot())) < generation();
   }
 
   boolean isOfSuccessor(SnapshotRef snapshot) {
@@ -252,12 +245,9 @@ final class BackendDirectoryManager {
   }
 
   private static void initialize(LogStore log, BackendMetadata.Pending pending) {
-    long token = log.recover(null, 1).head().slot() + 1;
-    byte[] hardState = pending.hardState().length == 0 ? null : pending.hardState();
-    LogBase base = pending.base().slot() == 0 ? null : pending.base();
-    if (hardState != null || base != null) {
-      log.write(List.of(new DurableWrite(token, hardState, 0, base, List.of())));
-    }
+    log.initialize(
+        pending.hardState().length == 0 ? null : pending.hardState(),
+        pending.base().slot() == 0 ? null : pending.base());
   }
 
   void markOldLogDeleted(BackendMetadata current) {

@@ -20,7 +20,6 @@ import io.quorate.core.runtime.ReplicaLogger;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.BackendSwitchStatus.Phase;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
@@ -242,8 +241,8 @@ final class BackendSwitchDriver implements Actor {
     try {
       return targetOf(seal);
     } catch (IOException e) {
-      return peers.statuses().values().stream()
-          .filter(peer -> peer.generation() == seal.generation())
+      return peers
+          .inGeneration(seal.generation())
           .map(BackendSwitchStatus::backend)
           .findFirst()
           .orElseThrow(() -> e);
@@ -252,8 +251,8 @@ final class BackendSwitchDriver implements Actor {
 
   /** Prefers the settings of a peer that has switched, because they may have been edited since. */
   private BackendSpec withCurrentSettings(LogSeal seal, BackendSpec target) {
-    return peers.statuses().values().stream()
-        .filter(peer -> peer.generation() == seal.generation())
+    return peers
+        .inGeneration(seal.generation())
         .map(BackendSwitchStatus::backend)
         .filter(other -> stores.hasSameLog(target, other))
         .findFirst()
@@ -263,9 +262,7 @@ final class BackendSwitchDriver implements Actor {
   /** Returns true if a peer may have to download the whole state if the old backend stops now. */
   private boolean peersNeedOldBackend() {
     return !peers.hasPolledAll()
-        || peers.statuses().values().stream()
-            .anyMatch(
-                peer -> peer.generation() == directory.generation() && !isReadyToSwitch(peer));
+        || peers.inGeneration(directory.generation()).anyMatch(peer -> !isReadyToSwitch(peer));
   }
 
   private static boolean isReadyToSwitch(BackendSwitchStatus peer) {
@@ -326,11 +323,7 @@ final class BackendSwitchDriver implements Actor {
         seal.epochFloor(),
         List.of(self), // This replica is known to be running, so it becomes the first leader.
         snapshot,
-        out -> {
-          try (InputStream in = environment.snapshots().open(snapshot)) {
-            var _ = in.transferTo(out);
-          }
-        });
+        out -> environment.snapshots().copy(snapshot, out));
     return true;
   }
 
@@ -484,9 +477,7 @@ final class BackendSwitchDriver implements Actor {
     LogSeal seal = record.seal();
     peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
     if (cleaner.isDone(seal)
-        || peers.statuses().values().stream()
-            .anyMatch(
-                peer -> peer.generation() == seal.generation() && peer.phase() == Phase.ACTIVE)) {
+        || peers.inGeneration(seal.generation()).anyMatch(peer -> peer.phase() == Phase.ACTIVE)) {
       owner.markOldLogDeleted(record);
       return Long.MAX_VALUE;
     }

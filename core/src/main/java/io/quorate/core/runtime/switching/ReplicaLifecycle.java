@@ -301,7 +301,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
     Replica running = replica;
     SnapshotRef snapshot = directory.newestSnapshot();
     LogSeal last = record == null ? null : record.seal();
-    LogSeal saved = snapshot == null ? null : LogSeal.of(snapshot);
+    LogSeal saved = LogSeal.of(snapshot);
 
     LogSeal applied = running == null ? null : running.seal();
     int generation = LogSeal.generationOf(last);

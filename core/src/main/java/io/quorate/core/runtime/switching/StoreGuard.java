@@ -6,7 +6,6 @@ import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLogManager;
 import java.io.IOException;
 import java.util.Collections;
@@ -53,8 +52,7 @@ final class StoreGuard {
    * A replica that may write the old bucket is no copy, so it may follow the seal in that bucket.
    */
   private boolean succeedsConfiguredStore(BackendSpec backend) {
-    SnapshotRef snapshot = directory.newestSnapshot();
-    LogSeal seal = snapshot == null ? null : LogSeal.of(snapshot);
+    LogSeal seal = LogSeal.of(directory.newestSnapshot());
     return seal != null
         && environment.usesObjectStore(seal.predecessor())
         && isConfigured(seal.predecessor())

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Polls the {@link BackendSwitchStatus} of the other replicas. It uses client connections, because
@@ -103,6 +104,11 @@ final class SwitchStatusPoller {
   /** Returns the status of each peer that answered its last request. */
   SortedMap<NodeId, BackendSwitchStatus> statuses() {
     return statuses;
+  }
+
+  /** Returns the statuses of the peers that run a generation. */
+  Stream<BackendSwitchStatus> inGeneration(int generation) {
+    return statuses.values().stream().filter(peer -> peer.generation() == generation);
   }
 
   /** Returns the last responses, for a replica that does not know its group id. */

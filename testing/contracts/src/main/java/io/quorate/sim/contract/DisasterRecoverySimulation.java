@@ -259,7 +259,7 @@ public final class DisasterRecoverySimulation {
       byte[] hardState = next.backend().afterRestore(draft.base(), floor);
       for (SimNode node : next.nodes()) {
         SimDisk disk = node.disk();
-        RestoredGroupState.writeLog(logOf(disk), snapshotsOf(disk).save(draft, state), hardState);
+        logOf(disk).initialize(hardState, snapshotsOf(disk).save(draft, state).base());
         start.writeMembers(disk.members(), next.members(), old.sha256());
       }
     }

@@ -133,8 +133,7 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
     }
     byte[] hardState = fleet.backends().backend(file.backend()).afterRestore(draft.base(), floor);
     for (SimNode machine : machines) {
-      RestoredGroupState.writeLog(
-          machine.disk().openLog(), snapshots(machine).save(draft, state), hardState);
+      machine.disk().openLog().initialize(hardState, snapshots(machine).save(draft, state).base());
       restored.writeMembers(machine.disk().members(), file.names(), old.sha256());
       machine.disk().setLogBackend(file.backend().name());
     }
