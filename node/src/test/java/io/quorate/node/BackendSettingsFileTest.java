@@ -2,10 +2,10 @@
 
 package io.quorate.node;
 
+import static io.quorate.node.TestConfigs.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
@@ -19,29 +19,27 @@ import org.junit.jupiter.api.Test;
 
 /** In the fake backend, {@code pre-vote} is group-wide and is enabled by default. */
 final class BackendSettingsFileTest {
-  private static final NodeId NODE = NodeId.of("n1");
   private static final BackendSpec VSR = new BackendSpec("vsr", "");
-  private static final BackendSpec ACTIVE = BackendSpecs.of(config("pre-vote = false"));
+  private static final BackendSpec ACTIVE = BackendSpecs.of(withRaft("pre-vote = false"));
   private static final BackendMetadata RECORD =
       new BackendMetadata(
-          new LogSeal(1, new UUID(1, 1), ACTIVE, Configuration.ofVoters(List.of(NODE)), VSR, null),
+          new LogSeal(
+              1,
+              new UUID(1, 1),
+              ACTIVE,
+              Configuration.ofVoters(List.of(TestConfigs.N1)),
+              VSR,
+              null),
           ACTIVE,
           null,
           true);
-
-  private static QuorateConfig config(String raft) {
-    return QuorateConfig.parse(
-        "quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\", raft { "
-            + raft
-            + " } }",
-        NODE);
-  }
 
   /** Restarts with each configuration in turn, and returns the active settings. */
   private static BackendSpec afterRestarts(BackendMetadata initial, String... settings) {
     BackendMetadata record = initial;
     for (String raft : settings) {
-      record = BackendMetadata.decode(BackendSettingsFile.applyEdit(config(raft), record).encode());
+      record =
+          BackendMetadata.decode(BackendSettingsFile.applyEdit(withRaft(raft), record).encode());
     }
     return record.backend();
   }
@@ -49,7 +47,7 @@ final class BackendSettingsFileTest {
   @Test
   void outdatedConfigurationIsIgnoredEvenIfALocalSettingChanges() {
     BackendMetadata record =
-        RECORD.withSettings(ACTIVE, BackendSpecs.of(config("pre-vote = true")));
+        RECORD.withSettings(ACTIVE, BackendSpecs.of(withRaft("pre-vote = true")));
 
     assertThat(afterRestarts(record, "pre-vote = true, heartbeat-interval = 20 ms"))
         .isEqualTo(ACTIVE);
@@ -66,10 +64,10 @@ final class BackendSettingsFileTest {
 
   @Test
   void fullDiskPreventsTheStartOnlyIfTheSettingsChange() {
-    BackendSettingsFile.update(config("pre-vote = false"), new FullDisk(RECORD));
+    BackendSettingsFile.update(withRaft("pre-vote = false"), new FullDisk(RECORD));
 
     var upToDate = new FullDisk(RECORD.withSettings(ACTIVE, ACTIVE));
-    assertThatThrownBy(() -> BackendSettingsFile.update(config("pre-vote = true"), upToDate))
+    assertThatThrownBy(() -> BackendSettingsFile.update(withRaft("pre-vote = true"), upToDate))
         .isInstanceOf(StorageFault.class);
   }
 

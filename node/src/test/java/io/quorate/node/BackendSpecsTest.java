@@ -2,24 +2,17 @@
 
 package io.quorate.node;
 
+import static io.quorate.node.TestConfigs.withRaft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class BackendSpecsTest {
-  private static QuorateConfig config(String raft) {
-    return QuorateConfig.parse(
-        "quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\", raft { "
-            + raft
-            + " } }",
-        NodeId.of("n1"));
-  }
 
   @Test
   void detectsLeaseReadsWithoutTheBackend() {
@@ -41,17 +34,17 @@ final class BackendSpecsTest {
 
   @Test
   void prefersAConfigurationThatDiffersOnlyInLocalSettings() {
-    QuorateConfig config = config("heartbeat-interval = 20 ms");
+    QuorateConfig config = withRaft("heartbeat-interval = 20 ms");
 
-    assertThat(BackendSpecs.overlay(config, BackendSpecs.of(config("")))).isSameAs(config);
+    assertThat(BackendSpecs.overlay(config, BackendSpecs.of(withRaft("")))).isSameAs(config);
   }
 
   @Test
   void outdatedConfigurationAgreesWithAnUpdatedOne() {
-    QuorateConfig updated = config("pre-vote = false");
+    QuorateConfig updated = withRaft("pre-vote = false");
 
     QuorateConfig overlaid =
-        BackendSpecs.overlay(config("heartbeat-interval = 20 ms"), BackendSpecs.of(updated));
+        BackendSpecs.overlay(withRaft("heartbeat-interval = 20 ms"), BackendSpecs.of(updated));
 
     assertThat(overlaid.effective()).isEqualTo(updated.effective());
     assertThat(overlaid.agreement()).isEqualTo(updated.agreement());
@@ -61,9 +54,10 @@ final class BackendSpecsTest {
   @Test
   void storedSettingsMayUseFormerKeysAndAnySpellingOfUnits() {
     BackendSpec stored = new BackendSpec("raft", "pre-vote = \"false\"\nrest = \"1.001 SEC\"\n");
-    QuorateConfig renamed = config("pre-vote = false, idle-heartbeat-delay = 1001 ms");
+    QuorateConfig renamed = withRaft("pre-vote = false, idle-heartbeat-delay = 1001 ms");
 
-    assertThat(BackendSpecs.overlay(config(""), stored).effective()).isEqualTo(renamed.effective());
+    assertThat(BackendSpecs.overlay(withRaft(""), stored).effective())
+        .isEqualTo(renamed.effective());
     assertThat(BackendSpecs.isEquivalent(stored, BackendSpecs.of(renamed))).isTrue();
   }
 
@@ -78,7 +72,7 @@ final class BackendSpecsTest {
         "raft | include \"other.conf\" | expected a backend setting"
       })
   void rejectsInvalidSpecifications(String name, String settings, String message) {
-    assertThatThrownBy(() -> BackendSpecs.overlay(config(""), new BackendSpec(name, settings)))
+    assertThatThrownBy(() -> BackendSpecs.overlay(withRaft(""), new BackendSpec(name, settings)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
-import io.quorate.api.NodeId;
 import io.quorate.node.config.ConfigurationException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,32 +14,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupSettingsTest {
-  private static QuorateConfig parse(String backup) {
-    return QuorateConfig.parse(
-        """
-        quorate {
-          group = orders, backend = raft
-          members { n1 = "127.0.0.1:7101" }
-          %s
-        }
-        """
-            .formatted(backup),
-        NodeId.of("n1"));
-  }
-
   @Test
   void backupsAreDisabledByDefault() {
-    assertThat(parse("").replica().backup()).isEmpty();
-    assertThat(parse("").effective()).doesNotContain("backup");
+    assertThat(TestConfigs.with("").replica().backup()).isEmpty();
+    assertThat(TestConfigs.with("").effective()).doesNotContain("backup");
   }
 
   @Test
   void appliesDefaults() {
-    assertThat(parse("backup.to = /backups").replica().backup())
+    assertThat(TestConfigs.with("backup.to = /backups").replica().backup())
         .get()
         .extracting("to", "every", "keep")
         .containsExactly("/backups", Duration.ofHours(24), 7);
-    assertThat(parse("backup { to = /backups, every = 6 h, keep = 14 }").replica().backup())
+    assertThat(
+            TestConfigs.with("backup { to = /backups, every = 6 h, keep = 14 }").replica().backup())
         .get()
         .extracting("to", "every", "keep")
         .containsExactly("/backups", Duration.ofHours(6), 14);
@@ -52,13 +39,13 @@ class BackupSettingsTest {
       textBlock =
 """
       backup.keep = 3                       ¦ quorate.backup.to is missing
-      backup { to = /b, every = 10 ms }     ¦ quorate.backup.every (line 4) must be between 1 s and 365 d
-      backup { to = /b, keep = 0 }          ¦ quorate.backup.keep (line 4) must be a whole number between 1 and
+      backup { to = /b, every = 10 ms }     ¦ quorate.backup.every (line 2) must be between 1 s and 365 d
+      backup { to = /b, keep = 0 }          ¦ quorate.backup.keep (line 2) must be a whole number between 1 and
       backup { to = "gs://bucket/orders" }  ¦ gs://bucket/orders has an unsupported scheme. Use a path
       backup { to = /b, evry = 1 h }        ¦ did you mean quorate.backup.every?
 """)
   void reportsInvalidSettings(String setting, String message) {
-    assertThatThrownBy(() -> parse(setting))
+    assertThatThrownBy(() -> TestConfigs.with(setting))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining(message);
   }

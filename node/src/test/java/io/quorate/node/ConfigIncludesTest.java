@@ -2,10 +2,11 @@
 
 package io.quorate.node;
 
+import static io.quorate.node.TestConfigs.BASE;
+import static io.quorate.node.TestConfigs.N1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.node.config.ConfigurationException;
 import java.io.IOException;
 import java.net.URL;
@@ -23,9 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an include is either read or reported as an error, but never skipped. */
 final class ConfigIncludesTest {
-  private static final NodeId N1 = NodeId.of("n1");
-  private static final String BASE =
-      "quorate { group = orders, backend = raft, members { n1 = \"127.0.0.1:7101\" } }\n";
 
   private final ClassLoader original = Thread.currentThread().getContextClassLoader();
   @TempDir private Path tempDir;

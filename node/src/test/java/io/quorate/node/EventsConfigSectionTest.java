@@ -5,7 +5,6 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import io.quorate.core.events.EventRetentionConfig;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,16 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EventsConfigSectionTest {
   private static EventRetentionConfig parse(String settings) {
-    String config =
-        """
-        quorate {
-          group = orders, backend = raft
-          members { n1 = "127.0.0.1:7101" }
-          events { %s }
-        }
-        """
-            .formatted(settings);
-    return QuorateConfig.parse(config, NodeId.of("n1")).replica().stateMachine().events();
+    return TestConfigs.with("events { " + settings + " }").replica().stateMachine().events();
   }
 
   @Test

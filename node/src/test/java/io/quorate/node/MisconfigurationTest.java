@@ -2,10 +2,11 @@
 
 package io.quorate.node;
 
+import static io.quorate.node.TestConfigs.BASE;
+import static io.quorate.node.TestConfigs.N1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests configurations that are valid HOCON, but do not mean what their author intended. */
 final class MisconfigurationTest {
-  private static final NodeId N1 = NodeId.of("n1");
-  private static final String BASE =
-      "quorate { group = orders, backend = raft, members { n1 = \"127.0.0.1:7101\" } }\n";
 
   @TempDir private Path tempDir;
 

@@ -14,7 +14,6 @@ import com.google.inject.Stage;
 import com.google.inject.matcher.Matchers;
 import com.google.inject.spi.ProvisionListener;
 import com.google.inject.util.Modules;
-import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.ApplyContext;
@@ -29,29 +28,17 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.node.config.ConfigurationException;
-import io.quorate.node.config.DurationRange;
-import io.quorate.node.fake.FakeBackendPlugin;
 import io.quorate.node.fake.FakeStoragePlugin;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.wiring.ExplicitBindingsModule;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class QuorateNodeTest {
-  private static final String MINIMAL =
-      """
-      quorate {
-        group = orders
-        backend = raft
-        members { n1 = "127.0.0.1:7101" }
-      }
-      """;
-
   private static final class EchoStateMachine implements StateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -72,7 +59,7 @@ class QuorateNodeTest {
     public void restore(InputStream in, int version) {}
   }
 
-  private final QuorateConfig config = QuorateConfig.parse(MINIMAL, NodeId.of("n1"));
+  private final QuorateConfig config = TestConfigs.with("");
 
   @Test
   void closesStorageIfPortIsInUse() {
@@ -110,20 +97,8 @@ class QuorateNodeTest {
 
   private QuorateConfig with(Module... others) {
     List<Module> plugins = new ArrayList<>(config.plugins());
-    Module overriding =
-        Modules.override(plugins.get(0))
-            .with(binder ->
-                binder
-                    .bind(Backend.class)
-                    .toInstance(
-                        new ObjectStoreBackend(
-                            new FakeBackendPlugin.FakeBackend(
-                                new FakeBackendPlugin.Settings(
-                                    new DurationRange(
-                                        Duration.ofMillis(150), Duration.ofMillis(300)),
-                                    Duration.ofMillis(50),
-                                    true)))));
-    plugins.set(0, overriding);
+    Backend backend = new ObjectStoreBackend(ReplicaPlugins.of(config).backend());
+    plugins.set(0, binder -> binder.bind(Backend.class).toInstance(backend));
     plugins.addAll(List.of(others));
     return withPlugins(plugins);
   }

@@ -5,13 +5,11 @@ package io.quorate.node.fake;
 import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -49,21 +47,12 @@ public final class FakeStoragePlugin implements StoragePlugin {
   private static final class FakeOpenedStorage implements StorageEngine.Opened {
     @Override
     public LogStore log() {
-      InvocationHandler onlyDefaults =
-          (log, method, arguments) -> {
-            if (!method.isDefault()) {
-              throw new UnsupportedOperationException("not supported by this fake");
-            }
-            return InvocationHandler.invokeDefault(log, method, arguments);
-          };
-      return (LogStore)
-          Proxy.newProxyInstance(
-              LogStore.class.getClassLoader(), new Class<?>[] {LogStore.class}, onlyDefaults);
+      return empty(LogStore.class);
     }
 
     @Override
     public SnapshotStore snapshots() {
-      return new NoSnapshots();
+      return empty(SnapshotStore.class);
     }
 
     @Override
@@ -72,36 +61,18 @@ public final class FakeStoragePlugin implements StoragePlugin {
     }
   }
 
-  private static final class NoSnapshots implements SnapshotStore {
-    @Override
-    public List<SnapshotRef> list() {
-      return List.of();
-    }
-
-    @Override
-    public SnapshotRef save(SnapshotRef draft, Content content) {
-      throw new UnsupportedOperationException("not supported by this fake");
-    }
-
-    @Override
-    public InputStream open(SnapshotRef snapshot) {
-      throw new UnsupportedOperationException("not supported by this fake");
-    }
-
-    @Override
-    public byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax) {
-      throw new UnsupportedOperationException("not supported by this fake");
-    }
-
-    @Override
-    public long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
-      throw new UnsupportedOperationException("not supported by this fake");
-    }
-
-    @Override
-    public void prune(int keep, List<SnapshotRef> pinned) {}
-
-    @Override
-    public void close() {}
+  /** Returns a store that lists nothing, and supports only its default methods otherwise. */
+  private static <T> T empty(Class<T> type) {
+    InvocationHandler handler =
+        (store, method, arguments) -> {
+          if (method.isDefault()) {
+            return InvocationHandler.invokeDefault(store, method, arguments);
+          }
+          if (method.getName().equals("list")) {
+            return List.of();
+          }
+          throw new UnsupportedOperationException("not supported by this fake");
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }
