@@ -7,6 +7,8 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.switching.BackendMetadata;
+import io.quorate.node.plugin.StorageEngine;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,19 @@ final class BackendSettingsFile implements SmallFile {
   BackendSettingsFile(SmallFile file, BackendSpec configured) {
     this.file = file;
     this.configured = configured;
+  }
+
+  /**
+   * Returns the last backend switch recorded in a data directory, or null if there was none. This
+   * method can be called while the replica is running.
+   */
+  static @Nullable BackendMetadata readRecord(StorageEngine storage, Path directory) {
+    byte[] bytes = storage.readBackendFile(directory);
+    try {
+      return bytes == null ? null : BackendMetadata.decode(bytes);
+    } catch (StorageFault e) {
+      throw StoppedReplica.unusable(directory, e);
+    }
   }
 
   /** Records any edit of the configuration. Must be called before the replica starts. */

@@ -19,11 +19,11 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.RenamedKeys;
 import io.quorate.node.config.SuspiciousValues;
-import io.quorate.node.plugin.BackendPlugin;
+import io.quorate.node.plugin.StartException;
 import io.quorate.node.settings.ConfigSource;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -121,6 +121,23 @@ final class BackendSpecs {
         : config.withBackend(spec.name(), backend, document);
   }
 
+  /** Like {@link #overlay}, for the backend of a data directory. Throws {@link StartException}. */
+  static QuorateConfig overlayStored(QuorateConfig config, BackendSpec spec) {
+    try {
+      return overlay(config, spec);
+    } catch (IllegalArgumentException e) {
+      throw new StartException(
+          "the data in "
+              + config.dataDirectory()
+              + " requires the "
+              + spec.name()
+              + " backend, which cannot be used: "
+              + e.getMessage()
+              + ". Check that the backend is on the class path and is configured correctly",
+          e);
+    }
+  }
+
   /**
    * Returns true if both have the same backend, group-wide settings and object store.
    *
@@ -165,8 +182,7 @@ final class BackendSpecs {
   }
 
   private static void requireInstalled(String backend) {
-    List<String> installed =
-        ConfigReader.loadPlugins(BackendPlugin.class).map(BackendPlugin::name).sorted().toList();
+    Set<String> installed = ConfigReader.backendPlugins().keySet();
     if (!installed.contains(backend)) {
       throw new IllegalArgumentException(
           UNKNOWN_BACKEND

@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -232,11 +234,7 @@ final class ConfigReader {
     Module protocol = readBackend(backend);
     Module transport = readTransport(tls);
     Module storage = readStorage();
-    BACKENDS.stream().filter(name -> !name.equals(backend)).forEach(this::skip);
-    loadPlugins(BackendPlugin.class)
-        .map(BackendPlugin::name)
-        .filter(name -> !name.equals(backend))
-        .forEach(this::skip);
+    backendNames().stream().filter(name -> !name.equals(backend)).forEach(this::skip);
     document.refuseUnknownKeys(ConfigSource.ROOT);
 
     List<String> warnings = new ArrayList<>(document.misplacedSettings(ConfigSource.ROOT));
@@ -457,55 +455,61 @@ final class ConfigReader {
   }
 
   private Module readBackend(String name) {
-    List<BackendPlugin> plugins = loadPlugins(BackendPlugin.class).toList();
+    SortedMap<String, BackendPlugin> plugins = backendPlugins();
     if (name.isEmpty()) {
       root.problem(
           "backend",
-          "is missing. Set it to one of "
-              + (client
-                  ? String.join(", ", backendNames())
-                  : joinNames(plugins, BackendPlugin::name)));
+          "is missing. Set it to one of " + join(client ? backendNames() : plugins.keySet()));
       return Modules.EMPTY_MODULE;
     }
-    if (skipIfClientLacksPlugin(name, plugins.stream().map(BackendPlugin::name).toList())) {
+    if (skipIfClientLacksPlugin(name, plugins.keySet())) {
       return Modules.EMPTY_MODULE;
     }
-    BackendPlugin plugin = choosePlugin("backend", name, plugins, BackendPlugin::name);
-    return plugin == null
-        ? Modules.EMPTY_MODULE
-        : module(() -> plugin.configure(root.section(plugin.name())));
+    return configure("backend", name, plugins, BackendPlugin::configure);
   }
 
   private Module readTransport(Optional<TlsSettings> tls) {
-    List<TransportPlugin> plugins = loadPlugins(TransportPlugin.class).toList();
-    String name =
-        root.name(
-            "transport",
-            defaultPluginName(plugins, TransportPlugin::name, "grpc"),
-            plugins.stream().map(TransportPlugin::name).toList());
-    TransportPlugin plugin = choosePlugin("transport", name, plugins, TransportPlugin::name);
-    return plugin == null
-        ? Modules.EMPTY_MODULE
-        : module(() -> plugin.configure(root.section(plugin.name()), tls.orElse(null)));
+    var plugins = byName(TransportPlugin.class, TransportPlugin::name);
+    String name = readPluginName("transport", plugins, "grpc");
+    return configure(
+        "transport",
+        name,
+        plugins,
+        (plugin, section) -> plugin.configure(section, tls.orElse(null)));
   }
 
   private Module readStorage() {
-    List<StoragePlugin> plugins = loadPlugins(StoragePlugin.class).toList();
-    List<String> names = plugins.stream().map(StoragePlugin::name).toList();
-    String name =
-        root.name("storage", defaultPluginName(plugins, StoragePlugin::name, "disk"), names);
-    if (skipIfClientLacksPlugin(name, names)) {
+    var plugins = byName(StoragePlugin.class, StoragePlugin::name);
+    String name = readPluginName("storage", plugins, "disk");
+    if (skipIfClientLacksPlugin(name, plugins.keySet())) {
       skip("disk");
       return Modules.EMPTY_MODULE;
     }
-    StoragePlugin plugin = choosePlugin("storage", name, plugins, StoragePlugin::name);
-    return plugin == null
-        ? Modules.EMPTY_MODULE
-        : module(() -> plugin.configure(root.section(plugin.name())));
+    return configure("storage", name, plugins, StoragePlugin::configure);
   }
 
-  private Module module(Supplier<Module> configured) {
-    Module module = readOrRecordProblem(configured);
+  private String readPluginName(String key, SortedMap<String, ?> plugins, String builtIn) {
+    return root.name(
+        key, plugins.size() == 1 ? plugins.firstKey() : builtIn, List.copyOf(plugins.keySet()));
+  }
+
+  /** Returns the module of the plugin that a key selects, or an empty one after a problem. */
+  private <P> Module configure(
+      String key,
+      String name,
+      Map<String, P> plugins,
+      BiFunction<P, ConfigSection, Module> reader) {
+    P plugin = plugins.get(name);
+    if (plugin == null) {
+      root.problem(
+          key,
+          "is set to \""
+              + name
+              + "\", which is not on the class path; available: "
+              + join(plugins.keySet()));
+      return Modules.EMPTY_MODULE;
+    }
+    Module module = readOrRecordProblem(() -> reader.apply(plugin, root.section(name)));
     return module == null ? Modules.EMPTY_MODULE : module;
   }
 
@@ -526,7 +530,7 @@ final class ConfigReader {
   }
 
   /** Skips a plugin's section and returns true if this is a client without that plugin. */
-  private boolean skipIfClientLacksPlugin(String name, List<String> installed) {
+  private boolean skipIfClientLacksPlugin(String name, Collection<String> installed) {
     boolean left =
         client && !installed.contains(name) && (installed.isEmpty() || BACKENDS.contains(name));
     if (left) {
@@ -537,8 +541,7 @@ final class ConfigReader {
 
   /** Returns the names of the installed backends and of all built-in ones. */
   private static List<String> backendNames() {
-    return Stream.concat(
-            loadPlugins(BackendPlugin.class).map(BackendPlugin::name), BACKENDS.stream())
+    return Stream.concat(backendPlugins().keySet().stream(), BACKENDS.stream())
         .distinct()
         .sorted()
         .toList();
@@ -548,32 +551,18 @@ final class ConfigReader {
     document.skip(root.name(section));
   }
 
-  private <P> @Nullable P choosePlugin(
-      String key, String name, List<P> plugins, Function<P, String> nameOf) {
-    for (P plugin : plugins) {
-      if (nameOf.apply(plugin).equals(name)) {
-        return plugin;
-      }
-    }
-    root.problem(
-        key,
-        "is set to \""
-            + name
-            + "\", which is not on the class path; available: "
-            + joinNames(plugins, nameOf));
-    return null;
-  }
-
-  private static <P> String defaultPluginName(
-      List<P> plugins, Function<P, String> nameOf, String defaultValue) {
-    return plugins.size() == 1 ? nameOf.apply(plugins.get(0)) : defaultValue;
-  }
-
-  private static <P> String joinNames(List<P> plugins, Function<P, String> nameOf) {
-    List<String> names = new ArrayList<>();
-    plugins.forEach(plugin -> names.add(nameOf.apply(plugin)));
-    names.sort(null);
+  private static String join(Collection<String> names) {
     return names.isEmpty() ? "none" : String.join(", ", names);
+  }
+
+  static SortedMap<String, BackendPlugin> backendPlugins() {
+    return byName(BackendPlugin.class, BackendPlugin::name);
+  }
+
+  private static <P> SortedMap<String, P> byName(Class<P> kind, Function<P, String> nameOf) {
+    SortedMap<String, P> plugins = new TreeMap<>();
+    loadPlugins(kind).forEach(plugin -> plugins.putIfAbsent(nameOf.apply(plugin), plugin));
+    return plugins;
   }
 
   static <P> Stream<P> loadPlugins(Class<P> kind) {

@@ -20,10 +20,8 @@ final class GroupRelocation {
 
   /** Returns the id of the group to which the directory belongs afterwards. */
   static GroupIdentity declare(QuorateConfig config, boolean copy) {
-    ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    StoppedReplica.requireExists(config, plugins);
-    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
-      if (ReplicaPlugins.backendOf(config, replica.stored().spec()).needs().objects()) {
+    try (StoppedReplica replica = StoppedReplica.openExisting(config)) {
+      if (ReplicaPlugins.backendOf(config, replica.backend()).needs().objects()) {
         throw new StartException(
             "the group's log is in an object store, so a move needs no declaration. For a copy,"
                 + " restore a backup to another prefix");
@@ -45,7 +43,7 @@ final class GroupRelocation {
       }
       return membership.identity();
     } catch (StorageFault e) {
-      throw StoppedReplica.unusable(config, e);
+      throw StoppedReplica.unusable(config.dataDirectory(), e);
     }
   }
 
@@ -56,7 +54,7 @@ final class GroupRelocation {
           replica.config().dataDirectory()
               + " has no group id yet. Start the original group once, and copy it again");
     }
-    BackendMetadata record = replica.stored().record();
+    BackendMetadata record = replica.lastSwitch();
     SmallFile file = replica.files().backendFile();
     if (record != null && file != null && !record.oldLogDeleted()) {
       file.replace(record.withoutOldLog().encode()); // That log belongs to the original.

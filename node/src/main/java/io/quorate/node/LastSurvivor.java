@@ -39,7 +39,7 @@ public final class LastSurvivor implements AutoCloseable {
   private LastSurvivor(StoppedReplica replica) throws Backend.CannotRecover {
     QuorateConfig config = replica.config();
     StorageEngine.Opened files = replica.files();
-    if (replica.stored().isSwitchIncomplete(files)) {
+    if (replica.isSwitchIncomplete()) {
       throw new StartException(
           config.node()
               + " was stopped during a backend switch. Start it with 'quorate serve' to"
@@ -54,7 +54,7 @@ public final class LastSurvivor implements AutoCloseable {
     // contain newer writes.
     start =
         ForcedRecovery.plan(
-            ReplicaPlugins.backendOf(config, replica.stored().spec()),
+            ReplicaPlugins.backendOf(config, replica.backend()),
             config.node(),
             membership,
             files.log(),
@@ -111,12 +111,12 @@ public final class LastSurvivor implements AutoCloseable {
    * Returns the backend of the replica's log, which after a switch may not be the configured one.
    */
   public String backend() {
-    return replica.stored().spec().name();
+    return replica.backend().name();
   }
 
   /** Returns the number of backend switches that precede the replica's log. */
   public int generation() {
-    return replica.stored().generation();
+    return replica.generation();
   }
 
   /**

@@ -13,7 +13,6 @@ import io.quorate.core.group.MemberAddresses;
 import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartRefusedException;
-import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.lifecycle.StartupProbe;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -135,25 +134,20 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     String expected = plugins.backend().name();
     // A plugin's name in the configuration may differ from the name of its backend.
     String storedBackend = expected.equals(stored) ? config.backend() : stored;
-    BackendMetadata record = DataDirectoryBackendInfo.readRecord(storage, config.dataDirectory());
+    BackendMetadata record = BackendSettingsFile.readRecord(storage, config.dataDirectory());
     if (record != null) {
       // Fail before anything is opened if the directory's backend is not available.
-      expected = DataDirectoryBackendInfo.overlay(config, record.backend()).backend();
+      expected = BackendSpecs.overlayStored(config, record.backend()).backend();
     }
     if (!plugins.backend().needs().objects()
         && storage.filesOfReplica(config.dataDirectory()).isEmpty()) {
       try {
-        new StartupPolicy(config.startup(), new PeerProbe(config, plugins)).checkMayStartEmpty();
+        plugins.policy(config).checkMayStartEmpty();
       } catch (StartRefusedException e) {
         throw new StartException(String.valueOf(e.getMessage()), e);
       }
     }
-    StorageEngine.Opened files =
-        storage.open(
-            config.dataDirectory(),
-            config.group(),
-            config.node(),
-            stored == null ? expected : stored);
+    StorageEngine.Opened files = plugins.openFiles(config, stored == null ? expected : stored);
     return new NodeEnvironment(config, plugins, shared, stateMachine, storedBackend, files);
   }
 
@@ -267,7 +261,7 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
   public boolean usesObjectStore(BackendSpec spec) {
     if (!selections.containsKey(spec)) {
       // Report a backend that is not installed as a startup error.
-      var _ = DataDirectoryBackendInfo.overlay(config, spec);
+      var _ = BackendSpecs.overlayStored(config, spec);
     }
     return select(spec).usesObjectStore();
   }

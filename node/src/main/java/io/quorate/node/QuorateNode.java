@@ -226,7 +226,7 @@ public final class QuorateNode implements AutoCloseable {
               new HashSet<>());
       watch.start(replica::awaitReplica, NonClosingLog.of(log));
     } catch (StorageFault e) {
-      throw StoppedReplica.unusable(config, e);
+      throw StoppedReplica.unusable(config.dataDirectory(), e);
     } catch (FatalApplyException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     } finally {

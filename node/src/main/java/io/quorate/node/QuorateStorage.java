@@ -133,8 +133,8 @@ public final class QuorateStorage {
     return sharedLog(config)
         .or(() ->
             lastLocalSwitch(config)
-                .flatMap(record ->
-                    sharedLog(DataDirectoryBackendInfo.overlay(config, record.backend()))));
+                .flatMap(
+                    record -> sharedLog(BackendSpecs.overlayStored(config, record.backend()))));
   }
 
   /**
@@ -146,7 +146,7 @@ public final class QuorateStorage {
     List<BackendMetadata> records = new ArrayList<>();
     for (Path directory : OfflineCommandReader.listDirectories(config, problem -> {})) {
       try {
-        Optional.ofNullable(DataDirectoryBackendInfo.readRecord(storage, directory))
+        Optional.ofNullable(BackendSettingsFile.readRecord(storage, directory))
             .ifPresent(records::add);
       } catch (StartException ignored) {
         // Skip a damaged directory, so that the rest of the group can still be inspected.
@@ -253,9 +253,7 @@ public final class QuorateStorage {
    *     was removed from its group
    */
   public static void readmit(QuorateConfig config, Predicate<String> confirm) {
-    ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    StoppedReplica.requireExists(config, plugins);
-    try (StoppedReplica replica = StoppedReplica.open(config, plugins)) {
+    try (StoppedReplica replica = StoppedReplica.openExisting(config)) {
       Membership membership = replica.membership();
       Exclusion exclusion = membership.exclusion();
       if (exclusion == null) {
@@ -277,7 +275,7 @@ public final class QuorateStorage {
         DirectoryTools.readmit(membership);
       }
     } catch (StorageFault e) {
-      throw StoppedReplica.unusable(config, e);
+      throw StoppedReplica.unusable(config.dataDirectory(), e);
     }
   }
 

@@ -146,14 +146,12 @@ public final class Replay {
   private Report replayDirectory(Path directory, StateMachine machine) throws IOException {
     StorageEngine storage = ConfigReader.defaultStorage();
     StoredState stored = storage.readState(directory);
-    BackendMetadata lastSwitch = DataDirectoryBackendInfo.readRecord(storage, directory);
+    BackendMetadata lastSwitch = BackendSettingsFile.readRecord(storage, directory);
     QuorateConfig group = config == null ? null : ConfigReader.readAnyNode(config, Map.of());
     Optional<SharedLog> bucket =
         Optional.ofNullable(group)
             .map(it ->
-                lastSwitch == null
-                    ? it
-                    : DataDirectoryBackendInfo.overlay(it, lastSwitch.backend()))
+                lastSwitch == null ? it : BackendSpecs.overlayStored(it, lastSwitch.backend()))
             .flatMap(QuorateStorage::sharedLog);
     return replay(
         stored,

@@ -75,10 +75,8 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
 
   /** The copy of a switched directory still names the bucket of its original. */
   private void requireOwnStore(StoppedReplica replica) throws IOException {
-    if (new PeerProbe(config, plugins).locate(replica.stored().spec())
-        != StartupProbe.Location.SAME) {
-      throw PendingSwitches.otherStore(
-          replica.stored().spec(), "Set quorate.backend and these settings");
+    if (new PeerProbe(config, plugins).locate(replica.backend()) != StartupProbe.Location.SAME) {
+      throw PendingSwitches.otherStore(replica.backend(), "Set quorate.backend and these settings");
     }
   }
 
@@ -118,7 +116,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
         log.location.destroy(log.id, group);
       }
     } catch (StorageFault e) {
-      throw StoppedReplica.unusable(config, e);
+      throw StoppedReplica.unusable(config.dataDirectory(), e);
     }
   }
 
@@ -131,10 +129,10 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
       throws IOException {
     SnapshotRef newest = replica.files().snapshots().newestFound();
     LogSeal saved = LogSeal.of(newest);
-    if (saved != null && saved.generation() > replica.stored().generation()) {
+    if (saved != null && saved.generation() > replica.generation()) {
       return List.of(saved);
     }
-    if (plugins.remoteLog(config, replica.stored().spec()) != null) {
+    if (plugins.remoteLog(config, replica.backend()) != null) {
       return current == null ? List.of() : current.location.findSeals(current.id);
     }
     try {
@@ -150,7 +148,7 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
       StoppedReplica replica, @Nullable StoredLog current, GroupIdentity group) {
     List<@Nullable StoredLog> logs = new ArrayList<>();
     logs.add(current);
-    BackendMetadata last = replica.stored().record();
+    BackendMetadata last = replica.lastSwitch();
     if (last != null && !last.oldLogDeleted()) {
       logs.add(logAt(last.seal().predecessor(), last.seal().predecessorLog()));
     }
@@ -162,11 +160,11 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
   }
 
   private @Nullable StoredLog currentLog(StoppedReplica replica) {
-    BackendMetadata last = replica.stored().record();
+    BackendMetadata last = replica.lastSwitch();
     if (last != null) {
-      return logAt(replica.stored().spec(), last.seal().id());
+      return logAt(replica.backend(), last.seal().id());
     }
-    RemoteLogManager location = plugins.remoteLog(config, replica.stored().spec());
+    RemoteLogManager location = plugins.remoteLog(config, replica.backend());
     if (location == null) {
       return null;
     }

@@ -10,6 +10,7 @@ import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.spi.Message;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
@@ -71,6 +72,16 @@ record ReplicaPlugins(
             : injector.getInstance(SharedLog.class));
   }
 
+  /** Opens and locks the replica's data directory, which must belong to the named backend. */
+  StorageEngine.Opened openFiles(QuorateConfig config, String backendName) {
+    return storage.open(config.dataDirectory(), config.group(), config.node(), backendName);
+  }
+
+  /** Returns the startup rules, which may contact the other replicas. */
+  StartupPolicy policy(QuorateConfig config) {
+    return new StartupPolicy(config.startup(), new PeerProbe(config, this));
+  }
+
   /** Returns a copy with the components that an application has supplied or kept. */
   ReplicaPlugins with(
       Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
@@ -84,7 +95,7 @@ record ReplicaPlugins(
 
   /** Returns the log of a backend in its object store, or null if the backend uses disks. */
   @Nullable RemoteLogManager remoteLog(QuorateConfig config, BackendSpec backend) {
-    QuorateConfig effective = DataDirectoryBackendInfo.overlay(config, backend);
+    QuorateConfig effective = BackendSpecs.overlayStored(config, backend);
     return (effective.equals(config) ? this : afterSwitch(effective)).remoteLog(effective);
   }
 
@@ -113,7 +124,7 @@ record ReplicaPlugins(
 
   /** Returns the backend that a group with this configuration runs after a switch. */
   static Backend backendOf(QuorateConfig config, BackendSpec spec) {
-    return of(DataDirectoryBackendInfo.overlay(config, spec)).backend();
+    return of(BackendSpecs.overlayStored(config, spec)).backend();
   }
 
   /** Creates the component that a single plugin binds. */

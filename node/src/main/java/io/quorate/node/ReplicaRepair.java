@@ -54,7 +54,7 @@ public final class ReplicaRepair {
 
   private ReplicaRepair(StoppedReplica replica) {
     this.replica = replica;
-    config = DataDirectoryBackendInfo.overlay(replica.config(), replica.stored().spec());
+    config = BackendSpecs.overlayStored(replica.config(), replica.backend());
     files = replica.files();
   }
 
@@ -68,9 +68,7 @@ public final class ReplicaRepair {
    */
   public static Result run(QuorateConfig config, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
-    ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    StoppedReplica.requireExists(config, plugins);
-    try (StoppedReplica replica = StoppedReplica.open(config, plugins);
+    try (StoppedReplica replica = StoppedReplica.openExisting(config);
         QuorateClient client = QuorateClient.connect(config.groupConfig())) {
       return new ReplicaRepair(replica).repair(client, from, progress);
     } catch (StartException e) {
@@ -186,7 +184,7 @@ public final class ReplicaRepair {
     // Skip the check if there is no shared log. If the replica has missed a backend switch, its log
     // has already been removed from the bucket.
     if (log.isEmpty()
-        || LogSeal.generationOf(LogSeal.of(header.draft("peer"))) > replica.stored().generation()) {
+        || LogSeal.generationOf(LogSeal.of(header.draft("peer"))) > replica.generation()) {
       return true;
     }
     Set<ChainHash> hashes = new LinkedHashSet<>();

@@ -91,7 +91,7 @@ public record ResultAcceptance(boolean running, long index) {
     List<String> names = new ArrayList<>();
     Consumer<Entry> reader =
         entry -> MachineDescription.in(entry).forEach(found -> names.add(found.name()));
-    if (DataDirectoryBackendInfo.readRecord(plugins.storage(), config.dataDirectory()) != null) {
+    if (BackendSettingsFile.readRecord(plugins.storage(), config.dataDirectory()) != null) {
       return null; // A switch leaves a snapshot, which has the name.
     }
     var _ =
