@@ -3,16 +3,18 @@
 package io.quorate.paxos.codec;
 
 import static io.quorate.core.port.WireValues.chunk;
+import static io.quorate.core.port.WireValues.decodeSnapshot;
+import static io.quorate.core.port.WireValues.encodeSnapshot;
 import static io.quorate.core.port.WireValues.entry;
 import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.WireValues;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.paxos.codec.proto.AcceptHead;
 import io.quorate.paxos.codec.proto.AcceptedHead;
@@ -32,7 +34,6 @@ import io.quorate.paxos.codec.proto.RecallHead;
 import io.quorate.paxos.codec.proto.RecollectionHead;
 import io.quorate.paxos.codec.proto.SnapshotAckHead;
 import io.quorate.paxos.codec.proto.SnapshotChunkHead;
-import io.quorate.paxos.codec.proto.SnapshotHead;
 import io.quorate.paxos.codec.proto.SnapshotWantedHead;
 import io.quorate.paxos.codec.proto.TakeOverHead;
 import io.quorate.paxos.codec.proto.VoteHead;
@@ -119,7 +120,7 @@ public final class PaxosCodec implements MessageCodec {
       case SnapshotChunk chunk -> {
         head.setSnapshotChunk(
             SnapshotChunkHead.newBuilder()
-                .setSnapshot(encodeSnapshot(chunk.snapshot()))
+                .setSnapshot(ByteString.copyFrom(encodeSnapshot(chunk.snapshot())))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -177,21 +178,6 @@ public final class PaxosCodec implements MessageCodec {
     return part.build();
   }
 
-  private static SnapshotHead encodeSnapshot(SnapshotRef snapshot) {
-    return SnapshotHead.newBuilder()
-        .setId(snapshot.id())
-        .setSlot(snapshot.slot())
-        .setEpoch(snapshot.epoch())
-        .setHashHigh(snapshot.hash().high())
-        .setHashLow(snapshot.hash().low())
-        .setLastIndex(snapshot.lastIndex())
-        .setTimeFloorNanos(snapshot.timeFloorNanos())
-        .setConfiguration(ByteString.copyFrom(snapshot.configuration()))
-        .setSizeBytes(snapshot.sizeBytes())
-        .setSha256(ByteString.copyFrom(snapshot.sha256()))
-        .build();
-  }
-
   @Override
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     PaxosHead head;
@@ -247,7 +233,7 @@ public final class PaxosCodec implements MessageCodec {
           new RepairResponse(
               ballot,
               notNegative(head.getMended().getBase(), "slot"),
-              decodeEntries(Long.MAX_VALUE, attachments, false));
+              ascending(Long.MAX_VALUE, attachments));
       case RECALL -> new RecoveryRequest(ballot, head.getRecall().getNonce());
       case RECOLLECTION ->
           new RecoveryResponse(
@@ -263,7 +249,7 @@ public final class PaxosCodec implements MessageCodec {
   private static FetchResponse decodeFetchResponse(
       long ballot, FetchedHead head, List<byte[]> attachments) throws MalformedMessage {
     long commit = notNegative(head.getCommit(), "slot");
-    return new FetchResponse(ballot, decodeEntries(ballot, attachments, false), commit);
+    return new FetchResponse(ballot, ascending(ballot, attachments), commit);
   }
 
   private static RepairRequest decodeRepairRequest(long ballot, MendHead head)
@@ -303,7 +289,12 @@ public final class PaxosCodec implements MessageCodec {
 
   private static Accept decodeAccept(long ballot, AcceptHead head, List<byte[]> attachments)
       throws MalformedMessage {
-    List<Entry> entries = decodeEntries(ballot, attachments, true);
+    List<Entry> entries =
+        WireValues.entries(
+            attachments,
+            ballot,
+            (before, entry) ->
+                entry.slot() == before.slot() + 1 && entry.parentHash().equals(before.hash()));
     if (entries.isEmpty()) {
       throw new MalformedMessage("Accept message has no entries");
     }
@@ -344,44 +335,12 @@ public final class PaxosCodec implements MessageCodec {
 
   private static SnapshotChunk decodeSnapshotChunk(
       long ballot, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot());
+    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot().toByteArray());
     long offset = head.getOffset();
     return new SnapshotChunk(ballot, snapshot, offset, chunk(snapshot, offset, attachments));
   }
 
-  private static SnapshotRef decodeSnapshot(SnapshotHead head) {
-    return new SnapshotRef(
-        head.getId(),
-        head.getSlot(),
-        head.getEpoch(),
-        new ChainHash(head.getHashHigh(), head.getHashLow()),
-        head.getLastIndex(),
-        head.getTimeFloorNanos(),
-        head.getConfiguration().toByteArray(),
-        head.getSizeBytes(),
-        head.getSha256().toByteArray());
-  }
-
-  private static List<Entry> decodeEntries(long ballot, List<byte[]> frames, boolean contiguous)
-      throws MalformedMessage {
-    List<Entry> entries = new ArrayList<>(frames.size());
-    for (byte[] frame : frames) {
-      Entry entry = entry(frame);
-      Entry before = entries.isEmpty() ? null : entries.getLast();
-      boolean follows =
-          before == null
-              || (contiguous
-                  ? entry.parentHash().equals(before.hash()) && entry.slot() == before.slot() + 1
-                  : entry.slot() > before.slot());
-      if (!follows || entry.epoch() > ballot) {
-        throw new MalformedMessage(
-            entry
-                + (before == null ? "" : " does not follow " + before + ", or")
-                + " is from a later ballot than "
-                + ballot);
-      }
-      entries.add(entry);
-    }
-    return entries;
+  private static List<Entry> ascending(long ballot, List<byte[]> frames) throws MalformedMessage {
+    return WireValues.entries(frames, ballot, (before, entry) -> entry.slot() > before.slot());
   }
 }

@@ -99,7 +99,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
         List.of(whole.attachments().get(1), whole.attachments().get(0)),
         "does not follow");
     assertRefused(whole.head(), List.of(), "has no entries");
-    assertRefused(new Accept(2, 2, 0, entries()), "later ballot");
+    assertRefused(new Accept(2, 2, 0, entries()), "later epoch");
   }
 
   @Test

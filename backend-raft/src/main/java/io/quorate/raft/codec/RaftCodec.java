@@ -3,6 +3,8 @@
 package io.quorate.raft.codec;
 
 import static io.quorate.core.port.WireValues.chunk;
+import static io.quorate.core.port.WireValues.decodeSnapshot;
+import static io.quorate.core.port.WireValues.encodeSnapshot;
 import static io.quorate.core.port.WireValues.entry;
 import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
@@ -14,6 +16,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.WireValues;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.raft.codec.proto.AppendHead;
 import io.quorate.raft.codec.proto.AppendOkHead;
@@ -32,7 +35,6 @@ import io.quorate.raft.codec.proto.RepairQueryHead;
 import io.quorate.raft.codec.proto.RequestVoteHead;
 import io.quorate.raft.codec.proto.SnapshotAckHead;
 import io.quorate.raft.codec.proto.SnapshotChunkHead;
-import io.quorate.raft.codec.proto.SnapshotHead;
 import io.quorate.raft.codec.proto.SnapshotWantedHead;
 import io.quorate.raft.codec.proto.StaleTermHead;
 import io.quorate.raft.codec.proto.TermQueryHead;
@@ -85,7 +87,7 @@ public final class RaftCodec implements MessageCodec {
       case InstallSnapshot chunk -> {
         head.setSnapshotChunk(
             SnapshotChunkHead.newBuilder()
-                .setSnapshot(encodeSnapshot(chunk.snapshot()))
+                .setSnapshot(ByteString.copyFrom(encodeSnapshot(chunk.snapshot())))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -199,20 +201,6 @@ public final class RaftCodec implements MessageCodec {
               .build());
     }
     return heads;
-  }
-
-  private static SnapshotHead encodeSnapshot(SnapshotRef snapshot) {
-    return SnapshotHead.newBuilder()
-        .setId(snapshot.id())
-        .setSlot(snapshot.slot())
-        .setEpoch(snapshot.epoch())
-        .setHash(hash(snapshot.hash()))
-        .setLastIndex(snapshot.lastIndex())
-        .setTimeFloorNanos(snapshot.timeFloorNanos())
-        .setConfiguration(ByteString.copyFrom(snapshot.configuration()))
-        .setSizeBytes(snapshot.sizeBytes())
-        .setSha256(ByteString.copyFrom(snapshot.sha256()))
-        .build();
   }
 
   @Override
@@ -340,15 +328,7 @@ public final class RaftCodec implements MessageCodec {
 
   private static FetchReply decodeFetchReply(
       long term, FetchReplyHead head, List<byte[]> attachments) throws MalformedMessage {
-    List<Entry> entries = new ArrayList<>(attachments.size());
-    for (byte[] frame : attachments) {
-      Entry entry = entry(frame);
-      if (entry.epoch() > term) {
-        throw new MalformedMessage(
-            entry + " has a higher term than the sender's current term " + term);
-      }
-      entries.add(entry);
-    }
+    List<Entry> entries = WireValues.entries(attachments, term, (_, _) -> true);
     return new FetchReply(
         term,
         entries,
@@ -370,21 +350,8 @@ public final class RaftCodec implements MessageCodec {
 
   private static InstallSnapshot decodeInstallSnapshot(
       long term, SnapshotChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot());
+    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot().toByteArray());
     long offset = head.getOffset();
     return new InstallSnapshot(term, snapshot, offset, chunk(snapshot, offset, attachments));
-  }
-
-  private static SnapshotRef decodeSnapshot(SnapshotHead head) {
-    return new SnapshotRef(
-        head.getId(),
-        head.getSlot(),
-        head.getEpoch(),
-        hash(head.getHash()),
-        head.getLastIndex(),
-        head.getTimeFloorNanos(),
-        head.getConfiguration().toByteArray(),
-        head.getSizeBytes(),
-        head.getSha256().toByteArray());
   }
 }

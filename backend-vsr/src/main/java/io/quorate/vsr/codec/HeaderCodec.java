@@ -4,17 +4,15 @@ package io.quorate.vsr.codec;
 
 import static io.quorate.core.port.WireValues.entry;
 
-import com.google.protobuf.ByteString;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
+import io.quorate.core.port.WireValues;
 import io.quorate.vsr.codec.proto.HashHead;
 import io.quorate.vsr.codec.proto.IncarnationHead;
 import io.quorate.vsr.codec.proto.LogShapeHead;
 import io.quorate.vsr.codec.proto.RunHead;
-import io.quorate.vsr.codec.proto.SnapshotHead;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.RecoveryCount;
 import java.util.ArrayList;
@@ -71,25 +69,13 @@ final class HeaderCodec {
   }
 
   static List<Entry> decodeEntries(long view, List<byte[]> frames) throws MalformedMessage {
-    List<Entry> entries = new ArrayList<>(frames.size());
-    for (byte[] frame : frames) {
-      Entry entry = entry(frame);
-      Entry before = entries.isEmpty() ? null : entries.get(entries.size() - 1);
-      boolean follows =
-          before == null
-              || (entry.slot() == before.slot() + 1
-                  && entry.epoch() >= before.epoch()
-                  && entry.parentHash().equals(before.hash()));
-      if (!follows || entry.epoch() > view) {
-        throw new MalformedMessage(
-            entry
-                + (before == null ? "" : " does not follow " + before + ", or")
-                + " is from a later view than "
-                + view);
-      }
-      entries.add(entry);
-    }
-    return entries;
+    return WireValues.entries(
+        frames,
+        view,
+        (before, entry) ->
+            entry.slot() == before.slot() + 1
+                && entry.epoch() >= before.epoch()
+                && entry.parentHash().equals(before.hash()));
   }
 
   static List<IncarnationHead> encode(List<RecoveryCount> recoveryCounts) {
@@ -131,32 +117,5 @@ final class HeaderCodec {
       throw new MalformedMessage(fieldName + " must be positive, was " + value);
     }
     return value;
-  }
-
-  static SnapshotHead encode(SnapshotRef snapshot) {
-    return SnapshotHead.newBuilder()
-        .setId(snapshot.id())
-        .setOp(snapshot.slot())
-        .setView(snapshot.epoch())
-        .setHash(encode(snapshot.hash()))
-        .setLastIndex(snapshot.lastIndex())
-        .setTimeFloorNanos(snapshot.timeFloorNanos())
-        .setConfiguration(ByteString.copyFrom(snapshot.configuration()))
-        .setSizeBytes(snapshot.sizeBytes())
-        .setSha256(ByteString.copyFrom(snapshot.sha256()))
-        .build();
-  }
-
-  static SnapshotRef decodeSnapshot(SnapshotHead head) {
-    return new SnapshotRef(
-        head.getId(),
-        head.getOp(),
-        head.getView(),
-        decodeHash(head.getHash()),
-        head.getLastIndex(),
-        head.getTimeFloorNanos(),
-        head.getConfiguration().toByteArray(),
-        head.getSizeBytes(),
-        head.getSha256().toByteArray());
   }
 }

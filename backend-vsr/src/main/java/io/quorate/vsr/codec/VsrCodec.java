@@ -3,6 +3,8 @@
 package io.quorate.vsr.codec;
 
 import static io.quorate.core.port.WireValues.chunk;
+import static io.quorate.core.port.WireValues.decodeSnapshot;
+import static io.quorate.core.port.WireValues.encodeSnapshot;
 import static io.quorate.core.port.WireValues.frames;
 import static io.quorate.core.port.WireValues.notNegative;
 
@@ -121,7 +123,7 @@ public final class VsrCodec implements MessageCodec {
       case StateChunk chunk -> {
         head.setStateChunk(
             StateChunkHead.newBuilder()
-                .setSnapshot(HeaderCodec.encode(chunk.snapshot()))
+                .setSnapshot(ByteString.copyFrom(encodeSnapshot(chunk.snapshot())))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -375,7 +377,7 @@ public final class VsrCodec implements MessageCodec {
 
   private static StateChunk decodeStateChunk(
       long view, StateChunkHead head, List<byte[]> attachments) throws MalformedMessage {
-    SnapshotRef snapshot = HeaderCodec.decodeSnapshot(head.getSnapshot());
+    SnapshotRef snapshot = decodeSnapshot(head.getSnapshot().toByteArray());
     long offset = head.getOffset();
     return new StateChunk(view, snapshot, offset, chunk(snapshot, offset, attachments));
   }

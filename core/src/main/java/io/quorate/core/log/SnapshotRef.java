@@ -42,6 +42,26 @@ public record SnapshotRef(
         id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, sizeBytes, sha256);
   }
 
+  /** Appends this reference to a message. */
+  public ByteWriter writeTo(ByteWriter out) {
+    out.putText(id).putLong(slot).putLong(epoch).putHash(hash).putLong(lastIndex);
+    return out.putLong(timeFloorNanos).putBytes(configuration).putLong(sizeBytes).putBytes(sha256);
+  }
+
+  /** Reads what {@link #writeTo} has written. */
+  public static SnapshotRef readFrom(ByteReader<IllegalArgumentException> in) {
+    return new SnapshotRef(
+        in.getText(),
+        in.getLong(),
+        in.getLong(),
+        in.getHash(),
+        in.getLong(),
+        in.getLong(),
+        in.getBytes(),
+        in.getLong(),
+        in.getBytes());
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof SnapshotRef that

@@ -2,12 +2,15 @@
 
 package io.quorate.core.port;
 
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.MessageCodec.MalformedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** Conversion and validation of message fields, shared by the codecs of all protocols. */
 public final class WireValues {
@@ -43,6 +46,43 @@ public final class WireValues {
           "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
     return chunk;
+  }
+
+  /** Encodes a snapshot reference as a field of a message. */
+  public static byte[] encodeSnapshot(SnapshotRef snapshot) {
+    return snapshot.writeTo(new ByteWriter()).toBytes();
+  }
+
+  /** Decodes the result of {@link #encodeSnapshot}. */
+  public static SnapshotRef decodeSnapshot(byte[] bytes) throws MalformedMessage {
+    try {
+      return SnapshotRef.readFrom(ByteReader.of(bytes, "the snapshot reference"));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedMessage("cannot decode the snapshot reference", e);
+    }
+  }
+
+  /**
+   * Decodes entries and verifies their bodies.
+   *
+   * @param epochMax the latest epoch in which an entry may have been created
+   * @param follows tells whether its second argument may come after its first
+   */
+  public static List<Entry> entries(
+      List<byte[]> frames, long epochMax, BiPredicate<Entry, Entry> follows)
+      throws MalformedMessage {
+    List<Entry> entries = new ArrayList<>(frames.size());
+    for (byte[] frame : frames) {
+      Entry entry = entry(frame);
+      if (!entries.isEmpty() && !follows.test(entries.getLast(), entry)) {
+        throw new MalformedMessage(entry + " does not follow " + entries.getLast());
+      }
+      if (entry.epoch() > epochMax) {
+        throw new MalformedMessage(entry + " is from a later epoch than " + epochMax);
+      }
+      entries.add(entry);
+    }
+    return entries;
   }
 
   /** Decodes an entry and verifies its body. */

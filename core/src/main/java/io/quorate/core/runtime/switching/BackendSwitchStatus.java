@@ -121,10 +121,7 @@ public record BackendSwitchStatus(
     members.writeTo(out);
     out.putFlag(snapshot != null);
     if (snapshot != null) {
-      out.putText(snapshot.id()).putLong(snapshot.slot()).putLong(snapshot.epoch());
-      out.putHash(snapshot.hash()).putLong(snapshot.lastIndex()).putLong(snapshot.timeFloorNanos());
-      out.putBytes(snapshot.configuration()).putLong(snapshot.sizeBytes());
-      out.putBytes(snapshot.sha256());
+      snapshot.writeTo(out);
     }
     return out.putText(problem).toBytes();
   }
@@ -143,20 +140,7 @@ public record BackendSwitchStatus(
         in.getEnum(Phase.values()),
         in.getFlag() ? LogSeal.decode(in.getBytes()) : null,
         Configuration.readFrom(in),
-        in.getFlag() ? readSnapshot(in) : null,
+        in.getFlag() ? SnapshotRef.readFrom(in) : null,
         in.getText());
-  }
-
-  private static SnapshotRef readSnapshot(ByteReader<IllegalArgumentException> in) {
-    return new SnapshotRef(
-        in.getText(),
-        in.getLong(),
-        in.getLong(),
-        in.getHash(),
-        in.getLong(),
-        in.getLong(),
-        in.getBytes(),
-        in.getLong(),
-        in.getBytes());
   }
 }
