@@ -10,52 +10,32 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.PaxosConfig.Pipeline;
 import io.quorate.paxos.world.PaxosWorlds;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.contract.LogRepairContract;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that corrupt log entries are repaired from intact copies on peers. */
-public final class DamagedLogScenariosTest {
+public final class DamagedLogScenariosTest implements LogRepairContract {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Starts a group that caches very few log entries in memory, so that entries are read from disk.
    */
-  private static Scenario startGroup() {
+  @Override
+  public Scenario startGroup() {
     PaxosConfig config = PaxosConfig.defaults().with(new Pipeline(4_000, 0, 32, 1 << 20, 1_000));
     RuntimeLimits limits = DamagedLogStories.limits(1 << 30, 2, 1_000);
     return Scenario.of(PaxosWorlds.with(config)).seed(11).limits(limits).start();
   }
 
-  @Test
-  public void repairsFollower() {
-    Scenario s = startGroup();
-    s.puts(1, 30, 100);
-    SimNode follower = s.follower(1);
-    s.crash(follower);
-    corrupt(follower, 5, 6, 7, 20, follower.disk().lastSlot());
-    s.puts(1, 5, 100);
-    s.restart(follower);
-    checkRepaired(s);
-  }
-
-  @Test // All replicas restart at the same time, each with different corrupt entries.
-  public void repairsDifferentSlotsOnAllReplicas() {
-    Scenario s = startGroup();
-    s.puts(1, 30, 100);
-    s.run(TIMEOUT);
-    s.cluster().nodes().forEach(s::crash);
-    long slot = 4;
-    for (SimNode node : s.cluster().nodes()) {
-      corrupt(node, slot, slot + 10, slot + 11);
-      slot += 3;
-    }
-    s.cluster().nodes().forEach(s::restart);
-    s.puts(2, 5, 100);
-    checkRepaired(s);
+  @Override
+  public SimBackend withDefaults() {
+    return PaxosWorlds.with(PaxosConfig.defaults());
   }
 
   @Test
@@ -78,19 +58,12 @@ public final class DamagedLogScenariosTest {
   }
 
   @Test
-  public void aLostTruncationIsRepairedFromPeers() {
-    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
-        () -> PaxosWorlds.with(PaxosConfig.defaults()));
-  }
-
-  @Test
   public void leaderWithUnrepairableEntryTransfersLeadership() {
     DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(startGroup());
   }
 
   @Test
   public void damagedLeaderWithoutASuccessorCampaignsPromptly() {
-    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(
-        Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).start());
+    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(Scenario.of(withDefaults()).start());
   }
 }

@@ -9,13 +9,13 @@ import io.quorate.paxos.world.PaxosSimPlugin;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.QuorumContract;
+import io.quorate.sim.contract.FailoverContract;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Runs the backend-independent failure scenarios against the Paxos backend. */
-public final class PaxosScenariosTest implements QuorumContract {
+public final class PaxosScenariosTest implements FailoverContract {
   @Override
   public SimBackend backend() {
     return new PaxosSimPlugin().backend();

@@ -18,7 +18,7 @@ public final class SlowElectionTest {
     Scenario s = Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).startCold();
     for (SimNode from : s.cluster().nodes()) {
       for (SimNode to : s.cluster().nodes()) {
-        s.cluster().network().link(from.id().value(), to.id().value()).slow(ONE_WAY.toNanos());
+        s.link(from, to).slow(ONE_WAY.toNanos());
       }
     }
 

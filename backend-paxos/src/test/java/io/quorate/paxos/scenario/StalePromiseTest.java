@@ -11,9 +11,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +48,7 @@ public final class StalePromiseTest {
   /** Delays the Prepare so that it arrives after the proposer has restarted. */
   private long startAttemptWithDelayedPrepare() {
     long ballot = startAttempt();
-    link(proposer, acceptor).single(1, TIMEOUT.toNanos());
+    s.link(proposer, acceptor).single(1, TIMEOUT.toNanos());
     s.until(
         () -> status(proposer).role() == Role.CANDIDATE, TIMEOUT, "the proposer starts phase 1");
     return ballot;
@@ -60,21 +58,21 @@ public final class StalePromiseTest {
   private long startAttempt() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
-    link(proposer, leader).dropKind("Prepare");
+    s.link(proposer, leader).dropKind("Prepare");
     long ballot = status(leader).epoch() + 1;
     leader.order(new AdminCommand.TransferLeadership(proposer.id()));
     return ballot;
   }
 
   private void loseDiskAfterPromising(long ballot) {
-    link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
+    s.link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
     s.until(() -> status(acceptor).epoch() == ballot, PROMISE_DELAY, "the acceptor promises");
-    link(acceptor, leader).cut(); // Prevent the leader from learning of the promise.
+    s.link(acceptor, leader).cut(); // Prevent the leader from learning of the promise.
     s.run(Duration.ofMillis(10));
     loseLogAndVote(acceptor);
-    link(acceptor, leader).mend();
+    s.link(acceptor, leader).mend();
     s.until(() -> status(proposer).role() == Role.FOLLOWER, TIMEOUT, "the attempt ends");
-    link(proposer, leader).passKind("Prepare");
+    s.link(proposer, leader).passKind("Prepare");
     s.run(Duration.ofMillis(100));
     s.restart(acceptor);
     awaitRecovery(acceptor);
@@ -90,19 +88,13 @@ public final class StalePromiseTest {
    * the write is not lost.
    */
   private void assertWriteSurvivesStalePromise() {
-    link(leader, proposer).cut();
-    link(proposer, leader).cut();
+    s.link(leader, proposer).cut();
+    s.link(proposer, leader).cut();
     s.await(s.client(1).put(1, 2));
     s.run(PROMISE_DELAY);
     s.heal();
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(2);
+    assertThat(s.read(2, 1)).isEqualTo(2);
     s.check();
-  }
-
-  private Link link(SimNode from, SimNode to) {
-    return s.cluster().network().link(from.id().value(), to.id().value());
   }
 
   private static ReplicaStatus status(SimNode node) {

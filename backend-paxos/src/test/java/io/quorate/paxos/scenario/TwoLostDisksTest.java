@@ -5,12 +5,10 @@ package io.quorate.paxos.scenario;
 import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.Role;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
@@ -40,23 +38,7 @@ public final class TwoLostDisksTest {
 
     s.heal();
     s.await(write);
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(2);
-    s.check();
-  }
-
-  @Test
-  public void concurrentRecoveriesDoNotDeadlock() {
-    s.await(s.client(1).put(1, 1));
-    proposer.loseDisk();
-    acceptor.loseDisk();
-
-    s.heal();
-    s.run(TIMEOUT);
-
-    assertThat(Objects.requireNonNull(proposer.status()).role()).isEqualTo(Role.FOLLOWER);
-    assertThat(Objects.requireNonNull(acceptor.status()).role()).isEqualTo(Role.FOLLOWER);
+    assertThat(s.read(2, 1)).isEqualTo(2);
     s.check();
   }
 
@@ -65,16 +47,16 @@ public final class TwoLostDisksTest {
    * recovery request before it learns of the new ballot.
    */
   private void loseAcceptorDiskAfterItsPromise(long ballot) {
-    link(proposer, leader).cut();
-    link(proposer, bystander).cut();
-    link(proposer, survivor).cut();
-    link(leader, proposer).dropKind("Heartbeat");
-    link(acceptor, leader).dropKind("Nack");
+    s.link(proposer, leader).cut();
+    s.link(proposer, bystander).cut();
+    s.link(proposer, survivor).cut();
+    s.link(leader, proposer).dropKind("Heartbeat");
+    s.link(acceptor, leader).dropKind("Nack");
     leader.order(new AdminCommand.TransferLeadership(proposer.id()));
     s.until(() -> ballotOf(acceptor) == ballot, TIMEOUT, "the acceptor promises");
     s.run(Duration.ofMillis(5));
 
-    link(proposer, acceptor).cut();
+    s.link(proposer, acceptor).cut();
     loseLogAndVote(acceptor);
     s.restart(acceptor);
     s.run(Duration.ofMillis(80));
@@ -85,16 +67,16 @@ public final class TwoLostDisksTest {
    * recovery request omits the ballot that it won.
    */
   private void loseProposerDiskAfterItsElection(long ballot) {
-    link(survivor, leader).cut();
-    link(proposer, survivor).mend();
+    s.link(survivor, leader).cut();
+    s.link(proposer, survivor).mend();
     s.until(proposer::isLeader, TIMEOUT, "the proposer wins");
     s.run(Duration.ofMillis(5));
     assertThat(ballotOf(proposer)).isEqualTo(ballot);
 
     loseLogAndVote(proposer);
-    link(survivor, proposer).cut();
-    link(proposer, acceptor).mend();
-    link(acceptor, leader).passKind("Nack");
+    s.link(survivor, proposer).cut();
+    s.link(proposer, acceptor).mend();
+    s.link(acceptor, leader).passKind("Nack");
     s.restart(proposer);
     s.run(Duration.ofMillis(500));
   }
@@ -104,17 +86,13 @@ public final class TwoLostDisksTest {
    * the write, no other replica learns of the commit.
    */
   private Pending writeAndCrashTheLeader() {
-    link(leader, acceptor).dropKind("Heartbeat");
-    link(leader, bystander).dropKind("Heartbeat");
+    s.link(leader, acceptor).dropKind("Heartbeat");
+    s.link(leader, bystander).dropKind("Heartbeat");
     Pending write = s.client(1).put(1, 2);
     s.run(Duration.ofMillis(50));
     s.crash(leader);
     s.run(TIMEOUT);
     return write;
-  }
-
-  private Link link(SimNode from, SimNode to) {
-    return s.cluster().network().link(from.id().value(), to.id().value());
   }
 
   private static long ballotOf(SimNode node) {

@@ -15,7 +15,6 @@ import io.quorate.raft.protocol.SnapshotTest;
 import io.quorate.raft.scenario.DamagedLogScenariosTest;
 import io.quorate.raft.scenario.LostVoteTest;
 import io.quorate.raft.scenario.RaftScenariosTest;
-import io.quorate.raft.scenario.StaleDiskScenariosTest;
 import io.quorate.raft.scenario.TwoLostDisksTest;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.Simulation;
@@ -419,7 +418,7 @@ final class RaftMutantsTest implements MutantSuite {
             .replace("LeaderCoordinator", "rounds.disableLease();", "")
             .failsSeeds(MutantSimulations::leadershipTransfers, 20, 60, "stale read"),
         RuntimeMutants.handshakeUnchecked()
-            .failsTest(StaleDiskScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
+            .failsTest(RaftScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
         // Detecting this takes two corrupt copies and a replica that never had the entry.
         named("nack a corrupt slot (rule: Never report a damaged entry as absent)")
             .replace(

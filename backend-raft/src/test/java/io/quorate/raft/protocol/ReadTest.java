@@ -33,6 +33,11 @@ public class ReadTest {
         new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round, false, false));
   }
 
+  private static RaftFixture leaderWithLeases() {
+    RaftFixture replica = RaftFixture.ofThree().config(LEASES).start().advanceClock(200);
+    return replica.becomeLeaderAndCommit().tick();
+  }
+
   private static long lastRound(RaftFixture leader) {
     return leader.lastSentTo(N2, AppendEntries.class).round();
   }
@@ -220,13 +225,7 @@ public class ReadTest {
    */
   @Test
   void servesLeaseReadsLocallyUntilExpiry() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .config(LEASES)
-            .start()
-            .advanceClock(200)
-            .becomeLeaderAndCommit()
-            .tick();
+    RaftFixture leader = leaderWithLeases();
     leader.advanceClock(20);
     acknowledgeRound(leader, lastRound(leader));
     // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
@@ -246,13 +245,7 @@ public class ReadTest {
    */
   @Test
   void leadershipTransferEndsLease() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .config(LEASES)
-            .start()
-            .advanceClock(200)
-            .becomeLeaderAndCommit()
-            .tick();
+    RaftFixture leader = leaderWithLeases();
     acknowledgeRound(leader, lastRound(leader));
     leader.transfer(N2);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);

@@ -41,6 +41,15 @@ import org.junit.jupiter.api.Test;
 public class RepairTest {
   private static final long[] THREE = {1, 1, 1};
 
+  /** Starts a replica with three entries of term 1, of which some are corrupt. */
+  private static RaftFixture damaged(long... slots) {
+    return RaftFixture.ofThree().log(THREE).corruptSlots(slots).start();
+  }
+
+  private static RaftFixture damagedLeader(long slot) {
+    return damaged(slot).advanceClock(60_000).becomeLeader().persist();
+  }
+
   private static FetchReply replyWith(long term, Entry... entries) {
     return new FetchReply(term, List.of(entries), List.of(), List.of(), List.of());
   }
@@ -66,7 +75,7 @@ public class RepairTest {
   /** Corrupt entries are requested by slot, term and hash from each peer in turn. */
   @Test
   void requestsCorruptEntriesFromPeers() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(1, 3).start().tick();
+    RaftFixture replica = damaged(1, 3).tick();
     FetchEntries request = new FetchEntries(1, faultySlots(THREE, 1, 3));
     assertThat(replica.sentTo(N2, FetchEntries.class)).containsExactly(request);
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
@@ -96,7 +105,7 @@ public class RepairTest {
   /** A fetched entry is verified by its hash, and counts as repaired once it is durable. */
   @Test
   void repairsWithFetchedEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().tick();
+    RaftFixture replica = damaged(2).tick();
     replica.receive(N2, replyWith(1, entries(1, 2).get(1)));
     assertThat(replica.out().writes).as("a different entry is ignored").isEmpty();
     Entry right = entries(THREE).get(1);
@@ -116,7 +125,7 @@ public class RepairTest {
   /** A fetched entry whose bytes do not match its hash is ignored. */
   @Test
   void ignoresCorruptCopy() throws Exception {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().tick();
+    RaftFixture replica = damaged(2).tick();
     byte[] frame = entries(THREE).get(1).frame().clone();
     frame[frame.length - 1] ^= 1;
     replica.receive(N2, replyWith(1, Entry.decode(frame)));
@@ -143,8 +152,7 @@ public class RepairTest {
     long longest = RaftConfig.defaults().timing().electionTimeoutMax().toMillis();
     RaftFixture sound = RaftFixture.ofThree().log(1, 1, 1).start().advanceClock(longest).tick();
     assertThat(sound.status().phase()).isEqualTo("pre-candidate");
-    RaftFixture damaged =
-        RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start().advanceClock(2 * longest).tick();
+    RaftFixture damaged = damaged(2).advanceClock(2 * longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("follower");
     damaged.advanceClock(longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("pre-candidate");
@@ -153,7 +161,7 @@ public class RepairTest {
   /** A corrupt entry is not acknowledged unless it is known to be committed. */
   @Test
   void damagedEntriesAreNotAcknowledged() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
+    RaftFixture replica = damaged(2);
     long[] longer = {1, 1, 1, 1};
     replica.receive(N2, append(1, 3, 4, 0, longer)).persist();
     assertThat(replica.lastSentTo(N2, AppendOk.class).match()).isEqualTo(1);
@@ -165,7 +173,7 @@ public class RepairTest {
   /** A committed entry stays committed even if one copy is corrupt. */
   @Test
   void acknowledgesCorruptEntryIfCommitted() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
+    RaftFixture replica = damaged(2);
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     assertThat(replica.lastSentTo(N2, AppendOk.class).match()).isEqualTo(3);
@@ -192,7 +200,7 @@ public class RepairTest {
   /** An entry that is corrupt, compacted or possibly lost is never reported as absent. */
   @Test
   void neverNacksCorruptEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
+    RaftFixture replica = damaged(2);
     replica.receive(N2, new FetchEntries(1, faultySlots(THREE, 2)));
     assertThat(replica.lastSentTo(N2, FetchReply.class))
         .isEqualTo(new FetchReply(1, List.of(), List.of(), faultySlots(THREE, 2), List.of()));
@@ -229,14 +237,7 @@ public class RepairTest {
   /** Replication pauses at a corrupt entry and resumes after the repair. */
   @Test
   void leaderRepairsEntryBeforeReplicatingIt() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .log(1, 1, 1)
-            .corruptSlots(2)
-            .start()
-            .advanceClock(60_000)
-            .becomeLeader()
-            .persist();
+    RaftFixture leader = damagedLeader(2);
     leader.clearOutputs().receive(N2, RaftFixture.reject(2, 3, 0, 0, 0));
     assertThat(leader.sentTo(N2, AppendEntries.class)).isEmpty();
     long loadId = leader.out().loads.get(0).loadId();
@@ -259,14 +260,7 @@ public class RepairTest {
    */
   @Test
   void leaderDoesNotCountItsCorruptCopy() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .log(1, 1, 1)
-            .corruptSlots(2)
-            .start()
-            .advanceClock(60_000)
-            .becomeLeader()
-            .persist();
+    RaftFixture leader = damagedLeader(2);
     leader.acknowledge(N2, leader.status().lastSlot());
     assertThat(leader.status().commitSlot()).isZero();
     leader.receive(N2, replyWith(2, entries(THREE).get(1))).persist();
@@ -279,14 +273,7 @@ public class RepairTest {
    */
   @Test
   void discardsEntryAfterNackQuorum() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .log(1, 1, 1)
-            .corruptSlots(3)
-            .start()
-            .advanceClock(60_000)
-            .becomeLeader()
-            .persist();
+    RaftFixture leader = damagedLeader(3);
     leader.receive(N2, absentReply(2, faultySlots(THREE, 3))).tick();
     assertThat(leader.status().role()).as("one nack is not enough").isEqualTo(Role.LEADER);
     leader.receive(N3, absentReply(2, faultySlots(THREE, 3))).tick();
@@ -305,7 +292,7 @@ public class RepairTest {
    */
   @Test
   void ignoresNacksFromOtherTerms() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(3).start();
+    RaftFixture replica = damaged(3);
     replica
         .receive(N2, absentReply(1, faultySlots(THREE, 3)))
         .receive(N3, absentReply(1, faultySlots(THREE, 3)));
@@ -322,14 +309,7 @@ public class RepairTest {
    */
   @Test
   void repairClearsNacks() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .log(1, 1, 1)
-            .corruptSlots(3)
-            .start()
-            .advanceClock(60_000)
-            .becomeLeader()
-            .persist();
+    RaftFixture leader = damagedLeader(3);
     leader.receive(N2, absentReply(2, faultySlots(THREE, 3)));
     leader.receive(N3, replyWith(2, entries(THREE).get(2))).persist();
     leader.step(new Event.Damaged(faultySlots(THREE, 3)));
@@ -390,7 +370,7 @@ public class RepairTest {
    */
   @Test
   void leaderSnapshotReplacesCorruptEntry() {
-    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).corruptSlots(2).start();
+    RaftFixture replica = damaged(2);
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.receive(N3, compactedReply(1, faultySlots(THREE, 2)));
     assertThat(replica.lastSentTo(N2, SnapshotWanted.class)).isEqualTo(new SnapshotWanted(1, 2));
@@ -423,14 +403,7 @@ public class RepairTest {
   /** A leader that needs a snapshot transfers leadership to a replica that has one. */
   @Test
   void leaderThatNeedsSnapshotTransfersLeadership() {
-    RaftFixture leader =
-        RaftFixture.ofThree()
-            .log(1, 1, 1)
-            .corruptSlots(2)
-            .start()
-            .advanceClock(60_000)
-            .becomeLeader()
-            .persist();
+    RaftFixture leader = damagedLeader(2);
     leader.acknowledge(N3, leader.status().lastSlot());
     leader.receive(N3, compactedReply(2, faultySlots(THREE, 2)));
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);

@@ -20,6 +20,7 @@ import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
+import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.RecordingProtocolOutput;
 import org.junit.jupiter.api.Test;
 
@@ -113,17 +114,7 @@ public class SnapshotTest {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     RaftFixture leader = leaderSendingSnapshot(ref);
     leader.acknowledge(N2, leader.status().lastSlot()).step(new Event.Applied(4));
-    SnapshotRef newer =
-        new SnapshotRef(
-            "newer",
-            4,
-            2,
-            leader.entry(4).hash(),
-            3,
-            RaftFixture.WALL,
-            new byte[0],
-            8,
-            new byte[32]);
+    SnapshotRef newer = LogFixture.snapshotAt(leader.entry(4), new byte[0], 8);
     leader.step(new Event.SnapshotSaved(newer));
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[0]));
     assertThat(leader.out().chunkReads.get(1).snapshot()).isEqualTo(newer);
@@ -273,17 +264,7 @@ public class SnapshotTest {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     RaftFixture leader = leaderSendingSnapshot(ref);
     leader.acknowledge(N2, 4).step(new Event.Applied(4));
-    SnapshotRef newer =
-        new SnapshotRef(
-            "newer",
-            4,
-            2,
-            leader.entry(4).hash(),
-            3,
-            RaftFixture.WALL,
-            new byte[0],
-            8,
-            new byte[32]);
+    SnapshotRef newer = LogFixture.snapshotAt(leader.entry(4), new byte[0], 8);
     leader.step(new Event.SnapshotSaved(newer));
     assertThat(leader.status().firstSlot()).isEqualTo(4);
     assertThat(leader.status().self()).isEqualTo(N1);
@@ -292,17 +273,7 @@ public class SnapshotTest {
   /** Takes a snapshot at slot 5 while n3 is unresponsive, and compacts the log up to it. */
   private static SnapshotRef compactPastTransfer(RaftFixture leader) {
     leader.propose("x").persist().acknowledge(N2, 5).advanceClock(1000).step(new Event.Applied(5));
-    SnapshotRef newer =
-        new SnapshotRef(
-            "newer",
-            5,
-            2,
-            leader.entry(5).hash(),
-            4,
-            RaftFixture.WALL,
-            new byte[0],
-            8,
-            new byte[32]);
+    SnapshotRef newer = LogFixture.snapshotAt(leader.entry(5), new byte[0], 8);
     leader.step(new Event.SnapshotSaved(newer)).clearOutputs();
     assertThat(leader.status().firstSlot()).isEqualTo(6);
     return newer;
@@ -340,17 +311,7 @@ public class SnapshotTest {
   public void retainsLogAfterSentSnapshot() {
     RaftFixture leader = leaderSendingSnapshot(snapshotOf(4, 1, 1, 1));
     leader.acknowledge(N2, 4).step(new Event.Applied(4)).acknowledge(N3, 3);
-    SnapshotRef newer =
-        new SnapshotRef(
-            "newer",
-            4,
-            2,
-            leader.entry(4).hash(),
-            3,
-            RaftFixture.WALL,
-            new byte[0],
-            8,
-            new byte[32]);
+    SnapshotRef newer = LogFixture.snapshotAt(leader.entry(4), new byte[0], 8);
     leader.step(new Event.SnapshotSaved(newer));
     assertThat(leader.status().firstSlot()).as("first retained slot").isEqualTo(4);
   }

@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.contract.LogRepairContract;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
@@ -21,7 +23,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests that corrupt log entries are repaired from intact copies on peers. */
-public final class DamagedLogScenariosTest {
+public final class DamagedLogScenariosTest implements LogRepairContract {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -36,6 +38,16 @@ public final class DamagedLogScenariosTest {
 
   private static RuntimeLimits limits(long snapshotEveryLogBytes, Duration scrubEvery) {
     return DamagedLogStories.limits(snapshotEveryLogBytes, 2, 1_000).withScrubEvery(scrubEvery);
+  }
+
+  @Override
+  public SimBackend withDefaults() {
+    return RaftWorlds.with(RaftConfig.defaults());
+  }
+
+  @Override
+  public Scenario startGroup() {
+    return withTinyLogWindow().start();
   }
 
   @Test // Scrubbing, catch-up and replay all read the log.
@@ -55,22 +67,9 @@ public final class DamagedLogScenariosTest {
     s.check();
   }
 
-  @Test // A follower fetches corrupt entries from peers before it applies them.
-  void repairsFollower() {
-    Scenario s = withTinyLogWindow().start();
-    s.puts(1, 30, 100);
-    SimNode follower = s.follower(1);
-    s.crash(follower);
-    corrupt(follower, 5, 6, 7, 20, follower.disk().lastSlot());
-    s.puts(1, 5, 100);
-    s.restart(follower);
-    checkRepaired(s);
-    assertThat(s.count("disk.restart with faulty slots")).isPositive();
-  }
-
   @Test // A leader that restarts with corrupt entries repairs them from its peers.
   void repairsLeader() {
-    Scenario s = withTinyLogWindow().start();
+    Scenario s = startGroup();
     s.puts(1, 30, 100);
     SimNode leader = s.leader();
     s.crash(leader);
@@ -80,25 +79,9 @@ public final class DamagedLogScenariosTest {
     checkRepaired(s);
   }
 
-  @Test // All replicas restart at the same time, each with different corrupt entries.
-  void repairsDifferentSlotsOnAllReplicas() {
-    Scenario s = withTinyLogWindow().start();
-    s.puts(1, 30, 100);
-    s.run(TIMEOUT);
-    s.cluster().nodes().forEach(s::crash);
-    long slot = 4;
-    for (SimNode node : s.cluster().nodes()) {
-      corrupt(node, slot, slot + 10, slot + 11);
-      slot += 3;
-    }
-    s.cluster().nodes().forEach(s::restart);
-    s.puts(2, 5, 100);
-    checkRepaired(s);
-  }
-
   @Test // A disk read that hits a corrupt entry pauses replication until the entry is repaired.
   void leaderRepairsEntryBeforeSendingIt() {
-    Scenario s = withTinyLogWindow().start();
+    Scenario s = startGroup();
     s.puts(1, 3, 100);
     SimNode late = s.follower(1);
     s.crash(late);
@@ -157,17 +140,11 @@ public final class DamagedLogScenariosTest {
         Scenario.of(RaftWorlds.with(config)).limits(limits(1 << 30, Duration.ZERO)).start());
   }
 
-  @Test
-  public void aLostTruncationIsRepairedFromPeers() {
-    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
-        () -> RaftWorlds.with(RaftConfig.defaults()));
-  }
-
   // The corrupt entry can be discarded because all peers report it as absent, which proves that it
   // was never committed.
   @Test
   void discardsUncommittedCorruptEntry() {
-    Scenario s = withTinyLogWindow().start();
+    Scenario s = startGroup();
     s.puts(1, 10, 100);
     s.run(TIMEOUT);
     final SimNode leader = s.leader();
@@ -200,7 +177,7 @@ public final class DamagedLogScenariosTest {
   // replica never received it.
   @Test
   void keepsCommittedEntryWithTwoCorruptCopies() {
-    Scenario s = withTinyLogWindow().start();
+    Scenario s = startGroup();
     s.puts(1, 10, 100);
     SimNode late = s.follower(1);
     s.crash(late);
@@ -223,7 +200,6 @@ public final class DamagedLogScenariosTest {
 
   @Test
   public void damagedLeaderWithoutASuccessorCampaignsPromptly() {
-    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(
-        Scenario.of(RaftWorlds.with(RaftConfig.defaults())).start());
+    DamagedLogStories.onlyElectableReplicaCampaignsPromptly(Scenario.of(withDefaults()).start());
   }
 }

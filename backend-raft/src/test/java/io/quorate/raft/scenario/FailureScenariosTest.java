@@ -48,9 +48,7 @@ final class FailureScenariosTest {
     assertThat(old.commitSlot()).isEqualTo(before);
     s.heal();
     s.await(write);
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(11);
+    assertThat(s.read(2, 1)).isEqualTo(11);
     s.check();
   }
 
@@ -124,49 +122,6 @@ final class FailureScenariosTest {
     s.untilAnotherLeads(TIMEOUT, old);
     assertThat(s.count("note.raft §6.2 check quorum")).isPositive();
     s.await(s.client(2).put(1, 11));
-    s.check();
-  }
-
-  @Test // The leader keeps working if one follower can reach the other replicas but not the leader.
-  void toleratesOneBrokenLink() {
-    Scenario s = scenario().start();
-    SimNode leader = s.leader();
-    s.happens("cut " + leader.id() + " " + s.follower(1).id());
-    long elections = s.count("leader.elected");
-    s.puts(1, 30, 0);
-    s.run(Duration.ofSeconds(3));
-    assertThat(s.count("leader.elected")).isEqualTo(elections);
-    assertThat(s.leader()).isSameAs(leader);
-    s.check();
-  }
-
-  @Test // A leader with a stalled disk transfers leadership, so the group stays available.
-  void toleratesStalledLeaderDisk() {
-    Scenario s = scenario().start();
-    s.await(s.client(1).put(1, 10));
-    SimNode old = s.leader();
-    s.stallDisk(old, Duration.ofSeconds(20));
-    s.client(1).put(1, 11);
-    s.untilAnotherLeads(Duration.ofSeconds(10), old);
-    s.await(s.client(2).put(2, 12));
-    s.run(Duration.ofSeconds(12));
-    s.check();
-  }
-
-  // A leader that resumes after a pause must not serve a stale read, even though it does not yet
-  // know that it was deposed.
-  @Test
-  void resumedLeaderServesNoStaleRead() {
-    Scenario s = scenario().start();
-    s.await(s.client(1).put(1, 10));
-    SimNode old = s.leader();
-    s.pause(old);
-    s.until(() -> s.cluster().leader() != null, TIMEOUT, "a new leader is elected");
-    s.await(s.client(2).put(1, 11));
-    Pending read = s.client(1).get(1);
-    s.resume(old);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(11);
     s.check();
   }
 
@@ -254,9 +209,7 @@ final class FailureScenariosTest {
       s.until(write::isDone, Duration.ofSeconds(20), "the write completes");
       s.heal();
     }
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(24);
+    assertThat(s.read(2, 1)).isEqualTo(24);
     s.check();
   }
 

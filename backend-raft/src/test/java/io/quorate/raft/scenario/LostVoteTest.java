@@ -11,7 +11,6 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
@@ -74,18 +73,18 @@ public final class LostVoteTest {
     SimNode voter = s.follower(2);
     long term = status(leader).epoch() + 1;
 
-    link(candidate, voter).single(1, TIMEOUT.toNanos());
-    link(candidate, leader).cut();
+    s.link(candidate, voter).single(1, TIMEOUT.toNanos());
+    s.link(candidate, leader).cut();
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
     s.until(() -> status(candidate).epoch() == term, TIMEOUT, "the candidate campaigns");
     s.run(Duration.ofMillis(20));
     loseLogAndVote(candidate);
     awaitRecovery(candidate, leader);
 
-    link(voter, candidate).single(1, LONG_DELAY.toNanos());
+    s.link(voter, candidate).single(1, LONG_DELAY.toNanos());
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter gets the old request");
     long voteArrives = s.world().now() + LONG_DELAY.toNanos();
-    link(voter, leader).cut();
+    s.link(voter, leader).cut();
     s.run(Duration.ofMillis(20));
     loseLogAndVote(voter);
     awaitRecovery(voter, leader);
@@ -94,12 +93,12 @@ public final class LostVoteTest {
     // just before the stale vote arrives.
     s.run(Duration.ofMillis(200));
     long delay = voteArrives - Duration.ofMillis(50).toNanos() - s.world().now();
-    link(leader, candidate).single(1, delay);
+    s.link(leader, candidate).single(1, delay);
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
-    link(leader, candidate).dropKind("AppendEntries");
+    s.link(leader, candidate).dropKind("AppendEntries");
     s.await(s.client(1).put(1, 2));
-    link(candidate, leader).cut();
-    link(candidate, voter).cut();
+    s.link(candidate, leader).cut();
+    s.link(candidate, voter).cut();
     s.until(() -> status(candidate).epoch() == term, LONG_DELAY, "the term is used again");
     s.run(Duration.ofMillis(100));
 
@@ -108,7 +107,7 @@ public final class LostVoteTest {
   }
 
   private void awaitRecovery(SimNode node, SimNode leader) {
-    link(node, leader).mend();
+    s.link(node, leader).mend();
     s.restart(node);
     s.run(Duration.ofMillis(10));
     s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
@@ -129,28 +128,28 @@ public final class LostVoteTest {
 
     // Delay the TimeoutNow message, so that the election starts at a time when only the leader has
     // the final configuration.
-    link(leader, leaving).single(1, TIMEOUT.toNanos());
+    s.link(leader, leaving).single(1, TIMEOUT.toNanos());
     leader.order(new AdminCommand.TransferLeadership(leaving.id()));
     s.run(TIMEOUT.minusMillis(80));
     long joint = status(leader).lastSlot() + 2;
     s.happens("remove " + leaving.id());
     s.until(() -> status(leader).lastSlot() == joint, TIMEOUT, "the joint configuration is sent");
-    link(leader, leaving).dropKind("AppendEntries");
-    link(leader, voter).dropKind("AppendEntries");
-    link(leader, slow).dropKind("AppendEntries");
+    s.link(leader, leaving).dropKind("AppendEntries");
+    s.link(leader, voter).dropKind("AppendEntries");
+    s.link(leader, slow).dropKind("AppendEntries");
     s.until(
         () -> status(leader).lastSlot() > joint, TIMEOUT, "the final configuration is appended");
-    link(leaving, leader).cut();
-    link(leaving, slow).single(1, LONG_DELAY.toNanos());
+    s.link(leaving, leader).cut();
+    s.link(leaving, slow).single(1, LONG_DELAY.toNanos());
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.pause(leaving);
 
     voter.loseDisk();
-    link(leader, leaving).cut();
-    link(voter, leaving).cut();
-    link(leaving, voter).cut();
-    link(leader, voter).passKind("AppendEntries");
+    s.link(leader, leaving).cut();
+    s.link(voter, leaving).cut();
+    s.link(leaving, voter).cut();
+    s.link(leader, voter).passKind("AppendEntries");
     s.restart(voter);
     s.run(TIMEOUT);
     Pending write = s.client(1).put(1, 2);
@@ -170,10 +169,6 @@ public final class LostVoteTest {
     group.await(group.client(1).put(1, 1));
     group.run(Duration.ofMillis(200));
     return group;
-  }
-
-  private Link link(SimNode from, SimNode to) {
-    return s.cluster().network().link(from.id().value(), to.id().value());
   }
 
   private static ReplicaStatus status(SimNode node) {

@@ -10,14 +10,14 @@ import io.quorate.raft.world.RaftSimPlugin;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimMachines;
-import io.quorate.sim.contract.QuorumContract;
+import io.quorate.sim.contract.FailoverContract;
 import io.quorate.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the backend-independent failure scenarios against the Raft backend. */
-public final class RaftScenariosTest implements QuorumContract {
+public final class RaftScenariosTest implements FailoverContract {
   @Override
   public SimBackend backend() {
     return new RaftSimPlugin().backend();

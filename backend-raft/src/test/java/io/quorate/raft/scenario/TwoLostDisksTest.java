@@ -5,13 +5,11 @@ package io.quorate.raft.scenario;
 import static io.quorate.sim.contract.DiskLosses.loseLogAndVote;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.Role;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.world.RaftWorlds;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
@@ -45,24 +43,7 @@ public final class TwoLostDisksTest {
 
     s.heal();
     s.await(write);
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(2);
-    s.check();
-  }
-
-  @Test
-  void concurrentRecoveriesInIdleGroupDoNotDeadlock() {
-    s.await(s.client(1).put(1, 1));
-    s.run(Duration.ofSeconds(20));
-    candidate.loseDisk();
-    voter.loseDisk();
-
-    s.heal();
-    s.run(TIMEOUT);
-
-    assertThat(status(candidate).role()).isEqualTo(Role.FOLLOWER);
-    assertThat(status(voter).role()).isEqualTo(Role.FOLLOWER);
+    assertThat(s.read(2, 1)).isEqualTo(2);
     s.check();
   }
 
@@ -75,7 +56,7 @@ public final class TwoLostDisksTest {
     s.await(s.client(1).put(1, 1));
     for (SimNode node : List.of(candidate, voter)) {
       node.loseDisk();
-      link(node, survivor).dropKind("TermQuery");
+      s.link(node, survivor).dropKind("TermQuery");
       s.restart(node);
     }
     s.run(TIMEOUT);
@@ -96,15 +77,15 @@ public final class TwoLostDisksTest {
    * before it learns of the new term.
    */
   private void loseVoterDiskAfterItsVote(long term) {
-    link(candidate, leader).cut();
-    link(candidate, bystander).cut();
-    link(candidate, survivor).clog();
-    link(voter, leader).dropKind("StaleTerm");
+    s.link(candidate, leader).cut();
+    s.link(candidate, bystander).cut();
+    s.link(candidate, survivor).clog();
+    s.link(voter, leader).dropKind("StaleTerm");
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
     s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter votes");
     s.run(Duration.ofMillis(10));
 
-    link(candidate, voter).cut();
+    s.link(candidate, voter).cut();
     loseLogAndVote(voter);
     s.restart(voter);
     s.run(Duration.ofMillis(80));
@@ -115,22 +96,18 @@ public final class TwoLostDisksTest {
    * TermQuery omits the term that it won.
    */
   private void loseCandidateDiskAfterItsElection(long term) {
-    link(survivor, leader).cut();
-    link(candidate, survivor).unclog();
+    s.link(survivor, leader).cut();
+    s.link(candidate, survivor).unclog();
     s.until(candidate::isLeader, TIMEOUT, "the candidate wins");
     s.run(Duration.ofMillis(10));
     assertThat(status(candidate).epoch()).isEqualTo(term);
 
     loseLogAndVote(candidate);
-    link(survivor, candidate).cut();
-    link(candidate, voter).mend();
-    link(voter, leader).passKind("StaleTerm");
+    s.link(survivor, candidate).cut();
+    s.link(candidate, voter).mend();
+    s.link(voter, leader).passKind("StaleTerm");
     s.restart(candidate);
     s.run(Duration.ofMillis(500));
-  }
-
-  private Link link(SimNode from, SimNode to) {
-    return s.cluster().network().link(from.id().value(), to.id().value());
   }
 
   private static ReplicaStatus status(SimNode node) {

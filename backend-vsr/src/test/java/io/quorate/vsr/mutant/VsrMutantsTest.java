@@ -459,8 +459,7 @@ final class VsrMutantsTest implements MutantSuite {
             .failsTest(
                 ViewChangeScenariosTest.class, "deposedPrimaryServesNoStaleRead", "stale read"),
         RuntimeMutants.handshakeUnchecked()
-            .failsTest(
-                RecoveryScenariosTest.class, "excludesReplicaWithStaleDiskUntilRecovered", ""),
+            .failsTest(VsrScenariosTest.class, "excludesMemberWithOutdatedDisk", ""),
         named(
                 "serve a read before inherited ops are committed (rule: Commit ops from earlier"
                     + " views before serving reads)")

@@ -2,13 +2,11 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.VsrFixture.N1;
 import static io.quorate.vsr.protocol.VsrFixture.N2;
 import static io.quorate.vsr.protocol.VsrFixture.N3;
 import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.vsr.message.VsrMessage.Commit;
@@ -100,31 +98,6 @@ final class LeadershipTransferTest {
     assertThat(n1.sentTo(N2, Commit.class)).isNotEmpty();
     n1.receive(N2, new StartViewChange(3, 4, false));
     assertThat(n1.status().role()).as("a late vote is ignored").isEqualTo(Role.LEADER);
-  }
-
-  @Test
-  void defaultsToMostUpToDateBackup() {
-    VsrFixture n1 = VsrFixture.servingPrimary().propose("x").persist().acknowledge(N3, 2);
-    n1.transfer(null);
-    assertThat(n1.sentTo(N2, StartViewChange.class))
-        .containsExactly(new StartViewChange(3, 5, true));
-    assertThat(n1.out().adminResults).isEmpty();
-  }
-
-  @Test
-  void rejectsInvalidTransfers() {
-    VsrFixture n1 = VsrFixture.servingPrimary();
-    long self = n1.transfer(N1);
-    long unknown = n1.transfer(NodeId.of("n9"));
-    n1.transfer(N3);
-    long second = n1.transfer(N2);
-    assertThat(n1.out().adminResults)
-        .containsEntry(self, "done")
-        .containsEntry(unknown, "UNSUPPORTED")
-        .containsEntry(second, "OVERLOADED");
-    VsrFixture backup = new VsrFixture().stored(1, 1, 1).start();
-    long notPrimary = backup.transfer(N2);
-    assertThat(backup.out().adminResults).containsEntry(notPrimary, "NOT_LEADER");
   }
 
   @Test // The transfer fails if the view ends before the target has caught up.

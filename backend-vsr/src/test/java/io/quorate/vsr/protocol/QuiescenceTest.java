@@ -55,11 +55,6 @@ final class QuiescenceTest {
   }
 
   @Test
-  void deadBackupDoesNotPreventQuiescence() {
-    assertThat(runHeartbeatRound(idlePrimary(N2), N2).pauseNanos()).isEqualTo(PAUSE.toNanos());
-  }
-
-  @Test
   void detectsQuorumLossAfterPause() {
     VsrFixture primary = idlePrimary(N2, N3);
     // The primary notices the missing replies only after the idle heartbeat interval has elapsed.

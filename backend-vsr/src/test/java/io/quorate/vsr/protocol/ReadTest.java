@@ -62,20 +62,6 @@ public final class ReadTest {
     assertThat(n1.out().readSlots).containsEntry(read, 2L);
   }
 
-  @Test // Reads that arrive while a heartbeat round is in flight all wait for the next round.
-  void concurrentReadsShareHeartbeatRound() {
-    VsrFixture n1 = VsrFixture.servingPrimary(1);
-    long first = n1.read();
-    Commit round = n1.lastSentTo(N2, Commit.class);
-    long second = n1.read();
-    long third = n1.read();
-    assertThat(n1.sentTo(N2, Commit.class)).hasSize(1);
-    n1.answerHeartbeat(N2, round, 2);
-    assertThat(n1.out().readSlots).containsOnlyKeys(first);
-    n1.answerHeartbeat(N2, 2);
-    assertThat(n1.out().readSlots).containsOnlyKeys(first, second, third);
-  }
-
   // A new primary may not know which ops its predecessor committed, so it delays reads until it has
   // committed all ops of earlier views.
   @Test

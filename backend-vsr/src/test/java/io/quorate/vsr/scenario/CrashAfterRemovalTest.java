@@ -2,9 +2,6 @@
 
 package io.quorate.vsr.scenario;
 
-import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.scenario.Scenario;
-import io.quorate.vsr.VsrConfig;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -13,34 +10,34 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests a primary that crashes after it has applied a removal, but before it has persisted that.
  */
-public final class CrashAfterRemovalTest {
+public final class CrashAfterRemovalTest extends VsrTestCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Scenario s = VsrTestCluster.start(VsrConfig.defaults(), 2, 7).scenario();
-  private final SimNode remaining = s.leader();
-  private final SimNode removed = s.follower(1);
+  CrashAfterRemovalTest() {
+    start(2, 7);
+  }
 
   @Test // Rule: Remember an applied configuration across restarts
   public void remainingVoterDoesNotWaitForTheRemovedOne() {
     crashWhen(
         "the removal is applied",
-        () -> !Objects.requireNonNull(remaining.membership()).configuration().has(removed.id()));
+        () -> !Objects.requireNonNull(old.membership()).configuration().has(second.id()));
   }
 
   @Test
   public void committedRemovalSurvivesACrash() {
-    crashWhen("the removal commits", () -> s.cluster().oracle().isRemoved(removed.id()));
+    crashWhen("the removal commits", () -> s.cluster().oracle().isRemoved(second.id()));
   }
 
   private void crashWhen(String what, BooleanSupplier condition) {
     s.await(s.client(1).put(1, 1));
-    s.happens("remove " + removed.id());
+    s.happens("remove " + second.id());
     s.until(condition, TIMEOUT, what);
-    s.crash(removed);
-    s.crash(remaining);
-    s.restart(remaining);
+    s.crash(second);
+    s.crash(old);
+    s.restart(old);
 
-    s.until(remaining::isLeader, TIMEOUT, "the remaining voter leads");
+    s.until(old::isLeader, TIMEOUT, "the remaining voter leads");
     s.await(s.client(1).put(1, 2));
   }
 }

@@ -4,15 +4,15 @@ package io.quorate.vsr.scenario;
 
 import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
 import static io.quorate.sim.contract.DamagedLogStories.corrupt;
-import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
+import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.contract.LogRepairContract;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.vsr.VsrConfig;
@@ -23,38 +23,29 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests that corrupt ops are repaired from intact copies on peers. */
-public final class DamagedLogScenariosTest {
+public final class DamagedLogScenariosTest extends VsrTestCluster implements LogRepairContract {
 
-  @Test // A backup fetches corrupt ops from peers before it applies them.
-  public void repairsBackup() {
-    VsrTestCluster t = VsrTestCluster.start(3, 11);
-    Scenario s = t.scenario();
-    s.puts(1, 30, 100);
-    SimNode backup = t.primary(1);
-    s.crash(backup);
-    corrupt(backup, 5, 6, 7, 20, backup.disk().lastSlot());
-    s.puts(1, 5, 100);
-    s.restart(backup);
-    checkRepaired(s);
+  @Override
+  public SimBackend withDefaults() {
+    return VsrWorlds.with(VsrConfig.defaults());
   }
 
-  @Test
-  public void aLostTruncationIsRepairedFromPeers() {
-    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
-        () -> VsrWorlds.with(VsrConfig.defaults()));
+  @Override
+  public Scenario startGroup() {
+    start(3, 11);
+    return s;
   }
 
   @Test // The next primary repairs its log before it starts the view.
   public void repairsNextPrimary() {
-    VsrTestCluster t = VsrTestCluster.start(3, 11);
-    Scenario s = t.scenario();
+    start(3, 11);
     s.puts(1, 30, 100);
-    SimNode next = t.primary(1);
+    SimNode next = primary(1);
     s.crash(next);
     corrupt(next, 3, 12, 13, 14, next.disk().lastSlot());
-    s.crash(t.primary(0));
+    s.crash(primary(0));
     s.restart(next);
-    t.awaitNewLeader(t.primary(0));
+    awaitNewLeader(primary(0));
     s.puts(2, 5, 100);
     checkRepaired(s);
   }
@@ -78,15 +69,13 @@ public final class DamagedLogScenariosTest {
   @Test
   public void primaryWithUnrepairableOpStepsDownForSnapshot() {
     VsrConfig eager = VsrConfig.defaults().with(new VsrConfig.Snapshots(1 << 20, 0));
-    Scenario s =
+    use(
         Scenario.of(VsrWorlds.with(eager))
             .limits(CheckpointScenariosTest.FREQUENT_CHECKPOINTS)
             .seed(11)
-            .start();
-    VsrTestCluster t = VsrTestCluster.of(s);
-    SimNode old = t.primary(0);
-    SimNode next = t.primary(1);
-    SimNode third = t.primary(2);
+            .start());
+
+    SimNode next = primary(1);
     s.untilEqual();
     Pending write;
     do {
@@ -107,9 +96,9 @@ public final class DamagedLogScenariosTest {
     corrupt(next, op - 1);
     s.crash(old);
     s.restart(next);
-    t.awaitNewLeader(old, third);
+    awaitNewLeader(old, third);
     assertThat(s.leader()).isEqualTo(next);
-    t.awaitNewLeader(old, next);
+    awaitNewLeader(old, next);
     assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
     s.until(() -> next.disk().damaged().isEmpty(), TIMEOUT, "a snapshot replaces the corrupt op");
     s.restart(old);
@@ -117,37 +106,18 @@ public final class DamagedLogScenariosTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // All replicas restart at the same time, each with different corrupt entries.
-  public void repairsDifferentSlotsOnAllReplicas() {
-    VsrTestCluster t = VsrTestCluster.start(3, 11);
-    Scenario s = t.scenario();
-    s.puts(1, 30, 100);
-    s.run(Duration.ofSeconds(1));
-    s.cluster().nodes().forEach(s::crash);
-    long op = 4;
-    for (SimNode node : s.cluster().nodes()) {
-      corrupt(node, op, op + 10, op + 11);
-      op += 3;
-    }
-    corrupt(s.node(3), s.node(3).disk().lastSlot());
-    s.cluster().nodes().forEach(s::restart);
-    s.puts(2, 5, 100);
-    checkRepaired(s);
-  }
-
   // If two copies of an op are corrupt, too few replicas can report it as absent, so the view
   // change must wait.
   @Test
   public void twoCorruptCopiesBlockViewChange() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode late = t.primary(1);
+    start(3, 7);
+    SimNode late = primary(1);
     s.crash(late);
     s.puts(1, 1, 100);
     s.run(Duration.ofSeconds(1));
-    final long op = t.committed();
+    final long op = committed();
     for (int i = 0; i < 3; i += 2) {
-      SimNode node = t.primary(i);
+      SimNode node = primary(i);
       assertThat(node.disk().lastSlot()).isEqualTo(op);
       s.crash(node);
       corrupt(node, op);
@@ -158,26 +128,24 @@ public final class DamagedLogScenariosTest {
     assertThat(s.count("note.vsr §4.2 wait")).isPositive();
     assertThat(s.cluster().leader()).as("no view may start without the op").isNull();
     assertThat(read.succeeded()).isFalse();
-    assertThat(t.primary(0).disk().lastSlot()).isEqualTo(op);
-    assertThat(t.primary(2).disk().lastSlot()).isEqualTo(op);
+    assertThat(primary(0).disk().lastSlot()).isEqualTo(op);
+    assertThat(primary(2).disk().lastSlot()).isEqualTo(op);
   }
 
   // A corrupt op can be discarded if enough replicas report it as absent to prove that it was never
   // committed.
   @Test
   public void discardsUncommittedCorruptOp() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    t.pinClient(1, old);
+    start(3, 7);
+    pinClient(1, old);
     s.isolate(old);
-    final List<Pending> lost = t.prepareWhileIsolated(old, 1, 1);
+    final List<Pending> lost = prepareWhileIsolated(old, 1, 1);
     final long op = old.disk().lastSlot();
     s.cluster().nodes().forEach(s::crash);
     corrupt(old, op);
-    t.healNetwork();
+    healNetwork();
     s.cluster().nodes().forEach(s::restart);
-    t.awaitNewLeader();
+    awaitNewLeader();
     s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns the outcome");
     checkRepaired(s);
   }

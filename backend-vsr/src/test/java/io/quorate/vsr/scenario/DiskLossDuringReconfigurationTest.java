@@ -2,13 +2,11 @@
 
 package io.quorate.vsr.scenario;
 
-import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.List;
@@ -16,28 +14,32 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests disk loss while some replicas have not yet learned of a reconfiguration. */
-public final class DiskLossDuringReconfigurationTest {
-  private final VsrTestCluster cluster = VsrTestCluster.start(3, 7);
-  private final Scenario s = cluster.scenario();
-  private final SimNode first = cluster.primary(0);
-  private final SimNode remaining = cluster.primary(1);
-  private final SimNode leaving = cluster.primary(2);
+public final class DiskLossDuringReconfigurationTest extends VsrTestCluster {
+  private final SimNode first;
+  private final SimNode remaining;
+  private final SimNode leaving;
+
+  DiskLossDuringReconfigurationTest() {
+    start(3, 7);
+    first = primary(0);
+    remaining = primary(1);
+    leaving = primary(2);
+  }
 
   @Test // Rule: Delay recovery while the configuration may be obsolete
   public void votersWithStaleConfigurationCannotCompleteRecovery() {
     SimNode joining = proposeReplacement();
     for (SimNode aware : List.of(first, joining)) {
       s.cutOneWay(aware, remaining);
-      cluster.cut(aware, leaving);
+      s.cut(aware, leaving);
     }
-    s.until(
-        () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
+    s.until(() -> viewOf(first) > view(), TIMEOUT, "the new voters take over");
     s.await(s.client(1).put(1, 11));
     s.until(remaining::isLeader, TIMEOUT, "the old voters begin another view");
 
     s.pause(joining);
     first.loseDisk();
-    cluster.healNetwork();
+    healNetwork();
     s.restart(first);
     s.run(TIMEOUT);
 
@@ -48,8 +50,7 @@ public final class DiskLossDuringReconfigurationTest {
   public void recoveryIgnoresResponseFromRemovedVoter() {
     SimNode joining = proposeReplacement();
     s.isolate(leaving);
-    s.until(
-        () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
+    s.until(() -> viewOf(first) > view(), TIMEOUT, "the new voters take over");
     s.await(s.client(1).put(2, 21));
     s.pause(first);
     s.isolate(first);
@@ -58,11 +59,11 @@ public final class DiskLossDuringReconfigurationTest {
 
     s.pause(joining);
     remaining.loseDisk();
-    cluster.link(remaining, leaving).mend();
-    cluster.link(leaving, remaining).mend();
+    s.link(remaining, leaving).mend();
+    s.link(leaving, remaining).mend();
     s.restart(remaining);
     s.run(Duration.ofMillis(280));
-    cluster.healNetwork();
+    healNetwork();
     s.isolate(joining);
     s.isolate(leaving);
     s.resume(first);

@@ -2,14 +2,11 @@
 
 package io.quorate.vsr.scenario;
 
-import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.disk.SimDisk;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +14,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Scripted scenarios for restarts and disk loss (VRR §4.3). */
-public final class RecoveryScenariosTest {
+public final class RecoveryScenariosTest extends VsrTestCluster {
 
   @Test
   public void survivesPowerLossOfAllReplicas() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
+    start(3, 7);
     List<Pending> writes = new ArrayList<>();
     for (int round = 1; round <= 6; round++) {
       for (int client = 1; client <= 3; client++) {
@@ -35,17 +31,14 @@ public final class RecoveryScenariosTest {
       s.until(() -> s.cluster().leader() != null, TIMEOUT, "a primary is elected");
     }
     writes.forEach(s::await);
-    Pending read = s.client(4).get(7);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(writes.size());
+    assertThat(s.read(4, 7)).isEqualTo(writes.size());
     s.check();
   }
 
   @Test // The power fails repeatedly while the group recovers.
   public void survivesPowerLossDuringViewChange() {
     for (long seed = 1; seed <= 10; seed++) {
-      VsrTestCluster t = VsrTestCluster.start(3, seed);
-      Scenario s = t.scenario();
+      start(3, seed);
       Pending write = s.client(1).add(7, 1);
       s.run(Duration.ofMillis(2));
       for (int round = 1; round <= 5; round++) {
@@ -60,19 +53,15 @@ public final class RecoveryScenariosTest {
 
   @Test // A restarted backup has commit-number 0, but its log may contain committed ops.
   public void selectsLogOfBackupWithCommitNumberZero() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    t.cut(old, second);
+    start(3, 7);
+    s.cut(old, second);
     s.puts(1, 10, 0);
-    final long op = t.committed();
+    final long op = committed();
     s.crash(old);
     s.crash(third);
     s.restart(third);
     assertThat(third.commitSlot()).isZero();
-    SimNode successor = t.awaitNewLeader(old);
+    SimNode successor = awaitNewLeader(old);
     assertThat(successor.disk().lastSlot()).isGreaterThanOrEqualTo(op);
     s.until(() -> second.commitSlot() >= op, TIMEOUT, "the ops are committed again");
     s.check();
@@ -80,25 +69,22 @@ public final class RecoveryScenariosTest {
 
   @Test // A restarted primary proposes the next view instead of resuming its own.
   public void restartedPrimaryDoesNotResumeItsView() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
+    start(3, 7);
     s.client(1).put(1, 11);
     s.run(Duration.ofNanos(300_000));
     s.crash(old);
     s.restart(old);
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "a primary is elected");
-    assertThat(VsrTestCluster.viewOf(s.leader())).isGreaterThan(t.view());
+    assertThat(viewOf(s.leader())).isGreaterThan(view());
     s.check();
   }
 
   @Test // The backup crashes during an fsync, or while it sends messages after the fsync.
   public void backupCrashDuringSyncSendsNoAck() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode primary = t.primary(0);
-    SimNode backup = t.primary(2);
-    s.crash(t.primary(1));
+    start(3, 7);
+    SimNode primary = primary(0);
+    SimNode backup = primary(2);
+    s.crash(primary(1));
     List<Pending> writes = new ArrayList<>();
     for (int effects = 1; effects <= 6; effects++) {
       s.until(
@@ -112,7 +98,7 @@ public final class RecoveryScenariosTest {
       s.restart(backup);
       writes.forEach(s::await);
     }
-    s.restart(t.primary(1));
+    s.restart(primary(1));
     s.check();
   }
 
@@ -120,20 +106,16 @@ public final class RecoveryScenariosTest {
   // it.
   @Test
   public void excludesReplicaUntilLostOpsAreRecovered() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    t.cut(old, second);
+    start(3, 7);
+    s.cut(old, second);
     s.puts(1, 10, 0);
     s.crash(old);
     s.happens("lose-tail " + third.id() + " by 3 for 1ms");
     s.run(Duration.ofSeconds(5));
     assertThat(s.cluster().leader()).as("only the crashed primary has the lost ops").isNull();
-    t.healNetwork();
+    healNetwork();
     s.restart(old);
-    t.awaitNewLeader(third);
+    awaitNewLeader(third);
     s.await(s.client(2).put(2, 21));
     s.check();
     assertThat(s.count("note.vsr repair")).isPositive();
@@ -141,12 +123,11 @@ public final class RecoveryScenariosTest {
 
   @Test
   public void groupContinuesWithoutWipedReplica() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode wiped = t.primary(0);
+    start(3, 7);
+    SimNode wiped = primary(0);
     s.puts(1, 10, 0);
     wiped.wipe();
-    SimNode successor = t.awaitNewLeader(wiped);
+    SimNode successor = awaitNewLeader(wiped);
     s.puts(1, 10, 0);
     s.crash(successor);
     s.run(Duration.ofSeconds(3));
@@ -159,15 +140,11 @@ public final class RecoveryScenariosTest {
 
   @Test // VRR §4.3: after the operator starts recovery, the replica rejoins without data loss.
   public void recoversFromPeersAfterDiskLoss() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    t.cut(old, second);
+    start(3, 7);
+    s.cut(old, second);
     s.puts(1, 10, 0);
     third.loseDisk();
-    t.cut(old, third);
+    s.cut(old, third);
     s.restart(third);
     s.run(Duration.ofSeconds(3));
     assertThat(s.cluster().leader())
@@ -176,10 +153,10 @@ public final class RecoveryScenariosTest {
     assertThat(third.isLive()).isTrue();
     assertThat(role(third)).isEqualTo(Role.RECOVERING);
     assertThat(reason(third)).contains("the disk was lost", "replies so far: none");
-    t.healNetwork();
+    healNetwork();
     s.until(() -> role(third) == Role.FOLLOWER, TIMEOUT, "the replica has recovered");
     s.crash(old);
-    t.awaitNewLeader(old);
+    awaitNewLeader(old);
     s.puts(2, 5, 0);
     s.restart(old);
     s.check();
@@ -191,14 +168,11 @@ public final class RecoveryScenariosTest {
   @Test
   public void recoveryWaitsWhilePrimaryIsDown() {
     for (long seed = 1; seed <= 8; seed++) {
-      VsrTestCluster t = VsrTestCluster.start(3, seed);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      SimNode second = t.primary(1);
-      SimNode wiped = t.primary(2);
-      t.cut(old, second);
+      start(3, seed);
+      SimNode wiped = primary(2);
+      s.cut(old, second);
       s.puts(1, 5, 0);
-      t.healNetwork();
+      healNetwork();
       wiped.loseDisk();
       s.restart(wiped);
       s.run(Duration.ofMillis(3 * seed));
@@ -222,8 +196,7 @@ public final class RecoveryScenariosTest {
 
   @Test // VRR §4.3: if all disks are lost, the group must not restart with an empty log.
   public void groupStaysRecoveringIfAllDisksAreLost() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
+    start(3, 7);
     s.cluster().nodes().forEach(SimNode::loseDisk);
     s.cluster().nodes().forEach(s::restart);
     s.run(Duration.ofSeconds(10));
@@ -238,8 +211,7 @@ public final class RecoveryScenariosTest {
   // §4.3).
   @Test
   public void survivesSuccessiveDiskLosses() {
-    VsrTestCluster t = VsrTestCluster.start(5, 3);
-    Scenario s = t.scenario();
+    start(5, 3);
     List<Pending> writes = new ArrayList<>();
     for (int round = 0; round < 6; round++) {
       writes.add(s.client(1).add(7, 1));
@@ -253,9 +225,7 @@ public final class RecoveryScenariosTest {
           wiped.id() + " has recovered");
     }
     writes.forEach(s::await);
-    Pending read = s.client(4).get(7);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(writes.size());
+    assertThat(s.read(4, 7)).isEqualTo(writes.size());
     s.check();
   }
 
@@ -267,43 +237,5 @@ public final class RecoveryScenariosTest {
   private static String reason(SimNode node) {
     ReplicaStatus status = node.status();
     return status == null ? "down" : status.roleReason();
-  }
-
-  // A replica with an empty or outdated disk is excluded from quorums, because it would report ops
-  // that it has acknowledged as absent.
-  @Test
-  public void excludesReplicaWithStaleDiskUntilRecovered() {
-    for (int empty = 0; empty < 2; empty++) {
-      VsrTestCluster t = VsrTestCluster.start(3, 7);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      SimNode second = t.primary(1);
-      SimNode third = t.primary(2);
-      SimDisk.Copy copy = third.disk().copy();
-      s.crash(third);
-      s.restart(third);
-      s.until(third::isKnownToAll, TIMEOUT, "all peers have completed the handshake");
-      t.cut(old, second);
-      s.puts(1, 10, 0);
-      s.crash(old);
-      if (empty == 1) {
-        third.wipe();
-      } else {
-        third.putBack(copy);
-      }
-      s.restart(third);
-      s.until(third::isAside, TIMEOUT, "the replica detects its data loss");
-      s.crash(third);
-      s.restart(third);
-      s.run(Duration.ofSeconds(3));
-      assertThat(third.isAside()).as("still excluded after a restart").isTrue();
-      assertThat(s.cluster().leader()).as("one of three is not a quorum").isNull();
-      t.healNetwork();
-      s.restart(old);
-      s.puts(2, 5, 0);
-      third.recoverOnceAside();
-      s.until(() -> role(third) == Role.FOLLOWER, TIMEOUT, "the replica has recovered");
-      s.check();
-    }
   }
 }

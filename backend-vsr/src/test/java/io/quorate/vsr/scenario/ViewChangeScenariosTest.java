@@ -2,14 +2,11 @@
 
 package io.quorate.vsr.scenario;
 
-import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
-import static io.quorate.vsr.scenario.VsrTestCluster.viewOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.vsr.VsrConfig;
 import java.time.Duration;
@@ -19,11 +16,11 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Scripted view change scenarios (VRR §4.2), each with a single kind of failure. */
-public final class ViewChangeScenariosTest {
+public final class ViewChangeScenariosTest extends VsrTestCluster {
   private static final String TIMEOUTS = "note.vsr §4.2 view change";
 
-  private static ChainHash committedHash(VsrTestCluster t, long op) {
-    Entry entry = Objects.requireNonNull(t.scenario().cluster().oracle().entry(op));
+  private ChainHash committedHash(long op) {
+    Entry entry = Objects.requireNonNull(s.cluster().oracle().entry(op));
     return entry.hash();
   }
 
@@ -31,81 +28,70 @@ public final class ViewChangeScenariosTest {
   // committed (VRR §4.2).
   @Test
   public void replicatedOpSurvivesPrimaryCrashBeforeCommit() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
+    start(3, 7);
     s.happens("cut-one-way " + old.id() + " c1");
-    final long op = t.committed() + 1;
+    final long op = committed() + 1;
     Pending write = s.client(1).put(1, 11);
     s.until(() -> old.commitSlot() >= op, TIMEOUT, "the primary has a quorum");
-    assertThat(t.primary(1).commitSlot()).isLessThan(op);
-    assertThat(t.primary(2).commitSlot()).isLessThan(op);
+    assertThat(primary(1).commitSlot()).isLessThan(op);
+    assertThat(primary(2).commitSlot()).isLessThan(op);
     s.crash(old);
-    SimNode successor = t.awaitNewLeader(old);
-    assertThat(successor).isSameAs(t.primary(1));
-    assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
+    SimNode successor = awaitNewLeader(old);
+    assertThat(successor).isSameAs(primary(1));
+    assertThat(successor.disk().holds(op, committedHash(op))).isTrue();
     s.await(write);
-    Pending read = s.client(2).get(1);
-    s.await(read);
-    assertThat(read.value()).isEqualTo(11);
+    assertThat(s.read(2, 1)).isEqualTo(11);
     s.check();
   }
 
   @Test // The new primary fetches missing ops before it sends StartView (VRR §4.2 step 3).
   public void laggingBackupCatchesUpAndBecomesPrimary() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode next = t.primary(1);
-    t.cut(old, next);
+    start(3, 7);
+    SimNode next = primary(1);
+    s.cut(old, next);
     s.puts(1, 10, 0);
-    final long op = t.committed();
+    final long op = committed();
     assertThat(next.disk().lastSlot()).isLessThan(op - 5);
     s.crash(old);
-    SimNode successor = t.awaitNewLeader(old);
+    SimNode successor = awaitNewLeader(old);
     assertThat(successor).isSameAs(next);
-    assertThat(next.disk().holds(op, committedHash(t, op))).isTrue();
+    assertThat(next.disk().holds(op, committedHash(op))).isTrue();
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
   @Test // If the new primary cannot fetch its missing ops, the next replica takes over.
   public void backupThatCannotFetchMissingOpsDoesNotBecomePrimary() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode next = t.primary(1);
-    SimNode third = t.primary(2);
-    t.cut(old, next);
+    start(3, 7);
+    SimNode next = primary(1);
+    s.cut(old, next);
     s.puts(1, 10, 0);
-    final long op = t.committed();
-    t.link(third, next).dropKind("NewState");
+    final long op = committed();
+    s.link(third, next).dropKind("NewState");
     s.crash(old);
-    assertThat(t.awaitNewLeader(old)).isSameAs(third);
+    assertThat(awaitNewLeader(old)).isSameAs(third);
     s.run(Duration.ofSeconds(2));
     assertThat(s.cluster().oracle().leaders()).doesNotContainValue(next.id());
     assertThat(third.commitSlot()).as("later ops have no quorum yet").isLessThanOrEqualTo(op);
-    t.link(third, next).passKind("NewState");
+    s.link(third, next).passKind("NewState");
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
   @Test // The new view's log overwrites ops that only the old primary has (VRR §4.2 step 5).
   public void oldPrimaryRejoinsWithLongerUncommittedSuffix() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    t.pinClient(1, old);
+    start(3, 7);
+    pinClient(1, old);
     s.isolate(old);
-    final List<Pending> suffix = t.prepareWhileIsolated(old, 1, 12);
+    final List<Pending> suffix = prepareWhileIsolated(old, 1, 12);
     s.crash(old);
-    SimNode successor = t.awaitNewLeader(old);
+    SimNode successor = awaitNewLeader(old);
     s.await(s.client(2).put(2, 42));
     assertThat(old.disk().lastSlot()).isGreaterThan(successor.disk().lastSlot());
     s.restart(old);
     s.run(Duration.ofSeconds(1));
     assertThat(s.leader()).as("the isolated replica causes no view change").isSameAs(successor);
-    t.healNetwork();
+    healNetwork();
     suffix.forEach(s::await);
     assertThat(s.count("log.conflict truncated")).isEqualTo(1);
     assertThat(s.count("note.vsr §4.2 conflict")).isEqualTo(1);
@@ -114,25 +100,21 @@ public final class ViewChangeScenariosTest {
 
   @Test // The log is selected by last normal view before length (VRR §4.2 step 3).
   public void shorterLogFromLaterViewWins() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    t.pinClient(1, old);
+    start(3, 7);
+    pinClient(1, old);
     s.isolate(old);
-    final List<Pending> suffix = t.prepareWhileIsolated(old, 1, 12);
+    final List<Pending> suffix = prepareWhileIsolated(old, 1, 12);
     s.crash(old);
-    assertThat(t.awaitNewLeader(old)).isSameAs(second);
+    assertThat(awaitNewLeader(old)).isSameAs(second);
     s.await(s.client(2).put(2, 42));
-    final long op = t.committed();
+    final long op = committed();
     assertThat(old.disk().lastSlot()).isGreaterThan(third.disk().lastSlot());
     s.crash(second);
-    t.healNetwork();
+    healNetwork();
     s.restart(old);
-    SimNode successor = t.awaitNewLeader(second);
+    SimNode successor = awaitNewLeader(second);
     assertThat(successor).isSameAs(third);
-    assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
+    assertThat(successor.disk().holds(op, committedHash(op))).isTrue();
     Pending read = s.client(2).get(2);
     s.await(read);
     suffix.forEach(s::await);
@@ -143,11 +125,9 @@ public final class ViewChangeScenariosTest {
   public void staggeredTimeoutsDoNotStallViewChange() {
     int found = 0;
     for (long seed = 1; seed <= 40; seed++) {
-      VsrTestCluster t = VsrTestCluster.start(3, seed);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
+      start(3, seed);
       // Delay the votes so that each is sent before the other arrives.
-      s.happens("slow " + t.primary(2).id() + " by 40ms");
+      s.happens("slow " + primary(2).id() + " by 40ms");
       s.run(Duration.ofMillis(500));
       final long before = s.count(TIMEOUTS);
       s.crash(old);
@@ -161,7 +141,7 @@ public final class ViewChangeScenariosTest {
       boolean crossed = s.count(TIMEOUTS) > before + 1 && apartMillis >= 15 && apartMillis <= 25;
       s.until(
           () -> s.cluster().leader() != null, Duration.ofSeconds(1), "a new primary is elected");
-      assertThat(viewOf(s.leader())).isEqualTo(t.view() + 1);
+      assertThat(viewOf(s.leader())).isEqualTo(view() + 1);
       s.await(s.client(2).put(2, seed));
       if (crossed) {
         found++;
@@ -175,16 +155,14 @@ public final class ViewChangeScenariosTest {
   // arrive.
   @Test
   public void toleratesLostStartViewChange() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
+    start(3, 7);
     s.happens("drop-kind StartViewChange for 2s");
     s.crash(old);
     s.run(Duration.ofMillis(1_900));
-    assertThat(viewOf(t.primary(1))).isEqualTo(t.view());
-    assertThat(viewOf(t.primary(2))).isEqualTo(t.view());
-    SimNode successor = t.awaitNewLeader(old);
-    assertThat(viewOf(successor)).isEqualTo(t.view() + 1);
+    assertThat(viewOf(primary(1))).isEqualTo(view());
+    assertThat(viewOf(primary(2))).isEqualTo(view());
+    SimNode successor = awaitNewLeader(old);
+    assertThat(viewOf(successor)).isEqualTo(view() + 1);
     s.await(s.client(2).put(2, 21));
     s.check();
   }
@@ -194,16 +172,14 @@ public final class ViewChangeScenariosTest {
   @Test
   public void toleratesStartViewChangeLostInOneDirection() {
     for (int direction = 1; direction <= 2; direction++) {
-      VsrTestCluster t = VsrTestCluster.start(3, 7);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      SimNode heard = t.primary(direction);
-      SimNode unheard = t.primary(3 - direction);
-      t.link(unheard, heard).dropKind("StartViewChange");
+      start(3, 7);
+      SimNode heard = primary(direction);
+      SimNode unheard = primary(3 - direction);
+      s.link(unheard, heard).dropKind("StartViewChange");
       s.crash(old);
       s.run(Duration.ofMillis(700));
-      t.link(unheard, heard).passKind("StartViewChange");
-      t.awaitNewLeader(old);
+      s.link(unheard, heard).passKind("StartViewChange");
+      awaitNewLeader(old);
       s.await(s.client(2).put(2, 21));
       s.check();
     }
@@ -213,61 +189,43 @@ public final class ViewChangeScenariosTest {
   // §4.2).
   @Test
   public void skipsViewsOfTwoCrashedPrimaries() {
-    VsrTestCluster t = VsrTestCluster.start(5, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    s.crash(t.primary(1));
-    s.crash(t.primary(2));
+    start(5, 7);
+    s.crash(primary(1));
+    s.crash(primary(2));
     s.await(s.client(1).put(1, 11));
     // A primary that restarts does not lead its view again.
     s.crash(old);
     s.restart(old);
-    s.until(() -> s.cluster().leader() == t.primary(3), TIMEOUT, "the third successor is primary");
-    assertThat(viewOf(s.leader())).isEqualTo(t.view() + 3);
+    s.until(() -> s.cluster().leader() == primary(3), TIMEOUT, "the third successor is primary");
+    assertThat(viewOf(s.leader())).isEqualTo(view() + 3);
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
   @Test
   public void survivesCrashOfPrimaryAndItsSuccessor() {
-    VsrTestCluster t = VsrTestCluster.start(5, 7);
-    Scenario s = t.scenario();
+    start(5, 7);
     s.await(s.client(1).put(1, 11));
-    s.crash(t.primary(0));
-    s.crash(t.primary(1));
-    s.until(() -> s.cluster().leader() == t.primary(2), TIMEOUT, "the second successor is primary");
-    assertThat(viewOf(s.leader())).isEqualTo(t.view() + 2);
+    s.crash(primary(0));
+    s.crash(primary(1));
+    s.until(() -> s.cluster().leader() == primary(2), TIMEOUT, "the second successor is primary");
+    assertThat(viewOf(s.leader())).isEqualTo(view() + 2);
     s.await(s.client(2).put(2, 21));
     s.check();
   }
 
   @Test // Voting does not advance the view, so an isolated replica rejoins in the same view.
   public void isolatedReplicaDoesNotDeposePrimary() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode isolated = t.primary(2);
+    start(3, 7);
+    SimNode isolated = primary(2);
     s.isolate(isolated);
     s.puts(1, 5, 0);
     s.run(Duration.ofSeconds(10));
-    assertThat(viewOf(isolated)).isEqualTo(t.view());
-    t.healNetwork();
+    assertThat(viewOf(isolated)).isEqualTo(view());
+    healNetwork();
     s.await(s.client(2).put(2, 21));
     s.check();
-    assertThat(viewOf(s.leader())).isEqualTo(t.view());
-    assertThat(s.count("leader.elected")).isEqualTo(1);
-  }
-
-  @Test // A backup that is cut off only from the primary causes no view change.
-  public void toleratesOneBrokenLink() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    t.cut(t.primary(0), t.primary(1));
-    for (int i = 0; i < 20; i++) {
-      s.await(s.client(1).put(1, i));
-      s.run(Duration.ofMillis(100));
-    }
-    assertThat(viewOf(s.leader())).isEqualTo(t.view());
-    s.check();
+    assertThat(viewOf(s.leader())).isEqualTo(view());
     assertThat(s.count("leader.elected")).isEqualTo(1);
   }
 
@@ -276,67 +234,28 @@ public final class ViewChangeScenariosTest {
   @Test
   public void clientsFindNewPrimaryDespiteIsolatedBackup() {
     for (int later = 1; later <= 4; later++) {
-      VsrTestCluster t = VsrTestCluster.start(5, 7);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      s.isolate(t.primary(later));
+      start(5, 7);
+      s.isolate(primary(later));
       s.crash(old);
       s.await(s.client(1).put(1, 11));
       s.check();
     }
   }
 
-  @Test // A primary with a stalled disk steps down, so the group stays available.
-  public void toleratesStalledPrimaryDisk() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    s.stallDisk(old, Duration.ofSeconds(20));
-    s.client(1).put(1, 11);
-    s.untilAnotherLeads(Duration.ofSeconds(10), old);
-    s.await(s.client(2).put(2, 12));
-    s.run(Duration.ofSeconds(12));
-    s.check();
-  }
-
-  // A primary that resumes after a pause must not serve a stale read, even though it does not yet
-  // know that it was replaced.
-  @Test
-  public void resumedPrimaryServesNoStaleRead() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    s.pause(old);
-    t.awaitNewLeader(old);
-    s.await(s.client(2).put(1, 12));
-    t.pinClient(1, old);
-    List<Pending> reads = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      reads.add(s.client(1).get(1));
-    }
-    s.resume(old);
-    s.run(Duration.ofMillis(200));
-    t.healNetwork();
-    reads.forEach(read -> s.until(read::isDone, TIMEOUT, "the read completes"));
-    s.check();
-  }
-
   @Test
   public void deposedPrimaryServesNoStaleRead() {
     int found = 0;
     for (long seed = 1; seed <= 4; seed++) {
-      VsrTestCluster t = VsrTestCluster.start(longTimeout(), 3, seed);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      t.pinClient(1, old);
+      start(longTimeout(), 3, seed);
+      pinClient(1, old);
       s.happens("cut " + old.id() + " c2");
       s.isolate(old);
-      t.awaitNewLeader(old);
+      awaitNewLeader(old);
       s.await(s.client(2).put(1, 12));
       found += old.isLeader() ? 1 : 0;
       Pending read = s.client(1).get(1);
       s.run(Duration.ofMillis(100));
-      t.healNetwork();
+      healNetwork();
       s.until(read::isDone, TIMEOUT, "the read completes");
       s.check();
     }
@@ -347,22 +266,18 @@ public final class ViewChangeScenariosTest {
   // may already have received responses for them.
   @Test
   public void newPrimaryCommitsInheritedOpsBeforeServingReads() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    t.cut(old, third);
-    final long op = t.committed() + 1;
+    start(3, 7);
+    s.cut(old, third);
+    final long op = committed() + 1;
     s.await(s.client(1).put(1, 11));
     assertThat(second.commitSlot()).isLessThan(op);
     s.crash(old);
-    t.link(second, third).dropKind("NewState");
-    assertThat(t.awaitNewLeader(old)).isSameAs(second);
+    s.link(second, third).dropKind("NewState");
+    assertThat(awaitNewLeader(old)).isSameAs(second);
     Pending read = s.client(2).get(1);
     s.run(Duration.ofMillis(100));
     assertThat(read.isDone()).isFalse();
-    t.link(second, third).passKind("NewState");
+    s.link(second, third).passKind("NewState");
     s.await(read);
     assertThat(read.value()).isEqualTo(11);
     s.check();
@@ -383,17 +298,13 @@ public final class ViewChangeScenariosTest {
   // §4.1 step 5).
   @Test
   public void delayedAckFromEarlierViewDoesNotCommit() {
-    VsrTestCluster t = VsrTestCluster.start(3, 7);
-    Scenario s = t.scenario();
-    SimNode old = t.primary(0);
-    SimNode second = t.primary(1);
-    SimNode third = t.primary(2);
-    final long before = t.committed();
+    start(3, 7);
+    final long before = committed();
     // The third replica acknowledges ops that the primary has sent but not yet persisted.
-    t.cut(old, second);
-    t.link(third, old).clog();
+    s.cut(old, second);
+    s.link(third, old).clog();
     s.stallDisk(old, Duration.ofSeconds(5));
-    t.pinClient(1, old);
+    pinClient(1, old);
     final List<Pending> writes = new ArrayList<>();
     for (int i = 1; i <= 30; i++) {
       writes.add(s.client(1).put(1, 100 + i));
@@ -407,11 +318,11 @@ public final class ViewChangeScenariosTest {
     // The next view starts without these ops, because the second replica never received them and
     // the old primary loses them.
     s.isolate(third);
-    t.link(old, second).mend();
-    t.link(second, old).mend();
+    s.link(old, second).mend();
+    s.link(second, old).mend();
     s.restart(old);
     assertThat(old.disk().lastSlot()).isLessThan(before + 5);
-    assertThat(t.awaitNewLeader(old)).isSameAs(second);
+    assertThat(awaitNewLeader(old)).isSameAs(second);
     s.await(s.client(2).put(2, 42));
     // Two views later the old primary leads again, while the third replica is still isolated.
     s.crash(second);
@@ -422,7 +333,7 @@ public final class ViewChangeScenariosTest {
     // Deliver the third replica's delayed acknowledgements from the first view.
     final long own = old.disk().lastSlot();
     writes.add(s.client(2).put(3, 30));
-    t.link(third, old).unclog();
+    s.link(third, old).unclog();
     s.until(
         () -> old.disk().lastSlot() > own,
         TIMEOUT,
@@ -440,21 +351,17 @@ public final class ViewChangeScenariosTest {
   @Test // After sending DoViewChange, a replica must never participate in an earlier view.
   public void staysInNewViewAfterDoViewChangeAndCrash() {
     for (long seed = 1; seed <= 6; seed++) {
-      VsrTestCluster t = VsrTestCluster.start(3, seed);
-      Scenario s = t.scenario();
-      SimNode old = t.primary(0);
-      SimNode second = t.primary(1);
-      SimNode third = t.primary(2);
+      start(3, seed);
       // Prevent the third replica from persisting the new view.
       s.stallDisk(third, Duration.ofSeconds(5));
-      t.link(old, second).cut();
-      t.link(old, third).cut();
-      s.until(() -> viewOf(third) > t.view(), TIMEOUT, "the third replica enters the new view");
+      s.link(old, second).cut();
+      s.link(old, third).cut();
+      s.until(() -> viewOf(third) > view(), TIMEOUT, "the third replica enters the new view");
       s.run(Duration.ofMillis(3));
       s.isolate(second);
       s.crash(third);
       third.disk().heal();
-      t.link(old, third).mend();
+      s.link(old, third).mend();
       s.restart(third);
       Pending write = s.client(1).put(1, 11);
       s.run(Duration.ofMillis(400));

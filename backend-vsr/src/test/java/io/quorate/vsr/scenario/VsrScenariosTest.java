@@ -8,7 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimMachines;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.QuorumContract;
+import io.quorate.sim.contract.FailoverContract;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.vsr.VsrConfig;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * Runs the backend-independent failure scenarios against the VSR backend, along with some
  * VSR-specific ones.
  */
-public final class VsrScenariosTest implements QuorumContract {
+public final class VsrScenariosTest implements FailoverContract {
   @Override
   public SimBackend backend() {
     return new VsrSimPlugin().backend();
@@ -81,7 +81,7 @@ public final class VsrScenariosTest implements QuorumContract {
     // Stop replicating to the new voters, and delay their replies until after the next write.
     for (SimNode node : List.of(stays, joining)) {
       s.cutOneWay(old, node);
-      s.cluster().network().link(node.id().value(), old.id().value()).clog();
+      s.link(node, old).clog();
     }
     Pending write = s.client(1).put(1, 11);
     s.run(Duration.ofMillis(20));

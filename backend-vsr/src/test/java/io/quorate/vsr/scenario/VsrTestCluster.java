@@ -4,7 +4,6 @@ package io.quorate.vsr.scenario;
 
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.net.Link;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import io.quorate.vsr.VsrConfig;
@@ -14,41 +13,42 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A simulated VSR group for scripted scenarios. Primaries rotate in a fixed order (VRR §4.2), so a
- * scenario can look up the primary of a future view and inject faults into that replica.
+ * The base of scripted scenarios on a simulated VSR group. Primaries rotate in a fixed order (VRR
+ * §4.2), so a scenario can look up the primary of a future view and inject faults into that
+ * replica.
  */
-final class VsrTestCluster {
+abstract class VsrTestCluster {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final Scenario scenario;
-  private final long view;
+  Scenario s;
 
-  private VsrTestCluster(Scenario scenario) {
-    this.scenario = scenario;
-    this.view = viewOf(scenario.leader());
+  /** The primary of the first view. The next two fields are the primaries of the next views. */
+  SimNode old;
+
+  SimNode second;
+  SimNode third;
+  private long view;
+
+  /** Starts a group in place of the previous one, and commits a few ops. */
+  void start(int nodes, long seed) {
+    start(VsrConfig.defaults(), nodes, seed);
   }
 
-  /** Starts a group and commits a few ops. */
-  static VsrTestCluster start(int nodes, long seed) {
-    return start(VsrConfig.defaults(), nodes, seed);
+  void start(VsrConfig config, int nodes, long seed) {
+    s = Scenario.of(VsrWorlds.with(config)).nodes(nodes).seed(seed).start();
+    s.await(s.client(1).put(1, 10));
+    s.await(s.client(2).put(2, 20));
+    s.untilEqual();
+    use(s);
   }
 
-  /** Starts a group with the given configuration and commits a few ops. */
-  static VsrTestCluster start(VsrConfig config, int nodes, long seed) {
-    Scenario scenario = Scenario.of(VsrWorlds.with(config)).nodes(nodes).seed(seed).start();
-    scenario.await(scenario.client(1).put(1, 10));
-    scenario.await(scenario.client(2).put(2, 20));
-    scenario.untilEqual();
-    return new VsrTestCluster(scenario);
-  }
-
-  /** Wraps a running group that has a primary. */
-  static VsrTestCluster of(Scenario scenario) {
-    return new VsrTestCluster(scenario);
-  }
-
-  Scenario scenario() {
-    return scenario;
+  /** Continues with a running group that has a primary. */
+  void use(Scenario scenario) {
+    s = scenario;
+    view = viewOf(s.leader());
+    old = primary(0);
+    second = primary(1);
+    third = primary(2);
   }
 
   /** Returns the view in which the scenario starts. */
@@ -58,8 +58,8 @@ final class VsrTestCluster {
 
   /** Returns the primary of view {@code view() + later}. */
   SimNode primary(int viewOffset) {
-    int nodes = scenario.cluster().nodes().size();
-    return scenario.node((int) ((view + viewOffset) % nodes) + 1);
+    int nodes = s.cluster().nodes().size();
+    return s.node((int) ((view + viewOffset) % nodes) + 1);
   }
 
   static long viewOf(SimNode node) {
@@ -69,34 +69,26 @@ final class VsrTestCluster {
 
   /** Waits for a primary other than the given nodes. */
   SimNode awaitNewLeader(SimNode... excluded) {
-    return scenario.untilAnotherLeads(TIMEOUT, excluded);
+    return s.untilAnotherLeads(TIMEOUT, excluded);
   }
 
   /** Returns the last op that any replica has committed. */
   long committed() {
-    return scenario.cluster().oracle().lastSlot();
-  }
-
-  Link link(SimNode from, SimNode to) {
-    return scenario.cluster().network().link(from.id().value(), to.id().value());
-  }
-
-  void cut(SimNode one, SimNode other) {
-    scenario.happens("cut " + one.id() + " " + other.id());
+    return s.cluster().oracle().lastSlot();
   }
 
   /** Disconnects a client from all replicas but one. */
   void pinClient(int client, SimNode only) {
-    for (SimNode node : scenario.cluster().nodes()) {
+    for (SimNode node : s.cluster().nodes()) {
       if (node != only) {
-        scenario.happens("cut " + node.id() + " c" + client);
+        s.happens("cut " + node.id() + " c" + client);
       }
     }
   }
 
   /** Restores all network links without restarting any replica. */
   void healNetwork() {
-    scenario.cluster().network().heal();
+    s.cluster().network().heal();
   }
 
   /** Submits ops to an isolated primary, waiting for each to reach its disk. */
@@ -104,8 +96,8 @@ final class VsrTestCluster {
     List<Pending> writes = new ArrayList<>();
     for (int i = 1; i <= ops; i++) {
       final long before = primary.disk().lastSlot();
-      writes.add(scenario.client(client).put(i % 10, 1_000L * client + i));
-      scenario.until(
+      writes.add(s.client(client).put(i % 10, 1_000L * client + i));
+      s.until(
           () -> primary.disk().lastSlot() > before,
           TIMEOUT,
           "op " + i + " is durable on the primary");

@@ -75,9 +75,7 @@ final class LostDisksTest {
         s.until(() -> isRecovered(node), LONG, node.id() + " has recovered");
       }
       writes.forEach(s::await);
-      Pending read = s.client(5).get(7);
-      s.await(read);
-      assertThat(read.value()).isEqualTo(writes.size());
+      assertThat(s.read(5, 7)).isEqualTo(writes.size());
       s.check();
       return losses;
     }

@@ -11,6 +11,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.Fault;
 import io.quorate.sim.fault.FaultInjector;
+import io.quorate.sim.net.Link;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.outside.Receiver;
@@ -275,6 +276,16 @@ public final class Scenario {
     happens("cut-one-way " + from.id() + " " + to.id());
   }
 
+  /** Drops all messages between two replicas. */
+  public void cut(SimNode one, SimNode other) {
+    happens("cut " + one.id() + " " + other.id());
+  }
+
+  /** Returns the network link from one replica to another. */
+  public Link link(SimNode from, SimNode to) {
+    return cluster.network().link(from.id().value(), to.id().value());
+  }
+
   /** Blocks writes to a disk for the given time. */
   public void stallDisk(SimNode node, Duration time) {
     node.disk().stallUntil(world.now() + time.toNanos());
@@ -321,6 +332,13 @@ public final class Scenario {
     if (!operation.succeeded()) {
       throw failureWithTrace(operation + " did not succeed");
     }
+  }
+
+  /** Runs a linearizable read of a key, and returns its value. */
+  public long read(int client, int key) {
+    Pending read = client(client).get(key);
+    await(read);
+    return read.value();
   }
 
   /** Makes each command take the given time on one replica, and no time on the others. */
