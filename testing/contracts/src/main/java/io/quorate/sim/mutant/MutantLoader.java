@@ -35,7 +35,7 @@ final class MutantLoader extends URLClassLoader {
 
   /** An action on an instance of a reloaded class. */
   interface InstanceAction<R extends @Nullable Object> {
-    R apply(Object object) throws ReflectiveOperationException;
+    R apply(Object object) throws Exception;
   }
 
   /**
@@ -48,7 +48,9 @@ final class MutantLoader extends URLClassLoader {
     thread.setContextClassLoader(this);
     try {
       return action.apply(newInstance(loadClass(className)));
-    } catch (ReflectiveOperationException e) {
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
       throw new LinkageError(className + " cannot be run", e);
     } finally {
       thread.setContextClassLoader(before);

@@ -171,7 +171,7 @@ public final class SourceMutant {
         object -> {
           Method testMethod = findTestMethod(object.getClass(), method);
           testMethod.setAccessible(true);
-          try {
+          try (var _ = object instanceof AutoCloseable fixture ? fixture : null) {
             testMethod.invoke(object);
             return null;
           } catch (InvocationTargetException e) {

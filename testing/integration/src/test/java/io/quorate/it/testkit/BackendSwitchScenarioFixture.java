@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.Part;
 import io.quorate.core.identity.DirectoryTools;
 import io.quorate.core.identity.IdentityReport;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.runtime.switching.BackendSwitchCheckResponse;
 import io.quorate.core.runtime.switching.BackendSwitchRequest;
@@ -35,43 +38,42 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 
-/** A simulated group whose backend switches are scripted by a test. */
-final class BackendSwitchScenarioFixture implements AutoCloseable {
+/** The base of tests that script the backend switches of a simulated group. */
+abstract class BackendSwitchScenarioFixture implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final List<String> DISKS = List.of("raft", "vsr", "paxos");
 
-  final Scenario scenario;
-  private final SimBackendSwitchManager switching;
-  private final Backend original;
+  Scenario s;
+  private SimBackendSwitchManager switching;
+  private Backend original;
 
-  /** Starts the group and commits a few writes. */
-  BackendSwitchScenarioFixture(String backend) {
-    this(Backends.simulated(backend));
-    scenario.untilEqual();
-    scenario.puts(1, 3, 0);
-    scenario.untilEqual();
+  /** Starts a group in place of the previous one, and commits a few writes. */
+  void start(String backend) {
+    startCold(backend, 3);
+    s.untilEqual();
+    s.puts(1, 3, 0);
+    s.untilEqual();
   }
 
-  /** Creates a group that has not elected a leader yet. */
-  BackendSwitchScenarioFixture(SimBackend backend) {
-    this(backend, 3);
-  }
-
-  BackendSwitchScenarioFixture(SimBackend backend, int nodes) {
-    scenario = Scenario.of(withDefaults(backend)).nodes(nodes).startCold();
+  /** Like {@link #start}, but returns before a leader is elected. */
+  void startCold(String backend, int nodes) {
+    close();
+    s = Scenario.of(withDefaults(Backends.simulated(backend))).nodes(nodes).startCold();
     List<SimPlugin> plugins = new ArrayList<>();
     for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class)) {
       plugins.add(
           plugin instanceof RemoteLogPlugin ? plugin : () -> withDefaults(plugin.backend()));
     }
-    switching = new SimBackendSwitchManager(scenario.cluster(), plugins, (node, step) -> {});
-    original = scenario.cluster().backend();
+    switching = new SimBackendSwitchManager(s.cluster(), plugins, (node, step) -> {});
+    original = s.cluster().backend();
   }
 
   private SimBackend withDefaults(SimBackend backend) {
     return backend.create() instanceof ConfigurableBackendFactory<?> configurable
         ? configurable.withDefaults(
-            0, node -> scenario.cluster().node(node).clock().now().monotonicNanos())
+            0, node -> s.cluster().node(node).clock().now().monotonicNanos())
         : backend.ordinarily();
   }
 
@@ -93,22 +95,22 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
   LogSeal checkSwitch(String backend) {
     return checkSwitch(
         backend,
-        scenario.cluster().bucket() == null
+        s.cluster().bucket() == null
             ? List.of()
-            : scenario.cluster().nodes().stream().filter(SimNode::isUp).toList());
+            : s.cluster().nodes().stream().filter(SimNode::isUp).toList());
   }
 
   /** Runs the checks on the given replicas, and returns a seal that contains their directories. */
   LogSeal checkSwitch(String backend, List<SimNode> checked) {
-    SimNode leader = scenario.leader();
+    SimNode leader = s.leader();
     BackendSwitchStatus status = status(leader);
-    boolean betweenBuckets = backend.equals("s3") && scenario.cluster().bucket() != null;
+    boolean betweenBuckets = backend.equals("s3") && s.cluster().bucket() != null;
     var target = new BackendSpec(backend, betweenBuckets ? "b/1" : "a/1");
     Configuration members =
-        scenario.cluster().bucket() == null
+        s.cluster().bucket() == null
             ? status.members()
             : new Configuration(
-                scenario.cluster().members().stream()
+                s.cluster().members().stream()
                     .map(id -> new Member(id, Part.VOTER, id + ":1"))
                     .toList(),
                 0);
@@ -117,7 +119,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     checked.forEach(node -> directories.put(node.id(), check(node, request).directory()));
     BackendSwitchCheckResponse result = check(leader, request);
     int generation = status.generation() + 1;
-    members.voters().forEach(voter -> scenario.cluster().node(voter).reserveFor(generation));
+    members.voters().forEach(voter -> s.cluster().node(voter).reserveFor(generation));
     var seal =
         new LogSeal(
             generation,
@@ -130,12 +132,12 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
   }
 
   CompletableFuture<byte[]> requestSeal(LogSeal seal) {
-    return send(scenario.leader(), new BackendSwitchRequest.Commit(seal));
+    return send(s.leader(), new BackendSwitchRequest.Commit(seal));
   }
 
   private BackendSwitchCheckResponse check(SimNode node, BackendSwitchRequest.Check request) {
     CompletableFuture<byte[]> response = send(node, request);
-    scenario.until(response::isDone, TIMEOUT, node.id() + " completes its checks");
+    s.until(response::isDone, TIMEOUT, node.id() + " completes its checks");
     BackendSwitchCheckResponse result = BackendSwitchCheckResponse.decode(response.join());
     assertThat(result.problem()).isEmpty();
     return result;
@@ -148,11 +150,11 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
 
   /** Like {@link #switchTo}, but crashes some replicas between their checks and the seal. */
   void switchWithout(String backend, List<SimNode> crashed) {
-    int generation = scenario.leader().generation() + 1;
+    int generation = s.leader().generation() + 1;
     LogSeal seal = checkSwitch(backend);
     crashed.forEach(SimNode::crash);
     var _ = requestSeal(seal);
-    for (SimNode node : scenario.cluster().nodes()) {
+    for (SimNode node : s.cluster().nodes()) {
       if (node.isUp()) {
         awaitGeneration(node, generation);
         awaitPhase(node, BackendSwitchStatus.Phase.ACTIVE);
@@ -161,15 +163,14 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
   }
 
   void awaitGeneration(SimNode node, int generation) {
-    scenario.until(
+    s.until(
         () -> node.generation() == generation,
         TIMEOUT,
         node.id() + " starts generation " + generation);
   }
 
   void awaitPhase(SimNode node, BackendSwitchStatus.Phase phase) {
-    scenario.until(
-        () -> status(node).phase() == phase, TIMEOUT, node.id() + " reaches phase " + phase);
+    s.until(() -> status(node).phase() == phase, TIMEOUT, node.id() + " reaches phase " + phase);
   }
 
   /**
@@ -177,7 +178,7 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
    * peer reports a switch.
    */
   void recoverWithOriginalBackend(SimNode node, IdentityReport group) throws Backend.CannotRecover {
-    List<NodeId> members = scenario.cluster().members();
+    List<NodeId> members = s.cluster().members();
     node.crash();
     node.disk().lose(original.afterLostDisk(members.size()));
     node.disk().configure(0);
@@ -211,8 +212,20 @@ final class BackendSwitchScenarioFixture implements AutoCloseable {
     public void flush() {}
   }
 
+  @AfterEach
   @Override
   public void close() {
-    switching.close();
+    if (switching != null) {
+      switching.close();
+    }
+  }
+
+  /** Waits until all replicas run a generation. */
+  void awaitAll(int generation) {
+    s.cluster().nodes().forEach(node -> awaitGeneration(node, generation));
+  }
+
+  static AdminCommand forced(MemberChange change) {
+    return new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true));
   }
 }

@@ -62,7 +62,7 @@ final class EarlyAdmissionScenariosTest {
     s.puts(2, 20, 0);
     order(s.leader(), addition);
     s.run(PAUSE);
-    cut(s, slow, replaced);
+    s.cut(slow, replaced);
     replaced.loseDisk();
     replaced.start();
     s.run(PAUSE);
@@ -76,7 +76,7 @@ final class EarlyAdmissionScenariosTest {
     s.cluster().network().heal();
     s.cluster().nodes().stream()
         .filter(node -> node != slow && node != replaced)
-        .forEach(node -> cut(s, node, replaced));
+        .forEach(node -> s.cut(node, replaced));
     replaced.putBack(abandoned);
     replaced.start();
     s.run(PAUSE.multipliedBy(2));
@@ -104,7 +104,7 @@ final class EarlyAdmissionScenariosTest {
         .forEach(node -> s.cutOneWay(node, deposed));
     s.cluster().nodes().stream()
         .filter(node -> node != deposed && node != replaced)
-        .forEach(node -> cut(s, node, replaced));
+        .forEach(node -> s.cut(node, replaced));
     s.client(1).put(1, 1);
     s.until(() -> witness.status().lastSlot() > slot, TIMEOUT, "a write is in flight");
     order(deposed, new MemberChange.Remove(removed.id()));
@@ -141,10 +141,5 @@ final class EarlyAdmissionScenariosTest {
 
   private static void order(SimNode leader, MemberChange change) {
     leader.order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
-  }
-
-  private static void cut(Scenario s, SimNode one, SimNode other) {
-    s.cluster().network().link(one.toString(), other.toString()).cut();
-    s.cluster().network().link(other.toString(), one.toString()).cut();
   }
 }

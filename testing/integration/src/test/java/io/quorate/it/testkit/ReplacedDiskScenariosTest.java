@@ -2,13 +2,10 @@
 
 package io.quorate.it.testkit;
 
-import static io.quorate.it.testkit.BackendSwitchScenarioFixture.TIMEOUT;
-import static io.quorate.it.testkit.BackendSwitchScenarioFixture.reportOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.group.MemberChange;
@@ -29,15 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that outdated machines and messages do not get a replica with a new disk excluded. */
 @Tag("full")
-final class ReplacedDiskScenariosTest {
-  private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos");
+final class ReplacedDiskScenariosTest extends BackendSwitchScenarioFixture {
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final String RECORDS = "apply.control logged";
 
   @Test
   void lateHandshakeOfALostReplacementDoesNotTakeTheNameBack() {
-    for (String backend : BACKENDS) {
-      Scenario s = start(backend);
+    for (String backend : DISKS) {
+      startWithoutSwitches(backend);
       SimNode node = s.follower(1);
       SimNode leader = s.leader();
       s.isolate(node);
@@ -45,7 +41,7 @@ final class ReplacedDiskScenariosTest {
       node.start();
       byte[] delayed = node.membership().handshake(leader.id());
       s.run(PAUSE);
-      replaceDisk(s, node);
+      replaceDisk(node);
       node.crash(); // The transport would not give away the name of a connected replica.
       long records = s.count(RECORDS);
 
@@ -60,8 +56,8 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void abandonedReplacementDoesNotTakeTheNameBack() {
-    for (String backend : BACKENDS) {
-      Scenario s = start(backend);
+    for (String backend : DISKS) {
+      startWithoutSwitches(backend);
       SimNode node = s.follower(1);
       node.loseDisk();
       node.start();
@@ -70,7 +66,7 @@ final class ReplacedDiskScenariosTest {
       node.crash();
       SimDisk.Copy abandoned = node.disk().copy();
       s.run(PAUSE);
-      replaceDisk(s, node);
+      replaceDisk(node);
       node.crash();
       SimDisk.Copy current = node.disk().copy();
       long records = s.count(RECORDS);
@@ -88,13 +84,13 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void diskIsReplacedAgainAfterTheClockWasSetBack() {
-    for (String backend : BACKENDS) {
-      Scenario s = start(backend);
+    for (String backend : DISKS) {
+      startWithoutSwitches(backend);
       SimNode node = s.follower(1);
-      replaceDisk(s, node);
+      replaceDisk(node);
       node.clock().step(-Duration.ofDays(1).toNanos());
 
-      replaceDisk(s, node);
+      replaceDisk(node);
 
       assertThat(node.isKnownToAll()).as("the peers have recorded the new disk").isTrue();
       s.check();
@@ -113,94 +109,112 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void s3ReplicaThatStartsBeforeItsPeersFollowsTheirSwitchWithoutTheOldStore() {
-    try (var group = new BackendSwitchScenarioFixture("s3")) {
-      Scenario s = group.scenario;
-      SimNode late = s.follower(1);
-      List<SimNode> peers = List.of(s.leader(), s.follower(2));
-      late.crash();
-      group.switchTo("raft");
-      s.happens("store-outage");
-      peers.forEach(SimNode::crash);
+    start("s3");
+    SimNode late = s.follower(1);
+    List<SimNode> peers = List.of(s.leader(), s.follower(2));
+    late.crash();
+    switchTo("raft");
+    s.happens("store-outage");
+    peers.forEach(SimNode::crash);
 
-      late.start();
-      assertThat(late.state()).isEqualTo(LifecycleState.RUNNING);
-      peers.forEach(SimNode::start);
+    late.start();
+    assertThat(late.state()).isEqualTo(LifecycleState.RUNNING);
+    peers.forEach(SimNode::start);
 
-      group.awaitGeneration(late, 1);
-      s.check();
-    }
+    awaitGeneration(late, 1);
+    s.check();
   }
 
   @Test
   void intactS3ReplicaThatMissedASwitchCompletesAQuorumWithoutTheOldStore() {
     for (LifecycleState state : List.of(LifecycleState.RUNNING, LifecycleState.SWITCHING)) {
-      try (var group = new BackendSwitchScenarioFixture("s3")) {
-        Scenario s = group.scenario;
-        SimNode late = s.follower(1);
-        SimNode peer = s.follower(2);
-        late.writeConfigFile(late.configFile()); // Otherwise its startup probes are lost.
-        group.switchWithout("raft", List.of(late));
-        s.happens("store-outage");
-        s.cluster().nodes().forEach(SimNode::crash);
+      start("s3");
+      SimNode late = s.follower(1);
+      SimNode peer = s.follower(2);
+      late.writeConfigFile(late.configFile()); // Otherwise its startup probes are lost.
+      switchWithout("raft", List.of(late));
+      s.happens("store-outage");
+      s.cluster().nodes().forEach(SimNode::crash);
 
-        (state == LifecycleState.RUNNING ? List.of(late, peer) : List.of(peer, late))
-            .forEach(SimNode::start);
+      (state == LifecycleState.RUNNING ? List.of(late, peer) : List.of(peer, late))
+          .forEach(SimNode::start);
 
-        assertThat(late.state()).isEqualTo(state);
-        group.awaitGeneration(late, 1);
-        s.puts(2, 3, 0);
-        s.check();
-      }
+      assertThat(late.state()).isEqualTo(state);
+      awaitGeneration(late, 1);
+      s.puts(2, 3, 0);
+      s.check();
     }
   }
 
   @Test
   void votersWithAnUnappliedSealDoNotConfirmTheirBackend() {
-    for (String backend : BACKENDS) {
-      try (var group = new BackendSwitchScenarioFixture("vsr")) {
-        Scenario s = group.scenario;
-        group.switchTo(backend);
-        SimNode wiped = s.leader();
-        List<SimNode> outdated = List.of(s.follower(1), s.follower(2));
-        s.untilEqual();
-        long slot = wiped.status().commitSlot();
-        group.requestSwitch("s3");
-        s.until(() -> wiped.status().commitSlot() > slot, TIMEOUT, "the leader commits the seal");
-        outdated.forEach(SimNode::crash);
-        s.until(() -> s.cluster().switches() == 2, TIMEOUT, "the leader switches alone");
+    for (String backend : DISKS) {
+      start("vsr");
+      switchTo(backend);
+      SimNode wiped = s.leader();
+      List<SimNode> outdated = List.of(s.follower(1), s.follower(2));
+      s.untilEqual();
+      long slot = wiped.status().commitSlot();
+      requestSwitch("s3");
+      s.until(() -> wiped.status().commitSlot() > slot, TIMEOUT, "the leader commits the seal");
+      outdated.forEach(SimNode::crash);
+      s.until(() -> s.cluster().switches() == 2, TIMEOUT, "the leader switches alone");
 
-        s.happens("store-outage");
-        wiped.wipe();
-        s.happens("cut " + outdated.getFirst().id() + " " + outdated.getLast().id());
-        outdated.forEach(SimNode::start);
-        wiped.start();
-        s.run(TIMEOUT);
+      s.happens("store-outage");
+      wiped.wipe();
+      s.happens("cut " + outdated.getFirst().id() + " " + outdated.getLast().id());
+      outdated.forEach(SimNode::start);
+      wiped.start();
+      s.run(TIMEOUT);
 
-        assertThat(outdated).allMatch(node -> group.status(node).seal().generation() == 1);
-        assertThat(group.status(wiped).generation())
-            .as("the generation of the empty replica")
-            .isZero();
-        s.heal();
-        s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
-        s.check();
-      }
+      assertThat(outdated).allMatch(node -> status(node).seal().generation() == 1);
+      assertThat(status(wiped).generation()).as("the generation of the empty replica").isZero();
+      s.heal();
+      awaitAll(2);
+      s.check();
     }
   }
 
   @Test
   void emptyS3ReplicaDoesNotElectAPeerThatIsOlderThanItsRetiredLog() {
     for (boolean peerStartsFirst : List.of(true, false)) {
-      try (var group = new BackendSwitchScenarioFixture("vsr")) {
-        Scenario s = group.scenario;
-        group.switchTo("raft");
+      start("vsr");
+      switchTo("raft");
+      SimNode outdated = s.follower(1);
+      outdated.crash();
+      switchTo("s3");
+      SimNode wiped = s.leader();
+      wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(2)));
+      switchTo("paxos");
+      s.cluster().nodes().forEach(SimNode::crash);
+      wiped.wipe();
+
+      for (SimNode node : peerStartsFirst ? List.of(outdated, wiped) : List.of(wiped, outdated)) {
+        node.start();
+        s.run(PAUSE);
+      }
+      s.run(TIMEOUT);
+
+      assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
+      s.heal();
+      awaitGeneration(outdated, 3);
+      awaitGeneration(wiped, 3);
+    }
+  }
+
+  @Test
+  void voterThatWasWipedOnS3DoesNotElectAnOutdatedPeerThatHasMetIt() {
+    for (String backend : DISKS) {
+      for (boolean peerStartsFirst : List.of(false, true)) {
+        start("vsr");
+        switchTo(backend);
         SimNode outdated = s.follower(1);
         outdated.crash();
-        group.switchTo("s3");
+        switchTo("s3");
         SimNode wiped = s.leader();
-        wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(2)));
-        group.switchTo("paxos");
         s.cluster().nodes().forEach(SimNode::crash);
         wiped.wipe();
+        wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(0)));
 
         for (SimNode node : peerStartsFirst ? List.of(outdated, wiped) : List.of(wiped, outdated)) {
           node.start();
@@ -208,164 +222,122 @@ final class ReplacedDiskScenariosTest {
         }
         s.run(TIMEOUT);
 
+        assertThat(wiped.isAside()).as("the empty replica is excluded").isFalse();
         assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
         s.heal();
-        group.awaitGeneration(outdated, 3);
-        group.awaitGeneration(wiped, 3);
-      }
-    }
-  }
-
-  @Test
-  void voterThatWasWipedOnS3DoesNotElectAnOutdatedPeerThatHasMetIt() {
-    for (String backend : BACKENDS) {
-      for (boolean peerStartsFirst : List.of(false, true)) {
-        try (var group = new BackendSwitchScenarioFixture("vsr")) {
-          Scenario s = group.scenario;
-          group.switchTo(backend);
-          SimNode outdated = s.follower(1);
-          outdated.crash();
-          group.switchTo("s3");
-          SimNode wiped = s.leader();
-          s.cluster().nodes().forEach(SimNode::crash);
-          wiped.wipe();
-          wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(0)));
-
-          for (SimNode node :
-              peerStartsFirst ? List.of(outdated, wiped) : List.of(wiped, outdated)) {
-            node.start();
-            s.run(PAUSE);
-          }
-          s.run(TIMEOUT);
-
-          assertThat(wiped.isAside()).as("the empty replica is excluded").isFalse();
-          assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
-          s.heal();
-          s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
-          s.check();
-        }
+        awaitAll(2);
+        s.check();
       }
     }
   }
 
   @Test
   void voterThatWasWipedOnS3WaitsForThePeerWithTheLaterBackend() {
-    try (var group = new BackendSwitchScenarioFixture("s3")) {
-      Scenario s = group.scenario;
-      SimNode current = s.leader();
-      SimNode outdated = s.follower(1);
-      SimNode wiped = s.follower(2);
-      group.switchWithout("raft", List.of(wiped));
-      outdated.crash(); // It has not met the voter that will be wiped.
-      wiped.start();
-      group.awaitGeneration(wiped, 1);
-      s.puts(2, 3, 0);
-      group.switchTo("s3");
+    start("s3");
+    SimNode current = s.leader();
+    SimNode outdated = s.follower(1);
+    SimNode wiped = s.follower(2);
+    switchWithout("raft", List.of(wiped));
+    outdated.crash(); // It has not met the voter that will be wiped.
+    wiped.start();
+    awaitGeneration(wiped, 1);
+    s.puts(2, 3, 0);
+    switchTo("s3");
+    wiped.wipe();
+    wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
+    s.isolate(current);
+
+    outdated.start();
+    wiped.start();
+    s.run(Duration.ofMillis(1_500));
+
+    assertThat(status(wiped).generation()).as("the generation of the empty replica").isZero();
+    s.heal();
+    awaitAll(2);
+    s.check();
+  }
+
+  @Test
+  void voterThatWasWipedOnS3CompletesAQuorumOnceItIsRecorded() {
+    for (String backend : DISKS) {
+      start("s3");
+      SimNode wiped = s.follower(1);
+      SimNode down = s.follower(2);
       wiped.wipe();
+      switchTo(backend);
       wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
-      s.isolate(current);
 
-      outdated.start();
       wiped.start();
-      s.run(Duration.ofMillis(1_500));
 
-      assertThat(group.status(wiped).generation())
-          .as("the generation of the empty replica")
-          .isZero();
-      s.heal();
-      s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
+      awaitGeneration(wiped, 1);
+      s.untilEqual();
+      down.crash();
+      s.puts(2, 3, 0);
       s.check();
     }
   }
 
   @Test
-  void voterThatWasWipedOnS3CompletesAQuorumOnceItIsRecorded() {
-    for (String backend : BACKENDS) {
-      try (var group = new BackendSwitchScenarioFixture("s3")) {
-        Scenario s = group.scenario;
-        SimNode wiped = s.follower(1);
-        SimNode down = s.follower(2);
-        wiped.wipe();
-        group.switchTo(backend);
-        wiped.writeConfigFile(wiped.configFile().withBackend(s.cluster().spec(1)));
-
-        wiped.start();
-
-        group.awaitGeneration(wiped, 1);
-        s.untilEqual();
-        down.crash();
-        s.puts(2, 3, 0);
-        s.check();
-      }
-    }
-  }
-
-  @Test
   void voterWithoutEntriesSinceTheSwitchAdmitsNoWipedJoiners() {
-    for (String backend : BACKENDS) {
-      try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), 4)) {
-        Scenario s = group.scenario;
-        s.untilEqual();
-        SimNode outdated = s.leader();
-        SimNode current = s.follower(1);
-        List<SimNode> wiped = List.of(s.follower(2), s.follower(3));
-        LogSeal seal = group.checkSwitch(backend);
-        wiped.forEach(SimNode::crash);
-        var _ = group.requestSeal(seal);
-        group.awaitGeneration(outdated, 1);
-        group.awaitGeneration(current, 1);
-        s.run(PAUSE);
-        outdated.crash();
-        wiped.forEach(SimNode::start);
-        s.puts(2, 3, 0);
-        current.crash();
-        wiped.forEach(SimNode::wipe);
+    for (String backend : DISKS) {
+      startCold("s3", 4);
+      s.untilEqual();
+      SimNode outdated = s.leader();
+      SimNode current = s.follower(1);
+      List<SimNode> wiped = List.of(s.follower(2), s.follower(3));
+      LogSeal seal = checkSwitch(backend);
+      wiped.forEach(SimNode::crash);
+      var _ = requestSeal(seal);
+      awaitGeneration(outdated, 1);
+      awaitGeneration(current, 1);
+      s.run(PAUSE);
+      outdated.crash();
+      wiped.forEach(SimNode::start);
+      s.puts(2, 3, 0);
+      current.crash();
+      wiped.forEach(SimNode::wipe);
 
-        outdated.start();
-        GroupIdentity groupId = reportOf(outdated).history().id();
-        wiped.forEach(node -> startWithJoin(s.cluster(), node, s.cluster().members(), groupId));
-        s.run(TIMEOUT);
+      outdated.start();
+      GroupIdentity groupId = reportOf(outdated).history().id();
+      wiped.forEach(node -> startWithJoin(s.cluster(), node, s.cluster().members(), groupId));
+      s.run(TIMEOUT);
 
-        assertThat(wiped).allMatch(SimNode::isRejoiningAfterWipe);
-        assertThat(s.cluster().leader()).isNull();
-      }
+      assertThat(wiped).allMatch(SimNode::isRejoiningAfterWipe);
+      assertThat(s.cluster().leader()).isNull();
     }
   }
 
   @Test
   void skippedVoterThatJoinsEmptyDoesNotElectAVoterThatHasNeverMetIt() {
-    for (String backend : BACKENDS) {
-      try (var group = new BackendSwitchScenarioFixture("s3")) {
-        Scenario s = group.scenario;
-        SimNode current = s.leader();
-        SimNode outdated = s.follower(1);
-        SimNode skipped = s.follower(2);
-        skipped.crash();
-        group.switchTo(backend);
-        s.leader().order(new AdminCommand.TransferLeadership(current.id()));
-        s.until(current::isLeader, TIMEOUT, current + " leads");
-        cut(s, skipped, outdated);
-        skipped.start();
-        s.run(Duration.ofSeconds(10));
-        outdated.crash();
-        s.puts(2, 3, 0);
-        s.run(Duration.ofSeconds(10));
-        current.crash();
-        skipped.wipe();
-        s.cluster().network().heal();
+    for (String backend : DISKS) {
+      start("s3");
+      SimNode current = s.leader();
+      SimNode outdated = s.follower(1);
+      SimNode skipped = s.follower(2);
+      skipped.crash();
+      switchTo(backend);
+      s.leader().order(new AdminCommand.TransferLeadership(current.id()));
+      s.until(current::isLeader, TIMEOUT, current + " leads");
+      s.cut(skipped, outdated);
+      skipped.start();
+      s.run(Duration.ofSeconds(10));
+      outdated.crash();
+      s.puts(2, 3, 0);
+      s.run(Duration.ofSeconds(10));
+      current.crash();
+      skipped.wipe();
+      s.cluster().network().heal();
 
-        outdated.start();
-        startWithJoin(
-            s.cluster(), skipped, s.cluster().members(), reportOf(outdated).history().id());
-        s.run(TIMEOUT);
+      outdated.start();
+      startWithJoin(s.cluster(), skipped, s.cluster().members(), reportOf(outdated).history().id());
+      s.run(TIMEOUT);
 
-        assertThat(List.of(outdated, skipped)).as(backend).noneMatch(SimNode::isLeader);
-        s.heal();
-        s.puts(2, 3, 0);
-        skipped.loseDisk();
-        skipped.start();
-        s.check();
-      }
+      assertThat(List.of(outdated, skipped)).as(backend).noneMatch(SimNode::isLeader);
+      s.heal();
+      s.puts(2, 3, 0);
+      skipped.loseDisk();
+      skipped.start();
+      s.check();
     }
   }
 
@@ -379,35 +351,33 @@ final class ReplacedDiskScenariosTest {
     wipeAPromotedLearner(/* addedAfterSwitch= */ false);
   }
 
-  private static void wipeAPromotedLearner(boolean addedAfterSwitch) {
-    try (var group = new BackendSwitchScenarioFixture(addedAfterSwitch ? "s3" : "vsr")) {
-      Scenario s = group.scenario;
-      SimCluster cluster = s.cluster();
-      cluster.expectChanges();
-      if (addedAfterSwitch) {
-        switchToRaft(group);
-      }
-      SimNode current = s.leader();
-      SimNode outdated = s.follower(1);
-      SimNode removed = s.follower(2);
-      NodeId name = cluster.nextName();
-      cluster.join(name);
-      SimNode added = cluster.node(name);
-      cut(s, outdated, added);
-      s.run(PAUSE);
-      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ true));
-      if (!addedAfterSwitch) {
-        switchToRaft(group);
-        s.leader().order(new AdminCommand.TransferLeadership(current.id()));
-      }
-      outdated.order(new AdminCommand.TakeSnapshot());
-      s.run(PAUSE);
-      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
-      change(s, new MemberChange.Remove(removed.id()));
-      removed.retire();
-
-      assertWipedJoinerElectsNoLeader(s, current, outdated, added);
+  private void wipeAPromotedLearner(boolean addedAfterSwitch) {
+    start(addedAfterSwitch ? "s3" : "vsr");
+    SimCluster cluster = s.cluster();
+    cluster.expectChanges();
+    if (addedAfterSwitch) {
+      switchToRaft();
     }
+    SimNode current = s.leader();
+    SimNode outdated = s.follower(1);
+    SimNode removed = s.follower(2);
+    NodeId name = cluster.nextName();
+    cluster.join(name);
+    SimNode added = cluster.node(name);
+    s.cut(outdated, added);
+    s.run(PAUSE);
+    change(new MemberChange.Add(name, name + ":1", /* learner= */ true));
+    if (!addedAfterSwitch) {
+      switchToRaft();
+      s.leader().order(new AdminCommand.TransferLeadership(current.id()));
+    }
+    outdated.order(new AdminCommand.TakeSnapshot());
+    s.run(PAUSE);
+    change(new MemberChange.Add(name, name + ":1", /* learner= */ false));
+    change(new MemberChange.Remove(removed.id()));
+    removed.retire();
+
+    assertWipedJoinerElectsNoLeader(current, outdated, added);
   }
 
   @Test
@@ -420,32 +390,29 @@ final class ReplacedDiskScenariosTest {
     growToThreeAndWipe("vsr");
   }
 
-  private static void growToThreeAndWipe(String firstBackend) {
-    try (var group = new BackendSwitchScenarioFixture(Backends.simulated(firstBackend), 2)) {
-      Scenario s = group.scenario;
-      SimCluster cluster = s.cluster();
-      cluster.expectChanges();
-      s.puts(1, 3, 0);
-      switchToRaft(group);
-      SimNode current = s.leader();
-      SimNode wiped = s.follower(1);
-      NodeId name = cluster.nextName();
-      cluster.join(name);
-      SimNode outdated = cluster.node(name);
-      cut(s, outdated, wiped);
-      s.run(PAUSE);
-      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ true));
-      outdated.order(new AdminCommand.TakeSnapshot());
-      s.run(PAUSE);
-      change(s, new MemberChange.Add(name, name + ":1", /* learner= */ false));
+  private void growToThreeAndWipe(String firstBackend) {
+    startCold(firstBackend, 2);
+    SimCluster cluster = s.cluster();
+    cluster.expectChanges();
+    s.puts(1, 3, 0);
+    switchToRaft();
+    SimNode current = s.leader();
+    SimNode wiped = s.follower(1);
+    NodeId name = cluster.nextName();
+    cluster.join(name);
+    SimNode outdated = cluster.node(name);
+    s.cut(outdated, wiped);
+    s.run(PAUSE);
+    change(new MemberChange.Add(name, name + ":1", /* learner= */ true));
+    outdated.order(new AdminCommand.TakeSnapshot());
+    s.run(PAUSE);
+    change(new MemberChange.Add(name, name + ":1", /* learner= */ false));
 
-      assertWipedJoinerElectsNoLeader(s, current, outdated, wiped);
-    }
+    assertWipedJoinerElectsNoLeader(current, outdated, wiped);
   }
 
   /** Commits without {@code outdated}, and then leaves it alone with an empty directory. */
-  private static void assertWipedJoinerElectsNoLeader(
-      Scenario s, SimNode current, SimNode outdated, SimNode wiped) {
+  private void assertWipedJoinerElectsNoLeader(SimNode current, SimNode outdated, SimNode wiped) {
     SimCluster cluster = s.cluster();
     GroupIdentity groupId = reportOf(current).history().id();
     outdated.crash();
@@ -462,44 +429,37 @@ final class ReplacedDiskScenariosTest {
     assertThat(List.of(outdated, wiped)).noneMatch(SimNode::isLeader);
   }
 
-  private static void switchToRaft(BackendSwitchScenarioFixture group) {
-    group.requestSwitch("raft", List.copyOf(group.scenario.cluster().nodes()));
-    group.scenario.run(Duration.ofSeconds(10));
+  private void switchToRaft() {
+    requestSwitch("raft", List.copyOf(s.cluster().nodes()));
+    s.run(Duration.ofSeconds(10));
   }
 
-  private static void change(Scenario s, MemberChange change) {
-    s.leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));
+  private void change(MemberChange change) {
+    s.leader().order(forced(change));
     s.run(Duration.ofSeconds(8));
-  }
-
-  private static void cut(Scenario s, SimNode one, SimNode other) {
-    s.cluster().network().link(one.toString(), other.toString()).cut();
-    s.cluster().network().link(other.toString(), one.toString()).cut();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {4, 5})
   void faultsCountVotersThatWereWipedBeforeTheSwitchAsLostDisks(int voters) {
-    try (var group = new BackendSwitchScenarioFixture(Backends.simulated("s3"), voters)) {
-      Scenario s = group.scenario;
-      s.untilEqual();
-      SimNode leader = s.leader();
-      List<SimNode> wiped = List.of(s.follower(1), s.follower(2)).subList(0, voters - 3);
-      wiped.forEach(SimNode::wipe);
-      group.requestSwitch("raft");
-      group.awaitGeneration(leader, 1);
+    startCold("s3", voters);
+    s.untilEqual();
+    SimNode leader = s.leader();
+    List<SimNode> wiped = List.of(s.follower(1), s.follower(2)).subList(0, voters - 3);
+    wiped.forEach(SimNode::wipe);
+    requestSwitch("raft");
+    awaitGeneration(leader, 1);
 
-      s.happens("lose-disk " + leader.id() + " for 100ms");
+    s.happens("lose-disk " + leader.id() + " for 100ms");
 
-      assertThat(s.cluster().expended()).isEmpty();
-      wiped.forEach(SimNode::start);
-      s.puts(2, 3, 0);
-      s.check();
-    }
+    assertThat(s.cluster().expended()).isEmpty();
+    wiped.forEach(SimNode::start);
+    s.puts(2, 3, 0);
+    s.check();
   }
 
   /** Sets the group id, without which the replica would wait for a leader before it connects. */
-  private static void startWithJoin(
+  private void startWithJoin(
       SimCluster cluster, SimNode node, List<NodeId> listed, GroupIdentity groupId) {
     node.writeConfigFile(
         new StartupConfig(cluster.group(), node.id(), "data", listed, true, cluster.spec(1))
@@ -509,68 +469,61 @@ final class ReplacedDiskScenariosTest {
 
   @Test
   void recoveringReplicaKeepsItsEntriesUntilItHasASnapshot() {
-    try (var group = new BackendSwitchScenarioFixture("paxos")) {
-      Scenario s = group.scenario;
-      SimNode leader = s.leader();
-      SimNode lost = s.follower(1);
-      SimNode other = s.follower(2);
-      lost.loseDisk();
-      lost.start();
-      s.until(() -> lost.disk().lastSlot() > 0, TIMEOUT, "the new disk has entries");
-      lost.crash();
-      group.requestSwitch("raft");
-      group.awaitGeneration(leader, 1);
-      other.crash();
+    start("paxos");
+    SimNode leader = s.leader();
+    SimNode lost = s.follower(1);
+    SimNode other = s.follower(2);
+    lost.loseDisk();
+    lost.start();
+    s.until(() -> lost.disk().lastSlot() > 0, TIMEOUT, "the new disk has entries");
+    lost.crash();
+    requestSwitch("raft");
+    awaitGeneration(leader, 1);
+    other.crash();
 
-      lost.start();
+    lost.start();
 
-      group.awaitGeneration(lost, 1);
-      assertThat(lost.disk().snapshotSlots()).isNotEmpty();
+    awaitGeneration(lost, 1);
+    assertThat(lost.disk().snapshotSlots()).isNotEmpty();
+    s.check();
+  }
+
+  private void startEmptyDuringAnOutage(LifecycleState expected) {
+    for (String backend : DISKS) {
+      start("vsr");
+      switchTo(backend);
+      SimNode outdated = s.follower(1);
+      List<SimNode> wiped = List.of(s.leader(), s.follower(2));
+      outdated.crash();
+      switchTo("s3");
+      s.puts(2, 3, 0);
+
+      s.happens("store-outage");
+      wiped.forEach(SimNode::wipe);
+      if (expected == LifecycleState.SWITCHING) {
+        outdated.start();
+      }
+      wiped.forEach(SimNode::start);
+      outdated.start();
+      assertThat(wiped).allMatch(node -> node.state() == expected);
+      s.run(TIMEOUT);
+
+      assertThat(wiped).as("the empty replicas").allMatch(node -> status(node).generation() == 0);
+      assertThat(status(outdated).backend().name()).isEqualTo(backend);
+      s.heal();
+      awaitAll(2);
       s.check();
     }
   }
 
-  private static void startEmptyDuringAnOutage(LifecycleState expected) {
-    for (String backend : BACKENDS) {
-      try (var group = new BackendSwitchScenarioFixture("vsr")) {
-        Scenario s = group.scenario;
-        group.switchTo(backend);
-        SimNode outdated = s.follower(1);
-        List<SimNode> wiped = List.of(s.leader(), s.follower(2));
-        outdated.crash();
-        group.switchTo("s3");
-        s.puts(2, 3, 0);
-
-        s.happens("store-outage");
-        wiped.forEach(SimNode::wipe);
-        if (expected == LifecycleState.SWITCHING) {
-          outdated.start();
-        }
-        wiped.forEach(SimNode::start);
-        outdated.start();
-        assertThat(wiped).allMatch(node -> node.state() == expected);
-        s.run(TIMEOUT);
-
-        assertThat(wiped)
-            .as("the empty replicas")
-            .allMatch(node -> group.status(node).generation() == 0);
-        assertThat(group.status(outdated).backend().name()).isEqualTo(backend);
-        s.heal();
-        s.cluster().nodes().forEach(node -> group.awaitGeneration(node, 2));
-        s.check();
-      }
-    }
-  }
-
-  private static Scenario start(String backend) {
-    Scenario s = Scenario.of(Backends.simulated(backend).ordinarily()).startCold();
+  private void startWithoutSwitches(String backend) {
+    s = Scenario.of(Backends.simulated(backend).ordinarily()).startCold();
     s.puts(1, 3, 0);
     s.untilEqual();
     assertThat(s.count(RECORDS)).isPositive();
-    return s;
   }
 
-  private static void replaceDisk(Scenario s, SimNode node) {
+  private void replaceDisk(SimNode node) {
     long records = s.count(RECORDS);
     node.loseDisk();
     s.heal();
