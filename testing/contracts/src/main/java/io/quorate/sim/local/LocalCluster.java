@@ -157,6 +157,16 @@ public final class LocalCluster implements AutoCloseable {
     return QuorateConfig.load(configFile(), NodeId.of(name), overrides);
   }
 
+  /** Returns the names of the initial members. */
+  public List<String> initialMembers() {
+    return initialMembers;
+  }
+
+  /** Returns the configured address of a member. */
+  public String address(String name) {
+    return String.valueOf(config(name).members().get(NodeId.of(name)));
+  }
+
   /** Returns the data directory of a replica. */
   public Path data(String name) {
     return directory.resolve("data/orders").resolve(name);

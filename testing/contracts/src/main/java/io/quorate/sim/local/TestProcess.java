@@ -144,6 +144,11 @@ public final class TestProcess implements AutoCloseable {
     return this;
   }
 
+  /** Sends a signal such as {@code STOP} or {@code CONT}. */
+  public void signal(String signal) {
+    command("sh", "-c", "kill -" + signal + " " + pid()).run();
+  }
+
   public boolean isAlive() {
     return process.isAlive();
   }

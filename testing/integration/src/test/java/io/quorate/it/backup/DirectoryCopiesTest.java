@@ -78,13 +78,11 @@ class DirectoryCopiesTest {
     write("a");
     String id = group.node("n1").status().identity().toString();
     group.killAll();
-    for (String name : group.names()) {
+    for (String name : group.initialMembers()) {
       Files.delete(group.data(name).resolve("members"));
     }
 
-    group.names().forEach(group::start);
-
-    group.awaitEach(node -> node.status().health().contains("in the log is " + id));
+    group.startAll().awaitEach(node -> node.status().health().contains("in the log is " + id));
   }
 
   private void startWithSnapshot(int size) {

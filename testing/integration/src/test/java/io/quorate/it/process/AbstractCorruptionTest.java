@@ -34,7 +34,7 @@ abstract class AbstractCorruptionTest {
   @BeforeAll
   void start(@TempDir Path tempDir) throws IOException {
     String log = kind.name().toLowerCase(Locale.ROOT);
-    victim = StoppedReplicaFixture.of(tempDir, "backend = raft, disk.log = " + log);
+    victim = new StoppedReplicaFixture(tempDir, "disk.log = " + log);
   }
 
   @BeforeEach
@@ -50,7 +50,7 @@ abstract class AbstractCorruptionTest {
   void corruptionIsRepairedOrPreventsStart(String what) throws IOException {
     FileCorruptor.damage(victim.files(), kind, what);
 
-    TestProcess process = victim.group().startOnly(StoppedReplicaFixture.NODE);
+    TestProcess process = victim.group().start(StoppedReplicaFixture.NODE);
     Await.until(
         () -> !process.isAlive() || process.out().contains("is ready"),
         () -> "the replica neither started nor exited" + process.output());

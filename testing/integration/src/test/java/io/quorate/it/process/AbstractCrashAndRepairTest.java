@@ -21,14 +21,14 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
   abstract String backend();
 
   @Override
-  MultiProcessCluster startGroup() throws IOException {
-    return MultiProcessCluster.start(workDir, "backend = " + backend() + ", disk.log = rocksdb");
+  MultiProcessCluster startGroup() {
+    return MultiProcessCluster.of(workDir, backend(), 3, "disk.log = rocksdb").startAll();
   }
 
   @Test
   @Tag("slow")
   void acknowledgedWritesSurviveCrashOfAllReplicas() {
-    FullCrashScenario.run(group, client, "b-");
+    CrashScenarios.killAll(group, "b-");
   }
 
   /** Acknowledged entries that become corrupt are repaired without operator action. */
@@ -36,33 +36,32 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
   void corruptEntriesAreRepairedAndShownInStatus() throws IOException {
     String victim = "n3";
     CliResult.run(group.loadCommand("c-", 500)).assertSucceeds();
-    group.awaitCaughtUp(client);
+    group.awaitCaughtUp();
     restart(victim); // Restarting flushes RocksDB's write-ahead log to SST files.
     group.process(victim).close();
-    FileCorruptor.corruptEntries(group.data(victim), LogStorageType.ROCKSDB);
+    FileCorruptor.corruptEntries(group.layout().data(victim), LogStorageType.ROCKSDB);
 
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    group.startAll();
+    group.awaitCaughtUp();
     Await.until(
-        () -> repairedEntryCount(victim) > 0,
-        () -> "nothing was repaired: " + MultiProcessCluster.reports(client));
+        () -> repairedEntryCount(victim) > 0, () -> "nothing was repaired: " + group.reports());
     group.awaitStatus(status -> assertThat(status).contains("repaired slots"));
     try (QuorateClient directClient = group.connectOnly(victim)) {
       assertThat(KvTestUtils.scanAll(directClient, "c-", ReadConsistency.local(0)))
           .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
     }
     group.process(victim).close();
-    assertThat(FileCorruptor.inspectionVerdict(group.data(victim))).startsWith("sound");
+    assertThat(FileCorruptor.inspectionVerdict(group.layout().data(victim))).startsWith("sound");
   }
 
   private void restart(String node) {
     group.process(node).close();
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    group.startAll();
+    group.awaitCaughtUp();
   }
 
   private long repairedEntryCount(String node) {
-    ReplicaReport report = MultiProcessCluster.reports(client).get(node);
+    ReplicaReport report = group.reports().get(node);
     String count = report == null ? null : report.protocol().details().get("repaired_slots");
     return count == null ? 0 : Long.parseLong(count);
   }

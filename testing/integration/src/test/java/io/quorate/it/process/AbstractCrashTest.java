@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 abstract class AbstractCrashTest extends AbstractMultiProcessTest {
   @Test
   void loadSurvivesLeaderCrash() throws IOException {
-    LeaderCrashScenario.run(group, client, "a-", 10_000);
+    CrashScenarios.killLeader(group, "a-", 10_000);
   }
 
   @Test
   @Tag("slow")
   void largeLoadSurvivesLeaderCrash() throws IOException {
-    LeaderCrashScenario.run(group, client, "big-", 100_000);
+    CrashScenarios.killLeader(group, "big-", 100_000);
   }
 
   /**
@@ -34,12 +34,12 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
   final String terminateLeader() {
     IncrementLoad increments = new IncrementLoad(client, "d");
     increments.awaitMore(200);
-    String leader = group.awaitLeader(client);
+    String leader = group.awaitLeader();
 
     long terminatedMillis = System.currentTimeMillis();
     group.process(leader).terminate();
     int code = group.process(leader).awaitExit();
-    String next = group.awaitLeader(client);
+    String next = group.awaitLeader();
     String reasons = electionReasonsSince(terminatedMillis, leader);
     increments.awaitMore(200);
     increments.stopAndVerify();

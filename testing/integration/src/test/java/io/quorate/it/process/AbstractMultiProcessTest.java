@@ -5,7 +5,7 @@ package io.quorate.it.process;
 import io.quorate.node.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
@@ -19,31 +19,31 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(MultiProcessCluster.CPU)
 abstract class AbstractMultiProcessTest {
   Path workDir;
-  MultiProcessCluster group;
+  @AutoClose MultiProcessCluster group;
   QuorateClient client;
 
   abstract MultiProcessCluster startGroup() throws IOException;
+
+  /** Starts three S3 replicas that use a bucket of a local server. */
+  final MultiProcessCluster startOnBucket(String bucket, String endpoint, String settings) {
+    var s3 = MultiProcessCluster.of(workDir, "s3", 3, settings);
+    s3.layout()
+        .configure("s3 { store = bucket, prefix = prod, max-puts-per-second = 0 }")
+        .set("s3.bucket", bucket)
+        .set("s3.endpoint", endpoint);
+    return s3.startAll();
+  }
 
   @BeforeAll
   final void start(@TempDir Path directory) throws IOException {
     workDir = directory;
     group = startGroup();
-    client = group.connect();
-  }
-
-  @AfterAll
-  void stop() {
-    if (client != null) {
-      client.close();
-    }
-    if (group != null) {
-      group.close();
-    }
+    client = group.client();
   }
 
   @BeforeEach
   void ensureAllRunning() {
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    group.startAll();
+    group.awaitCaughtUp();
   }
 }

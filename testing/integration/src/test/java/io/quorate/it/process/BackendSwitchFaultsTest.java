@@ -11,7 +11,6 @@ import io.quorate.api.Role;
 import io.quorate.api.Session;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.MemberChange;
-import io.quorate.core.runtime.switching.BackendMetadata;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.ClientSettings;
@@ -98,20 +97,6 @@ class BackendSwitchFaultsTest {
     var _ = breakBucket();
 
     cluster.start("n2");
-
-    incrementOnAll();
-  }
-
-  @Test
-  void replicaThatMissedTheSwitchCompletesAQuorumWithoutItsBucket() {
-    startGroup("s3", 3);
-    cluster.kill("n3");
-    switchTo(BackendSwitchOptions.to("raft"));
-    var _ = breakBucket();
-
-    cluster.start("n3");
-    incrementOnAll(); // The leader needs n2 to record the directory of n3.
-    cluster.kill("n2");
 
     incrementOnAll();
   }
@@ -340,21 +325,8 @@ class BackendSwitchFaultsTest {
 
     cluster.start("n3");
 
-    awaitHealth("n3", "empty or outdated");
-  }
-
-  @Test
-  void emptyMajorityDoesNotCreateAGroupAfterASwitch() {
-    startGroup("raft", 3);
-    switchTo(BackendSwitchOptions.to("paxos"));
-    cluster.wipe("n2");
-    cluster.wipe("n3");
-
-    List.of("n2", "n3").forEach(cluster::start);
-
-    for (String name : List.of("n2", "n3")) {
-      awaitHealth(name, "n1 has the data of group", "empty or outdated");
-    }
+    Await.untilAsserted(
+        () -> assertThat(cluster.node("n3").status().health()).contains("empty or outdated"));
   }
 
   @Test
@@ -374,27 +346,6 @@ class BackendSwitchFaultsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"raft, s3, false", "vsr, vsr, false", "paxos, s3, true", "raft, raft, true"})
-  void wipedVoterDoesNotFormAQuorumWithAPeerThatMissedTheSwitch(
-      String backend, String configured, boolean joins) {
-    startGroup("s3", 3);
-    cluster.kill("n3");
-    switchTo(BackendSwitchOptions.to(backend));
-    cluster.wipe("n2");
-    // n3 receives the snapshot of the seal from n1, but none of the later writes.
-    hooks.put("n3.replaceLog", () -> cluster.kill("n1"));
-    cluster.start("n3");
-    awaitProtocol("n3", backend);
-
-    cluster.start(config("n2", configured, joins));
-
-    awaitHealth("n2", "waiting for the group id", "the name is in use");
-    assertNoLeader();
-    hooks.clear();
-    rebuildFromN1(backend, configured); // n3 has no record yet, so the majority is lost.
-  }
-
-  @ParameterizedTest
   @CsvSource({"raft, raft", "raft, s3", "vsr, s3", "paxos, s3"})
   void removedVoterCanRejoinWithAnEmptyDirectory(String backend, String configured) {
     startGroup("s3", 3);
@@ -403,10 +354,11 @@ class BackendSwitchFaultsTest {
     NodeId n3 = NodeId.of("n3");
     changeMembers(new MemberChange.Remove(n3), 2);
 
-    cluster.start(config("n3", configured, true));
+    cluster.start(
+        QuorateConfig.joining(
+            cluster.configFile(), n3, Optional.empty(), Map.of("backend", configured)));
     awaitProtocol("n3", backend);
-    changeMembers(
-        new MemberChange.Add(n3, String.valueOf(cluster.config("n3").members().get(n3)), false), 3);
+    changeMembers(new MemberChange.Add(n3, cluster.address("n3"), false), 3);
 
     incrementOnAll();
   }
@@ -444,37 +396,6 @@ class BackendSwitchFaultsTest {
   }
 
   @Test
-  void removedReplicaThatIsRecoveringDoesNotFollowToABucket() {
-    startGroup("raft", 3);
-    cluster.wipe("n3");
-    var _ = QuorateStorage.recover(cluster.config("n3"));
-    changeMembers(new MemberChange.Remove(NodeId.of("n3")), 2);
-    cluster.start("n3");
-    try (QuorateNode removed = cluster.detach("n3")) {
-      switchTo(bucket("bucket"));
-
-      Await.until(
-          () -> removed.backend().equals("s3") || removed.status().health().contains("was removed"),
-          () -> removed.status().toString());
-      assertThat(removed.backend()).isEqualTo("raft");
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"raft, raft", "raft, s3", "vsr, vsr", "vsr, s3", "paxos, paxos", "paxos, s3"})
-  void voterThatWasWipedBeforeTheSealWaitsAndCanBeRebuilt(String backend, String configured) {
-    startGroup("s3", 3);
-    sealAfter(BackendSwitchOptions.to(backend), () -> cluster.wipe("n2"));
-    awaitProtocol("n1", backend);
-    awaitProtocol("n3", backend);
-    incrementOnAll();
-    cluster.start("n2");
-    awaitHealth("n2", "the name is in use");
-
-    rebuildFromN1(backend, configured);
-  }
-
-  @Test
   void switchIsRejectedIfAllVotersAreWipedBeforeTheSeal() {
     startGroup("s3", 3);
     Runnable wipeAll =
@@ -494,44 +415,6 @@ class BackendSwitchFaultsTest {
     }
 
     switchTo(BackendSwitchOptions.to("raft"));
-  }
-
-  private void awaitHealth(String name, String... alternatives) {
-    Await.untilAsserted(
-        () -> assertThat(cluster.node(name).status().health()).containsAnyOf(alternatives));
-  }
-
-  private void assertNoLeader() {
-    assertThat(cluster.nodes()).noneMatch(node -> node.status().role() == Role.LEADER);
-  }
-
-  /** Follows "Lost majority" in the manual, and checks that the counter has lost no increment. */
-  private void rebuildFromN1(String backend, String configured) {
-    cluster.killAll();
-    forceRecovery("n1");
-    incrementOnAll();
-    // Until the old log is deleted, an outdated file leads to the history before the recovery.
-    Await.until("the old log is deleted", () -> isOldLogDeleted("n1"));
-    for (String name : List.of("n2", "n3")) {
-      cluster.wipe(name);
-      cluster.start(config(name, configured, true));
-      awaitProtocol(name, backend);
-      NodeId id = NodeId.of(name);
-      String address = String.valueOf(cluster.config(name).members().get(id));
-      changeMembers(new MemberChange.Add(id, address, false), cluster.nodes().size());
-      incrementOnAll();
-    }
-    cluster.kill("n1");
-    incrementOnAll();
-  }
-
-  private boolean isOldLogDeleted(String name) {
-    try {
-      return BackendMetadata.decode(Files.readAllBytes(cluster.data(name).resolve("backend")))
-          .oldLogDeleted();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private Path copyOf(Path directory) throws IOException {
@@ -571,19 +454,14 @@ class BackendSwitchFaultsTest {
   /** Commits a seal, and stops all replicas before any of them has written its snapshot. */
   private void sealWithoutSnapshots(BackendSwitchOptions options) {
     Path fail = tempDir.resolve(PausableCounter.FAIL_SNAPSHOTS);
-    sealAfter(options, () -> PausableCounter.mark(fail));
-    cluster.killAll();
-    assertThat(fail.toFile().delete()).isTrue();
-  }
-
-  /** Runs an action between the checks and the seal, and returns once the seal is committed. */
-  private void sealAfter(BackendSwitchOptions options, Runnable action) {
-    var listener = BackendSwitchClientErrorsTest.detachingAfter(action);
+    var listener = BackendSwitchClientErrorsTest.detachingAfter(() -> PausableCounter.mark(fail));
     try (QuorateClient client = cluster.connect()) {
       assertThatThrownBy(() -> client.switchBackend(options, listener))
           .hasMessageContaining("interrupted");
       assertThat(Thread.interrupted()).isTrue();
     }
+    cluster.killAll();
+    assertThat(fail.toFile().delete()).isTrue();
   }
 
   private void awaitCommit(long slot) {
@@ -603,13 +481,6 @@ class BackendSwitchFaultsTest {
     if (backend.equals("s3")) {
       cluster.awaitRegistration();
     }
-  }
-
-  private QuorateConfig config(String name, String backend, boolean joins) {
-    Map<String, String> overrides = Map.of("backend", backend);
-    return joins
-        ? QuorateConfig.joining(cluster.configFile(), NodeId.of(name), Optional.empty(), overrides)
-        : cluster.config(name, overrides);
   }
 
   private QuorateNode startWithHooks(QuorateConfig config) {

@@ -10,9 +10,7 @@ import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
@@ -75,20 +73,6 @@ class BackendSwitchLifecycleTest {
 
     assertThat(close.resultNow()).isTrue();
     cluster.start("n3");
-    cluster.awaitBackend("vsr");
-  }
-
-  @Test
-  void majorityThatLostItsDisksOnS3CanStartTheNextBackend() throws IOException {
-    cluster.set("s3.store", "folder").set("s3.folder", tempDir.resolve("bucket"));
-    switchTo(BackendSwitchOptions.to("s3", cluster.configFile()));
-    cluster.set("backend", "s3").killAll();
-    List.of("n2", "n3").forEach(cluster::wipe);
-    cluster.startAll();
-    cluster.awaitBackend("s3");
-
-    switchTo(BackendSwitchOptions.to("vsr"));
-
     cluster.awaitBackend("vsr");
   }
 

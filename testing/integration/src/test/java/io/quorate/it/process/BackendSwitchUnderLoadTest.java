@@ -9,8 +9,6 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.BackendSwitchListener;
 import io.quorate.node.BackendSwitchOptions;
 import io.quorate.node.BackendSwitchResult;
-import io.quorate.node.ClientSettings;
-import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
@@ -19,17 +17,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,33 +57,25 @@ class BackendSwitchUnderLoadTest {
           new Switch("paxos", CrashPoint.AFTER_CONVERSION),
           new Switch("s3", CrashPoint.DURING_SNAPSHOT));
 
-  private static final List<String> NODES = List.of("n1", "n2", "n3");
-
   @TempDir private Path tempDir;
-  private Path config;
-  private final Map<String, TestProcess> processes = new TreeMap<>();
-  private final ExecutorService executor = Executors.newSingleThreadExecutor();
+  @AutoClose private MultiProcessCluster group;
 
-  @AfterEach
-  void stop() {
-    executor.shutdownNow();
-    processes.values().forEach(TestProcess::close);
-  }
+  @AutoClose("shutdownNow")
+  private final ExecutorService executor = Executors.newSingleThreadExecutor();
 
   @Test
   void clientsSeeOnlyPauses() throws IOException {
     try (S3ServerProcess store = S3ServerProcess.start(tempDir);
-        QuorateClient client = startGroup(store);
-        var load = new CounterWorkload(client.log())) {
+        var load = new CounterWorkload(startGroup(store).log())) {
+      QuorateClient client = group.client();
       for (Switch next : SWITCHES) {
         String backend = next.backend();
         load.awaitMore(300);
         String killed = switchAndKillLeader(client, backend, next.crashPoint());
         load.awaitMore(300);
         start(killed);
-        awaitBackend(client, backend);
-        CliResult repeated =
-            CliResult.run("admin", "switch-backend", "--to", backend, "--config", config);
+        awaitBackend(backend);
+        CliResult repeated = group.run("admin", "switch-backend", "--to", backend);
         assertThat(repeated.out()).as(repeated.err()).contains("uses " + backend);
       }
       long increments = load.stopAndVerify();
@@ -96,8 +83,7 @@ class BackendSwitchUnderLoadTest {
           () -> client.admin().effects().join().isEmpty(), () -> "effects are still pending");
       assertOneKeyPerEffect(increments);
     } catch (AssertionError e) {
-      throw new AssertionError(
-          processes.values().stream().map(TestProcess::output).collect(Collectors.joining()), e);
+      throw new AssertionError(group == null ? "" : group.output(), e);
     }
   }
 
@@ -109,7 +95,7 @@ class BackendSwitchUnderLoadTest {
         BackendSwitchClientErrorsTest.listenerForStep(
             BackendSwitchListener.Step.SEALING,
             () -> {
-              String leader = MultiProcessCluster.awaitLeader(client, node -> true, () -> "");
+              String leader = group.awaitLeader();
               if (crashPoint != CrashPoint.AFTER_CONVERSION) {
                 PausableCounter.mark(pauseSnapshots);
               }
@@ -117,28 +103,27 @@ class BackendSwitchUnderLoadTest {
                 PausableCounter.mark(tempDir.resolve(PausableCounter.PAUSE_COMMANDS + leader));
                 Await.until(
                     "the leader blocks",
-                    () -> processes.get(leader).out().contains(PausableCounter.PAUSE_COMMANDS));
+                    () -> group.process(leader).out().contains(PausableCounter.PAUSE_COMMANDS));
               }
               sealingLeader.complete(leader);
             });
     Future<BackendSwitchResult> call =
-        executor.submit(
-            () -> client.switchBackend(BackendSwitchOptions.to(backend, config), listener));
+        executor.submit(() ->
+            client.switchBackend(
+                BackendSwitchOptions.to(backend, group.layout().configFile()), listener));
     Predicate<ReplicaReport> atCrashPoint =
         crashPoint == CrashPoint.AFTER_CONVERSION
             ? report -> report.backend().equals(backend)
             : report -> report.health().startsWith("switching the backend");
     Await.until(
         "the switch reaches " + crashPoint,
-        () ->
-            call.isDone()
-                || MultiProcessCluster.reports(client).values().stream().anyMatch(atCrashPoint));
+        () -> call.isDone() || group.reports().values().stream().anyMatch(atCrashPoint));
     if (call.state() == Future.State.FAILED) {
       throw new AssertionError("the switch to " + backend + " failed", call.exceptionNow());
     }
 
     String leader = Await.value(sealingLeader);
-    processes.get(leader).close();
+    group.process(leader).close();
     Files.deleteIfExists(pauseSnapshots);
     Files.deleteIfExists(tempDir.resolve(PausableCounter.PAUSE_COMMANDS + leader));
 
@@ -160,37 +145,31 @@ class BackendSwitchUnderLoadTest {
   }
 
   /** Starts the group on S3. The configuration file is not updated after a switch. */
-  private QuorateClient startGroup(S3ServerProcess store) throws IOException {
-    config =
-        new LocalCluster(tempDir, "s3", NODES.size())
-            .withBucket(store.url())
-            .set("s3.max-puts-per-second", 0)
-            .set("s3.probe", false) // It is slow, and tested separately.
-            .configFile();
-    NODES.forEach(this::start);
-    QuorateClient client =
-        QuorateClient.connect(
-            GroupConfig.load(config, Map.of()), ClientSettings.DEFAULT.withTimeout(Await.TIMEOUT));
-    awaitBackend(client, "s3");
-    return client;
+  private QuorateClient startGroup(S3ServerProcess store) {
+    // The probe is slow, and tested separately.
+    group =
+        new MultiProcessCluster(
+            new LocalCluster(tempDir, "s3", 3)
+                .withBucket(store.url())
+                .configure("s3 { max-puts-per-second = 0, probe = false }"));
+    group.nodes().forEach(this::start);
+    awaitBackend("s3");
+    return group.client();
   }
 
   private void start(String node) {
-    processes.put(
-        node,
-        TestProcess.java(PausableCounter.class, config.toString(), node)
-            .jvmOptions(QuorateJvm.SMALL_HEAP, "-Dquorate.log=INFO")
-            .directory(tempDir)
-            .start());
+    var counter =
+        TestProcess.java(PausableCounter.class, group.layout().config(), node)
+            .jvmOptions(QuorateJvm.SMALL_HEAP, "-Dquorate.log=INFO");
     // One at a time, so that the JVMs do not share one timeout on a busy machine.
-    processes.get(node).awaitLine(PausableCounter.STARTED);
+    group.start(node, counter.directory(tempDir)).awaitLine(PausableCounter.STARTED);
   }
 
-  private static void awaitBackend(QuorateClient client, String backend) {
+  private void awaitBackend(String backend) {
     Await.untilAsserted(() -> {
-      client.findMembers(Await.TIMEOUT);
-      assertThat(MultiProcessCluster.reports(client).values())
-          .hasSameSizeAs(NODES)
+      group.client().findMembers(Await.TIMEOUT);
+      assertThat(group.reports().values())
+          .hasSameSizeAs(group.nodes())
           .allMatch(report ->
               report.backend().equals(backend)
                   && report.healthy()

@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Item;
 import io.quorate.sim.local.TestProcess;
@@ -14,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,20 +33,15 @@ class DamagedBucketTest {
   private static final int KEYS = 20;
 
   @TempDir private Path tempDir;
-  private MultiProcessCluster group;
-  private QuorateClient client;
+  @AutoClose private MultiProcessCluster group;
   private List<Item> written;
 
   /** Starts a replica, writes some keys, and kills it. */
   @BeforeEach
-  void write() throws IOException {
-    group =
-        MultiProcessCluster.start(
-            tempDir,
-            List.of(NODE),
-            "backend = s3\n  s3 { store = folder, folder = \"%s\" }".formatted(bucket()));
-    client = group.connect();
-    try (KvClient store = KvClient.open(client.log()).join()) {
+  void write() {
+    group = MultiProcessCluster.of(tempDir, "s3", 1, "").startAll();
+
+    try (KvClient store = KvClient.open(group.client().log()).join()) {
       for (int i = 0; i < KEYS; i++) {
         store.put("key-" + i, "value").join();
       }
@@ -56,18 +50,12 @@ class DamagedBucketTest {
     kill();
   }
 
-  @AfterEach
-  void stop() {
-    client.close();
-    group.close();
-  }
-
   private Path bucket() {
     return tempDir.resolve("bucket");
   }
 
   private List<Item> contents() {
-    return KvTestUtils.scanAll(client, "key-", ReadConsistency.LINEARIZABLE);
+    return KvTestUtils.scanAll(group.client(), "key-", ReadConsistency.LINEARIZABLE);
   }
 
   private void kill() {
@@ -78,7 +66,7 @@ class DamagedBucketTest {
   void haltsIfRootWasRolledBack() throws IOException {
     Path root = singleFile("root");
     Path old = Files.copy(root, tempDir.resolve("old-root"));
-    group.startMissing();
+    group.startAll();
     kill();
     Path newest = Files.move(root, tempDir.resolve("newest-root"));
     Files.copy(old, root);
@@ -93,12 +81,12 @@ class DamagedBucketTest {
 
   @Test
   void haltsIfBucketBelongsToAnotherGroup() throws IOException {
-    Path data = Files.move(group.data(NODE), tempDir.resolve("data-of-this"));
+    Path data = Files.move(group.layout().data(NODE), tempDir.resolve("data-of-this"));
     Path objects = Files.move(bucket(), tempDir.resolve("bucket-of-this"));
-    group.startMissing();
+    group.startAll();
     kill();
-    Files.move(group.data(NODE), tempDir.resolve("data-of-other"));
-    Files.move(data, group.data(NODE));
+    Files.move(group.layout().data(NODE), tempDir.resolve("data-of-other"));
+    Files.move(data, group.layout().data(NODE));
 
     assertHalts("belongs to another group with the same name", "Correct quorate.s3.prefix");
 
@@ -127,7 +115,7 @@ class DamagedBucketTest {
     damaged[damaged.length / 2] ^= 4;
     Files.write(slot, damaged);
     // Move the local data away to force a read from the bucket.
-    Files.move(group.data(NODE), tempDir.resolve("cache"));
+    Files.move(group.layout().data(NODE), tempDir.resolve("cache"));
 
     assertHalts("/orders/log/", "000000003");
 
@@ -141,7 +129,7 @@ class DamagedBucketTest {
    * texts.
    */
   private void assertHalts(String... expectedTexts) {
-    TestProcess process = group.startOnly(NODE);
+    TestProcess process = group.start(NODE);
     int code = process.awaitExit();
     assertThat(code).as(process.output()).isEqualTo(1);
     List<String> errors =
@@ -151,7 +139,7 @@ class DamagedBucketTest {
   }
 
   private void assertNoDataLost() {
-    group.startMissing();
+    group.startAll();
     assertThat(contents()).isEqualTo(written);
   }
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.coordination.Coordination;
 import io.quorate.coordination.CoordinationStateMachine;
 import io.quorate.coordination.Lease;
-import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
@@ -18,9 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -39,8 +35,7 @@ final class LockProcessTest {
           + " && read -r reply <&3; do echo $reply; sleep 0.05; done' $0 & wait";
 
   private final FencedResource resource = new FencedResource();
-  private final List<TestProcess> processes = new ArrayList<>();
-  private final Map<String, TestProcess> replicas = new TreeMap<>();
+  private MultiProcessCluster processes;
   @TempDir private Path directory;
   private LocalCluster group;
   private int holders;
@@ -50,7 +45,9 @@ final class LockProcessTest {
   @AfterEach
   void stop() throws IOException {
     resource.close();
-    processes.forEach(TestProcess::close);
+    if (processes != null) {
+      processes.close();
+    }
     group.close();
   }
 
@@ -130,7 +127,7 @@ final class LockProcessTest {
         wrapped(limited, "setpriv", "--reuid=65534", "sh", "-c", "echo holding; read -r line");
     holder.awaitLine("holding");
 
-    signal("TERM", holder);
+    holder.signal("TERM");
     holder.awaitLine("cannot stop");
     assertThat(run("--wait", "7s", "--", "true").code()).isEqualTo(75);
     holder.input("\n");
@@ -144,8 +141,7 @@ final class LockProcessTest {
     words.addAll(List.of("-cp", ChildClassPath.classPath(), "io.quorate.cli.Main"));
     words.addAll(List.of(arguments("--lease", "4s", "--")));
     words.addAll(List.of(command));
-    processes.add(TestProcess.command(words.toArray(String[]::new)).mergeOutput().start());
-    return processes.getLast();
+    return processes.startOther(TestProcess.command(words.toArray(String[]::new)).mergeOutput());
   }
 
   @Test
@@ -163,20 +159,20 @@ final class LockProcessTest {
   void survivesFaultsOfHoldersAndReplicas(String backend) throws Exception {
     startGroup(backend, 3);
     TestProcess holder = awaitWriting(contend());
-    String leader = awaitLeader();
-    replicas.get(leader).kill().awaitExit();
+    String leader = processes.awaitLeader();
+    processes.process(leader).kill().awaitExit();
     holder = killHolder(holder);
-    serve(leader).awaitLine(QuorateJvm.READY);
+    processes.startAll();
 
     TestProcess waiter = contend();
     waiter.awaitLine("is held by");
-    replicas.values().forEach(replica -> signal("STOP", replica));
+    processes.processes().forEach(replica -> replica.signal("STOP"));
     assertThat(holder.awaitExit()).isEqualTo(76);
-    replicas.values().forEach(replica -> signal("CONT", replica));
+    processes.processes().forEach(replica -> replica.signal("CONT"));
     awaitWriting(waiter);
     assertThat(resource.rejected()).isEmpty();
 
-    signal("STOP", replicas.get(awaitLeader()));
+    processes.process(processes.awaitLeader()).signal("STOP");
     pauseHolder(waiter);
   }
 
@@ -190,11 +186,11 @@ final class LockProcessTest {
 
   /** The command of a paused holder keeps writing, and only its token shows that it is stale. */
   private TestProcess pauseHolder(TestProcess holder) {
-    signal("STOP", holder);
+    holder.signal("STOP");
     long stale = resource.accepted().getLast();
     TestProcess next = awaitWriting(contend());
     holder.awaitLine("rejected");
-    signal("CONT", holder);
+    holder.signal("CONT");
     assertThat(holder.awaitExit()).isEqualTo(76);
     int rejected = resource.rejected().size();
     awaitWriting(next);
@@ -217,30 +213,16 @@ final class LockProcessTest {
 
   private void startGroup(String backend, int size) {
     group = new LocalCluster(directory, backend, size);
-    IntStream.rangeClosed(1, size).forEach(i -> serve("n" + i));
-    replicas.values().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
-  }
-
-  private TestProcess serve(String node) {
-    processes.add(QuorateJvm.serve(group.configFile(), node, "--machine", "coordination").start());
-    replicas.put(node, processes.getLast());
-    return processes.getLast();
-  }
-
-  private String awaitLeader() {
-    try (QuorateClient client = group.connect()) {
-      return MultiProcessCluster.awaitLeader(client, node -> true, () -> "");
-    }
+    processes = new MultiProcessCluster(group);
+    processes.withLauncher(node -> processes.serve(node, "--machine", "coordination")).startAll();
   }
 
   private TestProcess contend() {
     holders++;
-    processes.add(
+    return processes.startOther(
         QuorateJvm.current(directory)
             .arguments(arguments("--lease", "4s", "--", "sh", "-c", WRITER, "" + resource.port()))
-            .mergeOutput()
-            .start());
-    return processes.getLast();
+            .mergeOutput());
   }
 
   private CliResult run(String... more) {
@@ -252,9 +234,5 @@ final class LockProcessTest {
             Stream.of("lock", "job", "--config", group.config(), "--timeout", "60s"),
             Stream.of(more))
         .toArray(String[]::new);
-  }
-
-  private static void signal(String name, TestProcess process) {
-    TestProcess.command("sh", "-c", "kill -" + name + " " + process.pid()).run();
   }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,18 +30,16 @@ class MemberReplacementTest {
   @Test
   @Tag("full")
   void replacesAllRaftMembers() throws IOException {
-    replacingAllMembersLosesAndDuplicatesNothing("backend = raft");
+    replacingAllMembersLosesAndDuplicatesNothing("raft");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"backend = vsr", "backend = paxos"})
+  @ValueSource(strings = {"vsr", "paxos"})
   @Tag("slow")
   void replacingAllMembersLosesAndDuplicatesNothing(String backend) throws IOException {
-    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, backend);
-        QuorateClient client = group.connect()) {
-      FaultUnderLoadScenario.run(
+    try (var group = MultiProcessCluster.of(tempDir, backend, 3, "").startAll()) {
+      CrashScenarios.underLoad(
           group,
-          client,
           "key-",
           KEYS,
           () -> {
@@ -50,26 +47,20 @@ class MemberReplacementTest {
             replaceDead(group, "n2", "n5");
             replaceDead(group, "n3", "n6");
           });
-
-      client.findMembers(Await.TIMEOUT);
-      group.awaitCaughtUp(client);
+      group.client().findMembers(Await.TIMEOUT);
+      group.awaitCaughtUp();
       try (QuorateClient another = group.connectOnly("n6")) {
         KvTestUtils.assertLoadedOnce(another, "key-", KEYS);
       }
     }
   }
 
-  static void replaceDead(MultiProcessCluster group, String dead, String fresh) {
-    try {
-      group.process(dead).kill();
-      String address = group.startToJoin(fresh);
-      CliResult replaced =
-          CliResult.run(
-              "admin", "replace", dead, fresh + "=" + address, "--config", group.currentConfig());
-      assertThat(replaced.code()).as(replaced + group.output()).isZero();
-      group.forget(dead);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static void replaceDead(MultiProcessCluster group, String dead, String fresh) {
+    group.process(dead).kill();
+    group.join(fresh);
+    CliResult replaced =
+        group.run("admin", "replace", dead, fresh + "=" + group.layout().address(fresh));
+    assertThat(replaced.code()).as(replaced + group.output()).isZero();
+    group.forget(dead);
   }
 }

@@ -53,9 +53,9 @@ final class MovedMembersTest {
   @Test
   @ResourceLock(MultiProcessCluster.CPU)
   void warnsIfNoReplicaIsAtTheAnnouncedAddress() throws IOException {
-    try (var group = MultiProcessCluster.start(directory)) {
+    try (var group = MultiProcessCluster.of(directory, "raft", 3, "").startAll()) {
       String wrong = FreePorts.address();
-      CliResult moved = CliResult.run("admin", "move", "n3", wrong, "--config", group.config());
+      CliResult moved = group.run("admin", "move", "n3", wrong);
 
       assertThat(moved.code()).as(moved.toString()).isZero();
       assertThat(moved.err()).contains("warning: cannot connect to " + wrong + ". Start n3 there");
@@ -66,14 +66,14 @@ final class MovedMembersTest {
   @ResourceLock(MultiProcessCluster.CPU)
   @Tag("essential") // Also fails if a logger is created before serve has configured logging.
   void warnsIfAMovedReplicaReturnsToItsOldAddress() throws IOException {
-    try (var group = MultiProcessCluster.start(directory, List.of("n1"), "backend = raft")) {
-      String old = group.address("n1");
+    try (var group = MultiProcessCluster.of(directory, "raft", 1, "").startAll()) {
+      String old = group.layout().address("n1");
       String announced = FreePorts.address();
-      CliResult.run("admin", "move", "n1", announced, "--config", group.config()).assertSucceeds();
+      group.run("admin", "move", "n1", announced).assertSucceeds();
       assertThat(group.output()).doesNotContain("its log has the address");
       group.process("n1").kill().awaitExit();
 
-      group.startMissing();
+      group.startAll();
 
       assertThat(group.output())
           .contains("listens at " + old + ", but its log has the address " + announced);

@@ -2,8 +2,6 @@
 
 package io.quorate.it.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.port.ReplicaReport;
@@ -12,6 +10,7 @@ import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,18 +19,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A group of key-value replicas in child processes. They share a configuration like those in {@code
- * samples/conf}, but with free ports and a temporary directory.
- */
+/** Runs the replicas of a {@link LocalCluster} in child processes, with {@code quorate serve}. */
 final class MultiProcessCluster implements AutoCloseable {
   /** The JUnit resource lock of tests that run several JVMs, which would starve each other. */
   static final String CPU = "cpu";
@@ -45,100 +42,49 @@ final class MultiProcessCluster implements AutoCloseable {
           .withAttemptTimeout(Duration.ofSeconds(1))
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
-  private final Path directory;
+  private final LocalCluster layout;
   private final List<String> nodes;
-  private final String backend;
-  private final UnaryOperator<TestProcess.Builder> machine;
-  private final Path config;
-  private final SortedMap<String, Integer> ports = new TreeMap<>();
-  private final SortedMap<String, TestProcess> processes = new TreeMap<>();
+  private final SortedMap<String, TestProcess> replicas = new TreeMap<>();
+  private final List<TestProcess> started = new ArrayList<>();
+  private Function<String, TestProcess.Builder> launcher = this::serve;
+  private @Nullable QuorateClient client;
 
-  private MultiProcessCluster(
-      Path directory,
-      List<String> nodes,
-      String backend,
-      UnaryOperator<TestProcess.Builder> machine)
-      throws IOException {
-    this.directory = directory;
-    this.nodes = new ArrayList<>(nodes);
-    this.backend = backend;
-    this.machine = machine;
-    List<Integer> free = FreePorts.nextPorts(nodes.size());
-    for (int i = 0; i < nodes.size(); i++) {
-      ports.put(nodes.get(i), free.get(i));
-    }
-    config = write("quorate.conf", nodes);
+  /** Uses the configuration and the directories of a cluster, without starting any replica. */
+  MultiProcessCluster(LocalCluster layout) {
+    this.layout = layout;
+    nodes = new ArrayList<>(layout.initialMembers());
   }
 
-  /** Starts three replicas of the Raft backend and waits until each is ready. */
-  static MultiProcessCluster start(Path directory) throws IOException {
-    return start(directory, "backend = raft");
+  /** Configures a group with the product's timeouts, and with further settings in HOCON. */
+  static MultiProcessCluster of(Path directory, String backend, int size, String settings) {
+    return new MultiProcessCluster(
+        new LocalCluster(directory, backend, size)
+            .withDefaultTimeouts()
+            .configure("limits { command = %d B }".formatted(COMMAND_BYTES_MAX))
+            .configure(settings));
   }
 
-  /** Starts three replicas with the given backend configuration, and waits until each is ready. */
-  static MultiProcessCluster start(Path directory, String backend) throws IOException {
-    return start(directory, List.of("n1", "n2", "n3"), backend);
+  /** Sets the function that returns the command line of a replica. */
+  MultiProcessCluster withLauncher(Function<String, TestProcess.Builder> launcher) {
+    this.launcher = launcher;
+    return this;
   }
 
-  /**
-   * Starts all replicas and waits until each is ready.
-   *
-   * @param backend the backend's configuration, in HOCON
-   */
-  static MultiProcessCluster start(Path directory, List<String> nodes, String backend)
-      throws IOException {
-    return start(directory, nodes, backend, UnaryOperator.identity());
+  TestProcess.Builder serve(String node, String... options) {
+    return QuorateJvm.serve(layout.configFile(), node, options);
   }
 
-  /** Starts all replicas with command lines that {@code machine} has changed. */
-  static MultiProcessCluster start(
-      Path directory,
-      List<String> nodes,
-      String backend,
-      UnaryOperator<TestProcess.Builder> machine)
-      throws IOException {
-    MultiProcessCluster group = new MultiProcessCluster(directory, nodes, backend, machine);
-    try {
-      group.startMissing();
-      return group;
-    } catch (AssertionError e) {
-      group.close();
-      throw e;
-    }
+  LocalCluster layout() {
+    return layout;
   }
 
-  private Path write(String name, List<String> members) throws IOException {
-    StringBuilder list = new StringBuilder();
-    for (String node : members) {
-      list.append("    ").append(node).append(" = \"").append(address(node)).append("\"\n");
-    }
-    return Files.writeString(
-        directory.resolve(name),
-        """
-        quorate {
-          group = orders
-          limits { command = %d B }
-          %s
-          members {
-        %s  }
-          data-dir = "%s"
-        }
-        """
-            .formatted(COMMAND_BYTES_MAX, backend, list, data()));
+  List<String> nodes() {
+    return List.copyOf(nodes);
   }
 
-  private Path data() {
-    return directory.resolve("data");
-  }
-
-  /** Returns the data directory of the replica. */
-  Path data(String node) {
-    return data().resolve("orders").resolve(node);
-  }
-
-  /** Returns the path of the configuration file. */
-  String config() {
-    return config.toString();
+  /** Runs a command in this process, with the group's configuration file. */
+  CliResult run(Object... words) {
+    return CliResult.on(layout, words);
   }
 
   /** Returns the command that writes the keys of {@link KvTestUtils#key}. */
@@ -146,7 +92,7 @@ final class MultiProcessCluster implements AutoCloseable {
     return new String[] {
       "kv",
       "load",
-      "--config=" + config,
+      "--config=" + layout.config(),
       "--generate=" + keys,
       "--key-prefix=" + prefix,
       "--timeout=90s",
@@ -154,79 +100,97 @@ final class MultiProcessCluster implements AutoCloseable {
     };
   }
 
-  List<String> nodes() {
-    return List.copyOf(nodes);
-  }
-
   /**
-   * Starts a replica with {@code --join} and returns its address, without waiting until it is
-   * ready.
+   * Starts the replicas that are not running, and waits until they are ready. Kills all if one
+   * fails.
    */
-  String startToJoin(String node) throws IOException {
-    Path members = write(node + ".conf", nodes); // It asks these for the group id.
-    ports.put(node, FreePorts.nextPort());
-    nodes.add(node);
-    processes.put(
-        node, machine.apply(QuorateJvm.serve(members, node, "--join", address(node))).start());
-    return address(node);
-  }
-
-  /** Stops tracking a replica that was removed from the group. */
-  void forget(String node) {
-    nodes.remove(node);
-  }
-
-  /** Writes a configuration file that lists the current members. */
-  Path currentConfig() throws IOException {
-    return write("current.conf", nodes);
-  }
-
-  /** Returns the listen address of a replica. */
-  String address(String node) {
-    return "127.0.0.1:" + ports.get(node);
-  }
-
-  /** Starts the replicas that are not running, and waits until they are ready. */
-  void startMissing() {
-    List<String> started = new ArrayList<>();
-    for (String node : nodes) {
-      TestProcess process = processes.get(node);
-      if (process == null || !process.isAlive()) {
-        startOnly(node);
-        started.add(node);
-      }
-    }
-    for (String node : started) {
-      var _ = process(node).awaitLine(node + QuorateJvm.READY);
+  MultiProcessCluster startAll() {
+    try {
+      nodes.stream()
+          .filter(node -> !isRunning(node))
+          .map(this::start)
+          .toList()
+          .forEach(process -> process.awaitLine(QuorateJvm.READY));
+      return this;
+    } catch (AssertionError e) {
+      killAll();
+      throw e;
     }
   }
 
   /** Starts a replica without waiting until it is ready. */
-  TestProcess startOnly(String node) {
-    TestProcess process = machine.apply(QuorateJvm.serve(config, node)).start();
-    processes.put(node, process);
-    return process;
+  TestProcess start(String node) {
+    return start(node, launcher.apply(node));
   }
 
+  TestProcess start(String node, TestProcess.Builder command) {
+    replicas.put(node, startOther(command));
+    return process(node);
+  }
+
+  /** Starts a process that is no replica, but ends with the cluster. */
+  TestProcess startOther(TestProcess.Builder command) {
+    started.add(command.start());
+    return started.getLast();
+  }
+
+  /**
+   * Adds a replica to the file and starts it with {@code --join}, without waiting until it is
+   * ready.
+   */
+  TestProcess join(String node) {
+    String address = FreePorts.address();
+    layout.set("members." + node, address);
+    nodes.add(node);
+    return start(node, serve(node, "--join", address));
+  }
+
+  /** Deletes a replica that was removed from the group from the file. */
+  void forget(String node) {
+    nodes.remove(node);
+    layout.configure(onlyMembers(nodes));
+  }
+
+  private String onlyMembers(List<String> names) {
+    return names.stream()
+        .map(name -> "members.%s = \"%s\"\n".formatted(name, layout.address(name)))
+        .reduce("members = null\n", String::concat);
+  }
+
+  /** Returns the latest process of a replica. */
   TestProcess process(String node) {
-    TestProcess process = processes.get(node);
-    if (process == null) {
-      throw new IllegalStateException(node + " was never started");
-    }
-    return process;
+    return Objects.requireNonNull(replicas.get(node), node + " was never started");
   }
 
-  /** Returns a client with a long timeout. The caller must close it. */
-  QuorateClient connect() {
-    return QuorateClient.connect(GroupConfig.load(config, Map.of()), LONG_TIMEOUT);
+  List<TestProcess> processes() {
+    return List.copyOf(replicas.values());
+  }
+
+  private boolean isRunning(String node) {
+    return replicas.containsKey(node) && process(node).isAlive();
+  }
+
+  /** Returns a client with a long timeout, which is closed with the cluster. */
+  QuorateClient client() {
+    if (client == null) {
+      client = QuorateClient.connect(GroupConfig.load(layout.configFile(), Map.of()), LONG_TIMEOUT);
+    }
+    return client;
   }
 
   /**
    * Returns a client configured with only one replica, for local reads. The caller must close it.
    */
   QuorateClient connectOnly(String node) throws IOException {
-    Path file = write("only-" + node + ".conf", List.of(node));
+    Path file = layout.configFile().resolveSibling("only-" + node + ".conf");
+    Files.writeString(
+        file,
+        Files.readString(layout.configFile()) + "quorate {" + onlyMembers(List.of(node)) + "}");
     return QuorateClient.connect(GroupConfig.load(file, Map.of()), LONG_TIMEOUT);
+  }
+
+  SortedMap<String, ReplicaReport> reports() {
+    return reports(client());
   }
 
   /** Returns the status reports of all reachable replicas. */
@@ -242,27 +206,21 @@ final class MultiProcessCluster implements AutoCloseable {
     return reports;
   }
 
-  /** Waits until one of the running replicas is the leader, and returns it. */
-  String awaitLeader(QuorateClient client) {
-    return awaitLeader(client, node -> process(node).isAlive(), this::output);
-  }
-
-  /** Waits until exactly one of the candidates reports that it is the leader, and returns it. */
-  static String awaitLeader(
-      QuorateClient client, Predicate<String> candidates, Supplier<String> output) {
+  /** Waits until exactly one running replica reports that it is the leader, and returns it. */
+  String awaitLeader() {
     List<String> leaders = new ArrayList<>();
     Await.until(
         () -> {
           leaders.clear();
-          reports(client)
+          reports()
               .forEach((node, report) -> {
-                if (report.role() == Role.LEADER && candidates.test(node)) {
+                if (report.role() == Role.LEADER && isRunning(node)) {
                   leaders.add(node);
                 }
               });
           return leaders.size() == 1;
         },
-        () -> "expected one leader, found " + leaders + output.get());
+        () -> "expected one leader, found " + leaders + output());
     return leaders.getFirst();
   }
 
@@ -271,18 +229,14 @@ final class MultiProcessCluster implements AutoCloseable {
    * busy machine, an election can start or a status request can time out at any time.
    */
   void awaitStatus(Consumer<String> assertions) {
-    Await.untilAsserted(() -> {
-      CliResult status = CliResult.run("status", "--config", config());
-      assertThat(status.code()).as("%s", status).isZero();
-      assertions.accept(status.out());
-    });
+    Await.untilAsserted(() -> run("status").assertSucceeds().satisfies(assertions));
   }
 
   /** Waits until all replicas report the same applied index and commit slot. */
-  void awaitCaughtUp(QuorateClient client) {
+  void awaitCaughtUp() {
     Await.until(
         () -> {
-          SortedMap<String, ReplicaReport> reports = reports(client);
+          SortedMap<String, ReplicaReport> reports = reports();
           return reports.size() == nodes.size()
               && reports.values().stream().mapToLong(ReplicaReport::appliedIndex).distinct().count()
                   == 1
@@ -292,19 +246,25 @@ final class MultiProcessCluster implements AutoCloseable {
                       .count()
                   == 1;
         },
-        () -> "the replicas did not catch up: " + reports(client) + output());
+        () -> "the replicas did not catch up: " + reports() + output());
   }
 
   /** Returns the output of all replicas, for failure messages. */
   String output() {
-    StringBuilder text = new StringBuilder();
-    processes.values().forEach(process -> text.append(process.output()));
-    return text.toString();
+    return replicas.values().stream().map(TestProcess::output).collect(Collectors.joining());
+  }
+
+  /** Kills all processes at the same time. */
+  void killAll() {
+    started.forEach(TestProcess::kill);
+    started.forEach(TestProcess::close);
   }
 
   @Override
   public void close() {
-    processes.values().forEach(TestProcess::kill);
-    processes.values().forEach(TestProcess::close);
+    if (client != null) {
+      client.close();
+    }
+    killAll();
   }
 }

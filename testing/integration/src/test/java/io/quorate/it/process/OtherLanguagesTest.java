@@ -9,8 +9,8 @@ import io.quorate.api.NodeId;
 import io.quorate.grpc.proto.IncrementRequest;
 import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.plain.PlainClient;
-import io.quorate.node.QuorateClient;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.local.LocalCluster;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(MultiProcessCluster.CPU)
 final class OtherLanguagesTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
-  private static final List<String> NODES = List.of("n1", "n2", "n3");
 
   /** The interpreter that finds Debian's packages. */
   private static final String PYTHON = "/usr/bin/python3";
@@ -43,11 +42,8 @@ final class OtherLanguagesTest {
   @Test
   void grpcurlPutsAndGetsThroughAFollower() throws IOException {
     assumeSucceeds("grpcurl -version");
-    try (var group =
-            MultiProcessCluster.start(
-                directory, "backend = raft, raft.election-timeout = 1 s .. 2 s");
-        QuorateClient client = group.connect()) {
-      String follower = group.address(group.awaitLeader(client).equals("n1") ? "n2" : "n1");
+    try (var group = new MultiProcessCluster(new LocalCluster(directory, "raft", 3)).startAll()) {
+      String follower = group.layout().address(group.awaitLeader().equals("n1") ? "n2" : "n1");
       assertThat(shell(documented("grpcurl ").replace("127.0.0.1:7101", follower)).run())
           .contains("\"value\": \"hello\"", "rpc Increment");
     }
@@ -65,20 +61,16 @@ final class OtherLanguagesTest {
     assumeSucceeds(PYTHON + " -c 'import grpc, grpc_tools.protoc'");
     Files.createSymbolicLink(directory.resolve("transport-grpc"), ROOT.resolve("transport-grpc"));
     shell("mkdir stubs; " + documented("python3 -m").replace("python3", PYTHON)).run();
-    String settings =
-        "backend = %s, s3 { store = folder, folder = \"%s\" }"
-            .formatted(backend, directory.resolve("bucket"));
-    try (var group = MultiProcessCluster.start(directory, settings);
-        QuorateClient client = group.connect();
+    try (var group = MultiProcessCluster.of(directory, backend, 3, "").startAll();
         TestProcess counter =
             TestProcess.command(PYTHON, ROOT + "/samples/python/counter.py", "100000000")
-                .arguments(NODES.stream().map(group::address).toList())
+                .arguments(group.nodes().stream().map(group.layout()::address).toList())
                 .set("PYTHONPATH", directory + "/stubs")
                 .start()) {
       for (int kills = 0; kills < 3; kills++) {
-        group.startMissing();
+        group.startAll();
         counter.awaitLines(counter.lines().size() + 20);
-        group.process(group.awaitLeader(client)).kill().awaitExit();
+        group.process(group.awaitLeader()).kill().awaitExit();
         counter.awaitLines(counter.lines().size() + 20);
       }
       // Each line is the stored sum after one increment, so a loss or a duplicate would shift it.
@@ -91,19 +83,19 @@ final class OtherLanguagesTest {
   @Test
   void followerStopsForwardingToAHungLeader() throws IOException {
     try (var group =
-            MultiProcessCluster.start(
-                directory, "backend = raft, raft.election-timeout = 2 s .. 4 s");
-        QuorateClient admin = group.connect()) {
-      String hung = group.awaitLeader(admin);
+        MultiProcessCluster.of(directory, "raft", 3, "raft.election-timeout = 2 s .. 4 s")
+            .startAll()) {
+      String hung = group.awaitLeader();
       String follower = hung.equals("n1") ? "n2" : "n1";
       try (var client =
-          PlainClient.to(group.address(follower), InsecureChannelCredentials.create())) {
+          PlainClient.to(group.layout().address(follower), InsecureChannelCredentials.create())) {
         assertThat(client.count(client.open(), 1)).isEqualTo(1);
-        shell("kill -STOP " + group.process(hung).pid()).run();
+        group.process(hung).signal("STOP");
         Await.until(
             "the follower knows the next leader",
             () ->
-                admin
+                group
+                    .client()
                     .report(new NodeId(follower), Await.TIMEOUT)
                     .join()
                     .leader()

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -62,9 +63,12 @@ final class ProcessProceduresTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
-  void everyProcedureWorks(String tested) throws IOException {
-    create(tested);
+  @CsvSource({"raft, raft", "vsr, vsr", "paxos, paxos", "s3, s3", "s3, raft", "paxos, s3"})
+  void everyProcedureWorks(String first, String tested) throws IOException {
+    create(first);
+    if (!first.equals(tested)) {
+      switchTo(tested);
+    }
     for (Procedure procedure : Procedure.values()) {
       if (procedure.backends().contains(tested)) {
         assertThatCode(

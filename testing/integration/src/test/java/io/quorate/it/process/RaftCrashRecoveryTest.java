@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Override
-  MultiProcessCluster startGroup() throws IOException {
-    return MultiProcessCluster.start(workDir);
+  MultiProcessCluster startGroup() {
+    return MultiProcessCluster.of(workDir, "raft", 3, "").startAll();
   }
 
   @Test
   void acknowledgedWritesSurviveCrashOfAllReplicas() {
-    FullCrashScenario.run(group, client, "b-");
+    CrashScenarios.killAll(group, "b-");
   }
 
   @Test
@@ -82,7 +82,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
   }
 
   private CliResult put(String key, String value) {
-    return CliResult.run("kv", "put", key, value, "--config", group.config());
+    return group.run("kv", "put", key, value);
   }
 
   @Test
@@ -91,7 +91,8 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
     Path otherGroup = workDir.resolve("other-group.conf");
     Files.writeString(
         otherGroup,
-        Files.readString(Path.of(group.config())).replace("group = orders", "group = invoices"));
+        Files.readString(group.layout().configFile())
+            .replace("group = orders", "group = invoices"));
 
     CliResult unconnected =
         CliResult.run(

@@ -21,38 +21,34 @@ class S3CrashRecoveryTest extends AbstractCrashTest {
   @Override
   MultiProcessCluster startGroup() throws IOException {
     endpoint = S3ServerProcess.start(workDir);
-    return MultiProcessCluster.start(
-        workDir,
-        """
-        backend = s3
-          s3 {
-            bucket = orders
-            prefix = prod
-            endpoint = "%s"
-            credentials = none
-            max-puts-per-second = 0
-            probe = false
-          }
-        """
-            .formatted(endpoint.url()));
+    return startOnBucket("orders", endpoint.url(), "s3 { credentials = none, probe = false }");
   }
 
   @Test
   @Tag("slow")
   void loadSurvivesS3ServerRestart() {
-    FaultUnderLoadScenario.run(group, client, "c-", 20_000, () -> endpoint.killAndRestart());
+    CrashScenarios.underLoad(group, "c-", 20_000, () -> endpoint.killAndRestart());
 
-    assertThat(MultiProcessCluster.reports(client)).hasSize(3);
+    assertThat(group.reports()).hasSize(3);
   }
 
   @Test
   @Tag("slow")
   void acknowledgedWritesSurviveCrashOfAllReplicas() {
-    FullCrashScenario.run(group, client, "b-");
+    CrashScenarios.killAll(group, "b-");
   }
 
   @Test
   void leaderTransfersLeadershipOnShutdown() {
     assertThat(terminateLeader()).contains("leadership transfer from");
+  }
+
+  /** The bucket is a local directory, as in {@code samples/conf/s3-1.conf}. */
+  @Test
+  @Tag("slow")
+  void acknowledgedWritesSurviveCrashOfASingleReplica() {
+    try (var single = MultiProcessCluster.of(workDir.resolve("single"), "s3", 1, "").startAll()) {
+      CrashScenarios.killAll(single, "a-");
+    }
   }
 }

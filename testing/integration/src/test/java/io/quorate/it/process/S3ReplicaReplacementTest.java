@@ -8,12 +8,12 @@ import io.quorate.node.QuorateClient;
 import io.quorate.node.config.Endpoint;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
-import io.quorate.sim.local.TestProcess;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,81 +28,52 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(300)
 @ResourceLock(MultiProcessCluster.CPU)
 class S3ReplicaReplacementTest {
-  @TempDir private static Path tempDir;
-
-  private final List<Integer> ports = new ArrayList<>();
-  private final List<TestProcess> processes = new ArrayList<>();
-
-  private Endpoint address(int number) {
-    return Endpoint.parse("127.0.0.1:" + ports.get(number - 1));
-  }
-
-  private TestProcess start(Path config, int number) {
-    TestProcess process =
-        QuorateJvm.serve(config, "n" + number, "--join", address(number).toString()).start();
-    processes.add(process);
-    return process;
-  }
+  private final Map<String, String> addresses = new TreeMap<>();
+  @TempDir private Path tempDir;
 
   @Test
   void replicasJoinAndLeaveUnderLoad() throws IOException {
-    ports.addAll(FreePorts.nextPorts(6));
-    S3ServerProcess endpoint = S3ServerProcess.start(tempDir);
-    try (endpoint) {
-      Path config =
-          Files.writeString(
-              tempDir.resolve("quorate.conf"),
-              """
-              quorate {
-                group = orders, backend = s3, data-dir = "%s"
-                s3 {
-                  bucket = orders, endpoint = "%s", credentials = none
-                  max-puts-per-second = 0, probe = false, member-timeout = 20s
-                }
-              }
-              """
-                  .formatted(tempDir.resolve("data"), endpoint.url()));
-      replace(config);
-    } finally {
-      processes.forEach(TestProcess::kill);
-      processes.forEach(TestProcess::close);
+    try (S3ServerProcess endpoint = S3ServerProcess.start(tempDir);
+        var group =
+            new MultiProcessCluster(
+                new LocalCluster(tempDir, "s3", 0).withBucket(endpoint.url()))) {
+      group
+          .layout()
+          .configure("s3 { max-puts-per-second = 0, probe = false, member-timeout = 20s }");
+      group.withLauncher(node -> group.serve(node, "--join", address(node)));
+      replaceAll(group);
+      assertMembers("n4", "n5", "n6");
     }
   }
 
-  private void replace(Path config) {
-    var _ = start(config, 1).awaitLine(QuorateJvm.READY);
+  private String address(String node) {
+    return addresses.computeIfAbsent(node, _ -> FreePorts.address());
+  }
 
+  private void replaceAll(MultiProcessCluster group) {
+    group.start("n1").awaitLine(QuorateJvm.READY);
     try (QuorateClient client =
-        QuorateClient.connect(List.of(address(1)), MultiProcessCluster.LONG_TIMEOUT)) {
+        QuorateClient.connect(
+            List.of(Endpoint.parse(address("n1"))), MultiProcessCluster.LONG_TIMEOUT)) {
       IncrementLoad increments = new IncrementLoad(client, "d");
-      start(config, 2);
-      start(config, 3);
-      String second = processes.get(1).awaitLine(QuorateJvm.READY);
-      String third = processes.get(2).awaitLine(QuorateJvm.READY);
-      assertThat(List.of(second, third)).allMatch(line -> line.contains("leader n1,"));
+      assertThat(List.of(group.start("n2"), group.start("n3")))
+          .allMatch(process -> process.awaitLine(QuorateJvm.READY).contains("leader n1,"));
       for (int gone = 1; gone <= 3; gone++) {
-        String ready = start(config, gone + 3).awaitLine(QuorateJvm.READY);
+        String ready = group.start("n" + (gone + 3)).awaitLine(QuorateJvm.READY);
         assertThat(ready).as("the new replica starts as a follower").contains(": follower in");
         increments.awaitMore(50);
-        processes.get(gone - 1).terminate();
-        assertThat(processes.get(gone - 1).awaitExit()).isZero();
+        group.process("n" + gone).terminate().awaitSuccess();
         increments.awaitMore(50);
       }
       increments.stopAndVerify();
     }
-    assertMembers("n4", "n5", "n6");
   }
 
   private void assertMembers(String... names) {
-    Await.until(
-        () -> {
-          CliResult members = CliResult.run("admin", "members", "--connect", address(6));
-          return members.out().lines().skip(1).limit(names.length + 1L).toList().stream()
-              .map(line -> line.replaceFirst(" .*", ""))
-              .filter(name -> name.startsWith("n"))
-              .toList()
-              .equals(List.of(names));
-        },
-        () -> CliResult.run("admin", "members", "--connect", address(6)).toString());
+    Await.untilAsserted(() ->
+        assertThat(CliResult.run("admin", "members", "--connect", address("n6")).out().lines())
+            .map(line -> line.replaceFirst(" .*", ""))
+            .filteredOn(name -> name.matches("n\\d"))
+            .containsExactly(names));
   }
 }

@@ -2,8 +2,6 @@
 
 package io.quorate.it.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.TestProcess;
@@ -17,14 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Kills S3 replicas and a SeaweedFS server under load. Run it with {@code external.sh seaweed}. */
-@Tag("external")
-@Timeout(900)
-class SeaweedCrashRecoveryTest extends AbstractMultiProcessTest {
+class SeaweedCrashRecoveryTest extends AbstractExternalStoreTest {
   private final Map<String, Integer> ports = new TreeMap<>();
   @AutoClose private TestProcess server;
 
@@ -37,20 +30,7 @@ class SeaweedCrashRecoveryTest extends AbstractMultiProcessTest {
     }
     startServer();
     // The probe passes, but takes a minute: SeaweedFS 4.18 delays the writes that lose a race.
-    return MultiProcessCluster.start(
-        workDir,
-        """
-        backend = s3
-          s3 {
-            bucket = orders
-            prefix = prod
-            region = us-east-1
-            endpoint = "%s"
-            max-puts-per-second = 0
-            probe = false
-          }
-        """
-            .formatted(url("s3")));
+    return startOnBucket("orders", url("s3"), "s3 { region = us-east-1, probe = false }");
   }
 
   private String url(String service) {
@@ -86,28 +66,9 @@ class SeaweedCrashRecoveryTest extends AbstractMultiProcessTest {
     }
   }
 
-  @Test
-  void loadSurvivesLeaderCrash() throws IOException {
-    LeaderCrashScenario.run(group, client, "a-", 20_000);
-  }
-
-  @Test
-  void acknowledgedWritesSurviveCrashOfAllReplicas() {
-    FullCrashScenario.run(group, client, "b-");
-  }
-
-  @Test
-  void loadSurvivesStoreCrash() {
-    FaultUnderLoadScenario.run(
-        group,
-        client,
-        "c-",
-        20_000,
-        () -> {
-          server.close();
-          startServer();
-        });
-
-    assertThat(MultiProcessCluster.reports(client)).hasSize(3);
+  @Override
+  void crashAndRestartStore() {
+    server.close();
+    startServer();
   }
 }

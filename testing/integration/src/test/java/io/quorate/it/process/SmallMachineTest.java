@@ -21,6 +21,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills the leader repeatedly under load. All three replicas share one CPU, and each has the
@@ -37,26 +39,17 @@ class SmallMachineTest {
 
   @TempDir private Path directory;
 
-  @Test
-  void raft() throws IOException {
-    run("backend = raft");
-  }
-
-  @Test
-  void vsr() throws IOException {
-    run("backend = vsr");
-  }
-
-  @Test
-  void paxos() throws IOException {
-    run("backend = paxos");
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void disks(String backend) {
+    run(backend, "");
   }
 
   @Test
   void raftWithTls() throws IOException {
     run(
+        "raft",
         """
-        backend = raft
         tls { certificate = "%1$s/node.pem", key = "%1$s/node.key", authority = "%1$s/authority.pem" }
         """
             .formatted(DocumentedCertificates.createIn(directory)));
@@ -66,30 +59,26 @@ class SmallMachineTest {
   void s3() throws IOException {
     try (S3ServerProcess server = S3ServerProcess.start(directory)) {
       run(
+          "s3",
           """
-          backend = s3
-          s3 { bucket = orders, endpoint = "%s", credentials = none, probe = false }
+          s3 { store = bucket, bucket = orders, endpoint = "%s", credentials = none, probe = false }
           s3 { snapshot-every-slots = 100, retain-slots = 10 }
           """
               .formatted(server.url()));
     }
   }
 
-  private void run(String backend) throws IOException {
-    String settings = backend + "\nlimits.command = 1 MiB, snapshot.every-log-bytes = 32 MiB";
+  private void run(String backend, String settings) {
     String cpu = firstCpu();
-    try (MultiProcessCluster group =
-            MultiProcessCluster.start(
-                directory,
-                List.of("n1", "n2", "n3"),
-                settings,
-                jvm ->
-                    jvm.jvmOptions("-Xmx256m", "-XX:MaxDirectMemorySize=10m")
-                        .wrapper("taskset", "--cpu-list", cpu));
-        QuorateClient client = group.connect();
-        KvClient store = Await.value(KvClient.open(client.log()))) {
-      try {
-        killLeadersUnderLoad(group, client, store);
+    try (var group = MultiProcessCluster.of(directory, backend, 3, settings)) {
+      group.layout().configure("limits.command = 1 MiB, snapshot.every-log-bytes = 32 MiB");
+      group.withLauncher(node ->
+          group
+              .serve(node)
+              .jvmOptions("-Xmx256m", "-XX:MaxDirectMemorySize=10m")
+              .wrapper("taskset", "--cpu-list", cpu));
+      try (KvClient store = Await.value(KvClient.open(group.startAll().client().log()))) {
+        killLeadersUnderLoad(group, group.client(), store);
       } catch (AssertionError e) {
         throw new AssertionError(e.getMessage() + group.output(), e);
       }
@@ -110,17 +99,17 @@ class SmallMachineTest {
       IncrementLoad large = new IncrementLoad(client, large(-kill));
       large.awaitMore(16);
       assertHealthy(group);
-      group.process(group.awaitLeader(client)).close();
+      group.process(group.awaitLeader()).close();
       large.awaitMore(16);
       small.awaitMore(16);
       large.stopAndVerify(); // Otherwise it leaves no CPU time for catching up.
       finished.add(large);
-      group.startMissing();
+      group.startAll();
     }
 
     small.stopAndVerify();
     finished.forEach(IncrementLoad::verify);
-    group.awaitCaughtUp(client);
+    group.awaitCaughtUp();
     assertHealthy(group);
     for (int i = 0; i < STORED_VALUES; i++) {
       var item = Await.value(store.get("stored" + i, ReadConsistency.LINEARIZABLE));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.bench.TempDirectories;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,7 @@ class StartupErrorsTest {
 
   @BeforeAll
   static void start() throws IOException {
-    victim = StoppedReplicaFixture.of(tempDir, "backend = raft");
+    victim = new StoppedReplicaFixture(tempDir, "");
   }
 
   @BeforeEach
@@ -41,8 +42,8 @@ class StartupErrorsTest {
     victim.restore();
   }
 
-  private static MultiProcessCluster group() {
-    return victim.group();
+  private static LocalCluster group() {
+    return victim.group().layout();
   }
 
   @Test
@@ -124,7 +125,7 @@ class StartupErrorsTest {
         StoppedReplicaFixture.serve(config, "n1"),
         group().data("n1").toString(),
         "in use by another process");
-    assertThat(group().process("n1").isAlive()).isTrue();
+    assertThat(victim.group().process("n1").isAlive()).isTrue();
   }
 
   @Test
@@ -154,7 +155,7 @@ class StartupErrorsTest {
   }
 
   private static Path editedConfig(String text, String replacement) throws IOException {
-    String edited = Files.readString(Path.of(group().config())).replace(text, replacement);
+    String edited = Files.readString(group().configFile()).replace(text, replacement);
     return Files.writeString(Files.createTempFile(tempDir, "edited", ".conf"), edited);
   }
 }

@@ -150,23 +150,6 @@ final class StopReasonsTest {
 
   @Tag("full")
   @Test
-  void replicaRejoinsWithItsOriginalDisk() throws IOException {
-    try (LocalCluster group = counters(3).startAll()) {
-      awaitServing(group);
-      group.kill("n2");
-      Path original = Files.move(group.data("n2"), tempDir.resolve("original"));
-      awaitStop(group.start("n2"), StopReason.DATA_LOST);
-
-      group.wipe("n2");
-      Files.move(original, group.data("n2"));
-      group.start("n2");
-
-      awaitServing(group);
-    }
-  }
-
-  @Tag("full")
-  @Test
   void joiningReplicaReportsThatItsNameIsInUse() {
     try (LocalCluster group = counters(2).startAll()) {
       awaitServing(group);

@@ -20,39 +20,21 @@ import java.util.List;
 final class StoppedReplicaFixture implements AutoCloseable {
   static final String NODE = "n3";
 
-  private final Path directory;
   private final MultiProcessCluster group;
-  private final QuorateClient client;
   private final List<Item> written;
 
-  private StoppedReplicaFixture(
-      Path directory, MultiProcessCluster group, QuorateClient client, List<Item> written) {
-    this.directory = directory;
-    this.group = group;
-    this.client = client;
-    this.written = written;
-  }
-
-  /**
-   * Starts a group, writes some keys, and kills one replica.
-   *
-   * @param backend the backend's configuration, in HOCON
-   */
-  static StoppedReplicaFixture of(Path directory, String backend) throws IOException {
-    MultiProcessCluster group =
-        MultiProcessCluster.start(directory, List.of("n1", "n2", NODE), backend);
-    QuorateClient client = group.connect();
-    try (KvClient store = KvClient.open(client.log()).join()) {
+  /** Starts a Raft group with further settings, writes some keys, and kills one replica. */
+  StoppedReplicaFixture(Path directory, String settings) throws IOException {
+    group = MultiProcessCluster.of(directory, "raft", 3, settings).startAll();
+    try (KvClient store = KvClient.open(group.client().log()).join()) {
       for (int i = 0; i < 500; i++) {
         store.put("key-" + i, "x".repeat(200)).join();
       }
     }
-    List<Item> written = KvTestUtils.scanAll(client, "", ReadConsistency.LINEARIZABLE);
-    StoppedReplicaFixture victim = new StoppedReplicaFixture(directory, group, client, written);
-    group.awaitCaughtUp(client);
-    victim.kill();
-    Directories.copy(victim.files(), victim.backup());
-    return victim;
+    written = KvTestUtils.scanAll(group.client(), "", ReadConsistency.LINEARIZABLE);
+    group.awaitCaughtUp();
+    kill();
+    Directories.copy(files(), backup());
   }
 
   MultiProcessCluster group() {
@@ -61,12 +43,12 @@ final class StoppedReplicaFixture implements AutoCloseable {
 
   /** Returns the data directory of the replica. */
   Path files() {
-    return group.data(NODE);
+    return group.layout().data(NODE);
   }
 
   /** Returns the directory with an intact copy of the replica's files. */
   Path backup() {
-    return directory.resolve("backup");
+    return group.layout().configFile().resolveSibling("backup");
   }
 
   /** Kills the replica if it is running, and restores its files from the intact copy. */
@@ -78,8 +60,8 @@ final class StoppedReplicaFixture implements AutoCloseable {
 
   /** Starts the replica, waits until it has caught up, and kills it. */
   void restart() {
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    group.startAll();
+    group.awaitCaughtUp();
     kill();
   }
 
@@ -94,7 +76,7 @@ final class StoppedReplicaFixture implements AutoCloseable {
 
   /** Asserts that the replica refuses to start with the group's configuration. */
   void assertStartRefused(String... words) {
-    assertRefused(serve(Path.of(group.config()), NODE), words);
+    assertRefused(serve(group.layout().configFile(), NODE), words);
   }
 
   /** Asserts exit status 2 and a one-line error that contains the given texts. */
@@ -117,7 +99,8 @@ final class StoppedReplicaFixture implements AutoCloseable {
 
   /** Asserts that the group still has all written keys. */
   void assertNothingLost() {
-    assertThat(KvTestUtils.scanAll(client, "", ReadConsistency.LINEARIZABLE)).isEqualTo(written);
+    assertThat(KvTestUtils.scanAll(group.client(), "", ReadConsistency.LINEARIZABLE))
+        .isEqualTo(written);
   }
 
   /**
@@ -125,8 +108,8 @@ final class StoppedReplicaFixture implements AutoCloseable {
    * files.
    */
   void assertRecovers() throws IOException {
-    group.startMissing();
-    group.awaitCaughtUp(client);
+    group.startAll();
+    group.awaitCaughtUp();
     try (QuorateClient directClient = group.connectOnly(NODE)) {
       assertThat(KvTestUtils.scanAll(directClient, "", ReadConsistency.local(0)))
           .isEqualTo(written);
@@ -139,7 +122,6 @@ final class StoppedReplicaFixture implements AutoCloseable {
 
   @Override
   public void close() {
-    client.close();
     group.close();
   }
 }

@@ -5,7 +5,6 @@ package io.quorate.it.process;
 import static io.quorate.it.process.UpgradeLoad.ACKNOWLEDGED;
 import static io.quorate.it.process.UpgradeLoad.FAILED;
 import static io.quorate.it.process.UpgradeLoad.LOCKED;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.coordination.Coordination;
@@ -23,9 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,10 +45,8 @@ final class UpgradeTest {
 
   private static String released;
 
-  private final List<TestProcess> processes = new ArrayList<>();
-  private final Map<String, TestProcess> replicas = new TreeMap<>();
   @TempDir private Path directory;
-  private LocalCluster group;
+  @AutoClose private MultiProcessCluster group;
   private TestProcess oldClient;
 
   @BeforeAll
@@ -59,26 +54,21 @@ final class UpgradeTest {
     released = ReleasedJars.classPath();
   }
 
-  @AfterEach
-  void killAll() {
-    processes.forEach(TestProcess::close);
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"raft", "s3"})
   void oneStopOfTheWholeGroup(String backend) throws Exception {
     startRelease(new LocalCluster(directory, backend, NODES.size()));
 
-    replicas.values().forEach(TestProcess::terminate);
-    replicas.values().forEach(TestProcess::awaitSuccess);
+    group.processes().forEach(TestProcess::terminate);
+    group.processes().forEach(TestProcess::awaitSuccess);
     NODES.forEach(this::startUpgraded);
 
     assertUpgraded(startClient(NEW, ChildClassPath.classPath()));
 
     // The old release would apply the new entries by its own rules.
     serve("n1", QuorateJvm.release(released, directory));
-    assertThat(replicas.get("n1").awaitExit()).isNotZero();
-    assertThat(replicas.get("n1").out()).contains("identity", "unsupported format version 3");
+    assertThat(group.process("n1").awaitExit()).isNotZero();
+    assertThat(group.process("n1").out()).contains("identity", "unsupported format version 3");
   }
 
   /** This is not the documented procedure, so the group may be unavailable in the middle. */
@@ -89,13 +79,13 @@ final class UpgradeTest {
 
     TestProcess newClient = startClient(NEW, ChildClassPath.classPath());
     replace("n1");
-    replicas.get("n1").awaitLine(REFUSED);
-    replicas.get("n2").awaitLine(REFUSED);
+    group.process("n1").awaitLine(REFUSED);
+    group.process("n2").awaitLine(REFUSED);
     if (backend.equals("raft")) {
       awaitWrites(oldClient); // n1 misses these writes, and then forms the majority with n2.
     }
     replace("n2");
-    replicas.get("n2").awaitLine(REFUSED);
+    group.process("n2").awaitLine(REFUSED);
     replace("n3");
 
     assertUpgraded(newClient);
@@ -110,17 +100,17 @@ final class UpgradeTest {
           new LocalCluster(directory, "s3", NODES.size())
               .withBucket(store.uri().toString())
               .configure("s3 { probe = false, max-puts-per-second = 0 }"));
-      replicas.get("n1").terminate().awaitExit();
-      replicas.get("n2").terminate().awaitExit();
+      group.process("n1").terminate().awaitExit();
+      group.process("n2").terminate().awaitExit();
       awaitWrites(oldClient);
-      TestProcess old = replicas.get("n3");
+      TestProcess old = group.process("n3");
 
-      signal("STOP", old);
+      old.signal("STOP");
       startUpgraded("n1");
       startUpgraded("n2");
       TestProcess newClient = startClient(NEW, ChildClassPath.classPath());
       awaitWrites(newClient);
-      signal("CONT", old);
+      old.signal("CONT");
 
       assertThat(old.awaitExit()).as(old.output()).isEqualTo(1);
       assertThat(old.out()).contains("unsupported format version");
@@ -130,15 +120,15 @@ final class UpgradeTest {
   }
 
   private void startRelease(LocalCluster configuration) throws URISyntaxException {
-    group = configuration.configure("s3.snapshot-every-slots = 50");
+    group = new MultiProcessCluster(configuration.configure("s3.snapshot-every-slots = 50"));
     NODES.forEach(node -> serve(node, QuorateJvm.release(released, directory)));
-    replicas.values().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
+    group.processes().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
     oldClient = startClient(OLD, released);
     awaitWrites(oldClient);
   }
 
   private void replace(String node) {
-    replicas.get(node).terminate().awaitExit();
+    group.process(node).terminate().awaitExit();
     startUpgraded(node);
   }
 
@@ -147,8 +137,8 @@ final class UpgradeTest {
   }
 
   private void serve(String node, TestProcess.Builder quorate) {
-    quorate.arguments("serve", "--config", group.config(), "--node", node);
-    replicas.put(node, start(quorate.arguments("--machine", "coordination")));
+    quorate.arguments("serve", "--config", group.layout().config(), "--node", node);
+    group.start(node, quorate.arguments("--machine", "coordination").mergeOutput());
   }
 
   private TestProcess startClient(String name, String jars) throws URISyntaxException {
@@ -157,30 +147,25 @@ final class UpgradeTest {
     return start(
         TestProcess.java(classPath, UpgradeLoad.class.getName())
             .jvmOptions(QuorateJvm.SMALL_HEAP)
-            .arguments(group.config(), name));
+            .arguments(group.layout().config(), name));
   }
 
   private TestProcess start(TestProcess.Builder process) {
-    processes.add(process.mergeOutput().start());
-    return processes.getLast();
-  }
-
-  private static void signal(String signal, TestProcess process) {
-    TestProcess.command("sh", "-c", "kill -" + signal + " " + process.pid()).run();
+    return group.startOther(process.mergeOutput());
   }
 
   private void assertUpgraded(TestProcess newClient) throws InterruptedException {
-    replicas.values().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
+    group.processes().forEach(replica -> replica.awaitLine(QuorateJvm.READY));
     awaitWrites(newClient);
     oldClient.close();
     assertOldClientIsRefused();
 
     // The replica that was upgraded last must be able to take part.
-    replicas.get("n1").close();
+    group.process("n1").close();
     awaitWrites(newClient);
     newClient.close();
 
-    try (QuorateClient client = group.connect();
+    try (QuorateClient client = group.layout().connect();
         Coordination coordination = Coordination.of(client.log())) {
       assertKept(coordination, OLD, oldClient);
       assertKept(coordination, NEW, newClient);
@@ -191,7 +176,8 @@ final class UpgradeTest {
     TestProcess command =
         start(
             QuorateJvm.release(released, directory)
-                .arguments("locks", "list", "--config", group.config(), "--timeout", "5s"));
+                .arguments(
+                    "locks", "list", "--config", group.layout().config(), "--timeout", "5s"));
     assertThat(command.awaitExit()).isNotZero();
     assertThat(command.out()).contains(REFUSED);
   }
@@ -214,11 +200,7 @@ final class UpgradeTest {
     int wanted = printed(client, ACKNOWLEDGED).size() + 200;
     Await.until(
         () -> printed(client, ACKNOWLEDGED).size() >= wanted,
-        () -> "the writes stopped: " + printed(client, FAILED) + replicaOutput());
-  }
-
-  private String replicaOutput() {
-    return replicas.values().stream().map(TestProcess::output).collect(joining());
+        () -> "the writes stopped: " + printed(client, FAILED) + group.output());
   }
 
   /** Returns the rest of each line that starts with a prefix. */

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
-import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
 import io.quorate.sim.contract.Await;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,36 +38,24 @@ class WatchFailoverTest {
   private final List<String> seen = new ArrayList<>();
 
   @Test
-  void eventsArriveOnceAndInOrderOnRaft() throws IOException, InterruptedException {
-    killEachInTurn("backend = raft");
+  void eventsArriveOnceAndInOrderOnRaft() throws InterruptedException {
+    eventsArriveOnceAndInOrder("raft");
   }
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "backend = vsr",
-        "backend = paxos",
-        "backend = s3, s3 { store = folder, folder = objects, snapshot-every-slots = 50 }"
-      })
-  void eventsArriveOnceAndInOrderOnOtherBackends(String backend)
-      throws IOException, InterruptedException {
-    killEachInTurn(backend);
-  }
-
-  private void killEachInTurn(String backend) throws IOException, InterruptedException {
-    String settings = backend + "\n  snapshot { every-log-bytes = 1 MiB }";
-    List<String> nodes = List.of("n1", "n2", "n3");
-    try (MultiProcessCluster group = MultiProcessCluster.start(tempDir, nodes, settings);
-        QuorateClient client = group.connect();
-        KvClient store = KvClient.open(client.log()).join();
-        Watch watch = client.log().watch(1)) {
-      for (String victim : nodes) {
+  @ValueSource(strings = {"vsr", "paxos", "s3"})
+  void eventsArriveOnceAndInOrder(String backend) throws InterruptedException {
+    String settings = "snapshot.every-log-bytes = 1 MiB, s3.snapshot-every-slots = 50";
+    try (var group = MultiProcessCluster.of(tempDir, backend, 3, settings).startAll();
+        KvClient store = KvClient.open(group.client().log()).join();
+        Watch watch = group.client().log().watch(1)) {
+      for (String victim : group.nodes()) {
         assertThat(watch.next(Duration.ZERO)).as("no event is pending before the crash").isNull();
         group.process(victim).close();
         write(store);
         take(watch);
-        group.startMissing();
+        group.startAll();
         write(store);
         take(watch);
       }

@@ -4,10 +4,9 @@ package io.quorate.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import io.quorate.sim.local.TestProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -52,14 +51,16 @@ class InstallScriptTest {
 
   private String install(int expectedStatus, String... arguments) throws Exception {
     assertThat(Files.writeString(bin.resolve("mvn"), MAVEN).toFile().setExecutable(true)).isTrue();
-    ProcessBuilder builder = new ProcessBuilder(ROOT.resolve("build/install").toString());
-    builder.command().addAll(List.of(arguments));
-    builder.environment().put("PATH", bin + ":" + System.getenv("PATH"));
-    builder.environment().put("TMPDIR", scratch.toString());
-    builder.environment().put("LC_ALL", "C");
-    Process process = builder.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isEqualTo(expectedStatus);
-    return output;
+    try (TestProcess process =
+        TestProcess.command(ROOT.resolve("build/install").toString())
+            .arguments(arguments)
+            .set("PATH", bin + ":" + System.getenv("PATH"))
+            .set("TMPDIR", scratch.toString())
+            .set("LC_ALL", "C")
+            .mergeOutput()
+            .start()) {
+      assertThat(process.awaitExit()).as(process::output).isEqualTo(expectedStatus);
+      return process.out();
+    }
   }
 }

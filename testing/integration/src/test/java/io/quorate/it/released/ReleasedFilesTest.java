@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.cli.Main;
+import io.quorate.it.process.CliResult;
 import io.quorate.node.QuorateConfig;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -62,28 +59,22 @@ class ReleasedFilesTest {
   @MethodSource("scenarios")
   @Tag("full")
   void scenariosAreRun(Path scenario) {
-    StringWriter out = new StringWriter();
-
-    int code =
-        run(out, "sim", "--backend", "s3", "--time", "2s", "--scenario", scenario.toString());
-
-    assertThat(code).as(out.toString()).isZero();
+    CliResult.run("sim", "--backend", "s3", "--time", "2s", "--scenario", scenario)
+        .assertSucceeds();
   }
 
   @Tag("full")
   @Test
   void resultsCanBeCompared() {
     Path results = RELEASE.resolve("results.json");
-    StringWriter out = new StringWriter();
+
     String options =
         "--backends raft --replicas 1 --fault none --warmup 0s --duration 200ms --clients 4";
-    List<String> arguments = new ArrayList<>(List.of("compare"));
-    arguments.addAll(List.of(options.split(" ")));
-    arguments.addAll(List.of("--against", results.toString(), "--report", tempDir.toString()));
-
-    int code = run(out, arguments.toArray(String[]::new));
-
-    assertThat(code).as(out.toString()).isIn(0, 1); // status 1 reports a performance regression
+    CliResult result =
+        CliResult.run("compare", options.split(" "), "--against", results, "--report", tempDir);
+    assertThat(result.code())
+        .as("%s", result)
+        .isIn(0, 1); // status 1 reports a performance regression
     assertThat(tempDir.resolve("report.html")).content().contains("id=\"against\"");
   }
 
@@ -131,10 +122,5 @@ class ReleasedFilesTest {
     try (Stream<Path> files = Files.list(RELEASE.resolve(directory))) {
       return files.sorted().toList().stream();
     }
-  }
-
-  private static int run(StringWriter out, String... arguments) {
-    PrintWriter writer = new PrintWriter(out, true);
-    return Main.commandLine().setOut(writer).setErr(writer).execute(arguments);
   }
 }

@@ -4,12 +4,10 @@ package io.quorate.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.api.watch.Watch;
-import io.quorate.cli.Main;
-import io.quorate.node.QuorateConfig;
+import io.quorate.it.process.CliResult;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.Replay;
 import io.quorate.samples.kv.KvClient;
@@ -18,15 +16,14 @@ import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.Backends;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,9 +46,8 @@ class StoredDataCompatibilityTest {
    */
   private static final List<Integer> SWITCHED_PORTS = List.of(9741, 9742, 9743);
 
-  private final List<QuorateNode> nodes = new ArrayList<>();
-
   @TempDir private Path tempDir;
+  @AutoClose private LocalCluster group;
 
   /** Returns the data directories of the key-value store, which are named after their backend. */
   static List<Path> archives() throws IOException {
@@ -83,19 +79,19 @@ class StoredDataCompatibilityTest {
     List<Item> expected = expected();
     String backend = backendOf(archive);
     boolean switched = archive.endsWith("raft-to-vsr.zip");
-    String config = config(backend, switched ? SWITCHED_PORTS : FreePorts.nextPorts(3));
+    configure(backend, switched ? SWITCHED_PORTS : FreePorts.nextPorts(3));
     try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
       nodes.forEach(data -> admin("inspect", data.toString()));
     }
     Replay.of(tempDir.resolve("data/orders/n1").toString()).assertMatches(new KvStateMachine());
-    if (config.contains("backend = s3")) {
-      admin(
-          "inspect", "--config", Files.writeString(tempDir.resolve("s3.conf"), config).toString());
+    if (backend.equals("s3")) {
+      admin("inspect", "--config", group.config());
     }
-
-    start(config);
+    group.startAll();
     assertEachHas(expected);
-    assertThat(nodes).extracting(QuorateNode::backend).containsOnly(switched ? "vsr" : backend);
+    assertThat(group.nodes())
+        .extracting(QuorateNode::backend)
+        .containsOnly(switched ? "vsr" : backend);
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
       assertThat(store.delete("schlüssel-07").join().existed())
@@ -108,10 +104,10 @@ class StoredDataCompatibilityTest {
         KvClient.reading(log()).get("counter", ReadConsistency.LINEARIZABLE).join().orElseThrow();
     expected.set(0, counter);
     assertEachHas(expected);
-    nodes.getFirst().takeSnapshot().join();
-    stop();
+    group.node("n1").takeSnapshot().join();
+    group.killAll();
 
-    start(config);
+    group.startAll();
     assertEachHas(expected);
     try (Watch watch = log().watch(counter.revision())) {
       assertThat(watch.next().index()).isEqualTo(counter.revision());
@@ -124,14 +120,12 @@ class StoredDataCompatibilityTest {
   void backupIsVerifiedAndRestored(Path archive, String backend) throws IOException {
     ReleaseArtifacts.unpack(archive, tempDir);
     String backup = tempDir.resolve("orders.backup").toString();
-    String config = config(backend, FreePorts.nextPorts(3));
-    Path file = Files.writeString(tempDir.resolve("restored.conf"), config);
-
+    configure(backend, FreePorts.nextPorts(3));
     admin("verify", backup);
     Replay.of(backup).assertMatches(new KvStateMachine());
-    admin("restore", backup, "--config", file.toString());
+    admin("restore", backup, "--config", group.config());
 
-    start(config);
+    group.startAll();
     assertEachHas(expected());
     try (KvClient store = KvClient.open(log()).join()) {
       assertThat(store.increment("counter", 1).join()).isEqualTo(4);
@@ -149,15 +143,17 @@ class StoredDataCompatibilityTest {
     for (int writes = 0; crashed; writes++) {
       tempDir = root.resolve("after-" + writes);
       ReleaseArtifacts.unpack(ReleaseArtifacts.directory("99c6f1c").resolve("raft.zip"), tempDir);
-      String config = config("raft", ports);
-      crashed = new CrashingStorage(writes).runUntilCrashOrMigrated(replicas(config));
+      configure("raft", ports);
+      crashed =
+          new CrashingStorage(writes)
+              .runUntilCrashOrMigrated(group.initialMembers().stream().map(group::config).toList());
       assertThat(crashed || writes > 0).as("the migration writes a file").isTrue();
 
-      start(config);
+      group.startAll();
 
       assertEachHas(expected());
-      Await.untilAsserted(() -> assertThat(nodes).allMatch(QuorateNode::isReady));
-      stop();
+      group.awaitReady();
+      group.killAll();
     }
   }
 
@@ -174,60 +170,29 @@ class StoredDataCompatibilityTest {
     return expected;
   }
 
-  /**
-   * Returns a configuration that omits the log store type, which the replica must detect from its
-   * files.
-   */
-  private String config(String backend, List<Integer> ports) {
-    return """
-    quorate {
-      group = orders
-      backend = %s
-      members { n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s", n3 = "127.0.0.1:%s" }
-      data-dir = "%s"
-      %s
+  /** The configuration omits the log store type, which the replica must detect from its files. */
+  private void configure(String backend, List<Integer> ports) {
+    group = new LocalCluster(tempDir, backend, 3, KvStateMachine::new).withDefaultTimeouts();
+    for (int i = 0; i < ports.size(); i++) {
+      group.set("members.n" + (i + 1), "127.0.0.1:" + ports.get(i));
     }
-    """
-        .formatted(
-            backend,
-            ports.get(0),
-            ports.get(1),
-            ports.get(2),
-            tempDir.resolve("data"),
-            backend.equals("s3")
-                ? "s3 { store = folder, folder = \"%s\" }".formatted(tempDir.resolve("objects"))
-                : "");
+    if (backend.equals("s3")) {
+      group.set("s3.folder", tempDir.resolve("objects"));
+    }
   }
 
-  /** Runs {@code quorate admin}, which must succeed. */
   private static void admin(String... arguments) {
-    StringWriter out = new StringWriter();
-    PrintWriter writer = new PrintWriter(out, true);
-    List<String> command = new ArrayList<>(List.of("admin"));
-    command.addAll(List.of(arguments));
-    int code =
-        Main.commandLine().setOut(writer).setErr(writer).execute(command.toArray(String[]::new));
-    assertThat(code).as(out.toString()).isZero();
-  }
-
-  private void start(String config) {
-    replicas(config).forEach(own -> nodes.add(QuorateNode.start(own, new KvStateMachine())));
-  }
-
-  private static List<QuorateConfig> replicas(String config) {
-    return Stream.of("n1", "n2", "n3")
-        .map(node -> QuorateConfig.parse(config, NodeId.of(node)))
-        .toList();
+    CliResult.run("admin", arguments).assertSucceeds();
   }
 
   private ReplicatedLog log() {
-    return nodes.get(0).log();
+    return group.node("n1").log();
   }
 
   /** Checks the data with a linearizable read, and then with a local read on each replica. */
   private void assertEachHas(List<Item> expected) {
     assertThat(scan(log(), ReadConsistency.LINEARIZABLE)).isEqualTo(expected);
-    for (QuorateNode node : nodes) {
+    for (QuorateNode node : group.nodes()) {
       Await.until(
           () -> scan(node.log(), ReadConsistency.local(0)).equals(expected),
           () -> node.config().node() + " has different data: " + node.status());
@@ -236,12 +201,5 @@ class StoredDataCompatibilityTest {
 
   private static List<Item> scan(ReplicatedLog log, ReadConsistency consistency) {
     return KvClient.reading(log).scan("", "", 1000, consistency).join().items();
-  }
-
-  /** Stops all nodes without a graceful shutdown. */
-  @AfterEach
-  void stop() {
-    nodes.forEach(QuorateNode::abort);
-    nodes.clear();
   }
 }
