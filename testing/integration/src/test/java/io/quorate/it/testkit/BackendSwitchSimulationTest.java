@@ -2,6 +2,7 @@
 
 package io.quorate.it.testkit;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Backends;
@@ -44,15 +45,23 @@ class BackendSwitchSimulationTest {
 
   @Test
   void aSeedReproducesARunWithBlockingStoreCalls() {
-    Simulation simulation = simulation(3).faults("switch-step,store-error");
+    // These seeds begin on S3. Faults may abort all switches of a run.
+    long seed =
+        LongStream.iterate(3, each -> each < 100, each -> each + BACKENDS.size())
+            .filter(each -> withStoreFaults(each).run().coverage().containsKey("switch.seal logged"))
+            .findFirst()
+            .orElseThrow();
+    Simulation simulation = withStoreFaults(seed);
 
     SimResult result = simulation.run();
 
-    assertThat(result.coverage()).containsKey("switch.seal logged");
     assertThat(simulation.capture().run().hash()).isEqualTo(result.hash());
     assertThat(result.reproduce())
         .isEqualTo(
-            "./quorate sim --backend s3 --switch --seed 3 --time 6s --faults"
-                + " switch-step,store-error");
+            "./quorate sim --backend s3 --switch --seed %d --time 6s --faults switch-step,store-error", seed);
+  }
+
+  private static Simulation withStoreFaults(long seed) {
+    return simulation(seed).faults("switch-step,store-error");
   }
 }
