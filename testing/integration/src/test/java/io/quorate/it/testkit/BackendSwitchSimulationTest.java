@@ -2,7 +2,6 @@
 
 package io.quorate.it.testkit;
 
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.Backends;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,8 @@ class BackendSwitchSimulationTest {
     // These seeds begin on S3. Faults may abort all switches of a run.
     long seed =
         LongStream.iterate(3, each -> each < 100, each -> each + BACKENDS.size())
-            .filter(each -> withStoreFaults(each).run().coverage().containsKey("switch.seal logged"))
+            .filter(
+                each -> withStoreFaults(each).run().coverage().containsKey("switch.seal logged"))
             .findFirst()
             .orElseThrow();
     Simulation simulation = withStoreFaults(seed);
@@ -58,7 +59,9 @@ class BackendSwitchSimulationTest {
     assertThat(simulation.capture().run().hash()).isEqualTo(result.hash());
     assertThat(result.reproduce())
         .isEqualTo(
-            "./quorate sim --backend s3 --switch --seed %d --time 6s --faults switch-step,store-error", seed);
+            "./quorate sim --backend s3 --switch --seed %d --time 6s --faults"
+                + " switch-step,store-error",
+            seed);
   }
 
   private static Simulation withStoreFaults(long seed) {
