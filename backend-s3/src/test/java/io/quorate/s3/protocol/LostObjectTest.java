@@ -10,6 +10,7 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.codec.S3Codec;
 import io.quorate.s3.layout.LogObject;

@@ -22,6 +22,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Seat;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;

@@ -1,28 +1,27 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.s3.protocol;
+package io.quorate.s3;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.StubObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /** An in-memory bucket. As in real stores, equal contents have equal ETags. */
-final class FakeBucket {
+public final class FakeBucket {
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
-  final List<ObjectRequest> executed = new ArrayList<>();
+  public final List<ObjectRequest> executed = new ArrayList<>();
 
   /** Whether listings are in key order, as on Amazon S3, instead of in reverse key order. */
-  boolean listsInKeyOrder;
+  public boolean listsInKeyOrder;
 
   /** Whether listings start with an empty page. S3 may return fewer keys than fit on a page. */
-  boolean firstPageIsEmpty;
+  public boolean firstPageIsEmpty;
 
   /** Executes a request immediately. */
-  ObjectResult execute(ObjectRequest request) {
+  public ObjectResult execute(ObjectRequest request) {
     executed.add(request);
     byte[] present = objects.get(request.key());
     return switch (request) {
@@ -69,7 +68,7 @@ final class FakeBucket {
   }
 
   /** Returns a store that executes requests on the calling thread. */
-  StubObjectStore open() {
+  public StubObjectStore open() {
     return (request, timeoutNanos, listener) -> listener.onDone(execute(request));
   }
 
@@ -84,7 +83,7 @@ final class FakeBucket {
     return "\"" + Long.toHexString(crc.getValue()) + "-" + bytes.length + "\"";
   }
 
-  byte[] get(String key) {
+  public byte[] get(String key) {
     byte[] bytes = objects.get(key);
     if (bytes == null) {
       throw new AssertionError("no object " + key + "; existing keys: " + objects.keySet());
@@ -92,26 +91,26 @@ final class FakeBucket {
     return bytes;
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     return objects.containsKey(key);
   }
 
-  void put(String key, byte[] bytes) {
+  public void put(String key, byte[] bytes) {
     objects.put(key, bytes);
   }
 
   /** Flips a bit of an object, so that a second call restores it. */
-  void flipBit(String key, int offset) {
+  public void flipBit(String key, int offset) {
     byte[] bytes = get(key).clone();
     bytes[offset] ^= 1;
     put(key, bytes);
   }
 
-  void remove(String key) {
+  public void remove(String key) {
     objects.remove(key);
   }
 
-  List<String> keys() {
+  public List<String> keys() {
     return List.copyOf(objects.keySet());
   }
 }
