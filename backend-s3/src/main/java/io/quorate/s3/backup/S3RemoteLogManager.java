@@ -253,11 +253,6 @@ public final class S3RemoteLogManager implements RemoteLogManager {
   }
 
   @Override
-  public void retire(UUID id, String successor) throws IOException {
-    retire(id, successor, GroupIdentity.UNKNOWN);
-  }
-
-  @Override
   public void retire(UUID id, String successor, GroupIdentity group) throws IOException {
     var _ = retireAndClean(id, successor, group);
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.backup;
 
+import static io.quorate.s3.layout.TestObjects.intact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,17 +16,14 @@ import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.StubObjectStore;
-import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
+import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
-import io.quorate.s3.request.BlockingObjectStoreClient;
-import io.quorate.s3.request.GroupObjects;
-import io.quorate.s3.request.GroupObjects.StoredRoot;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,10 +32,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests backup and restore cleanup when the store executes a request but the response is lost. */
 public final class BackupCleanupTest {
+  private static final GroupId GROUP = GroupId.of("orders");
   private static final byte[] CONTENT = {1, 2, 3};
   private static final byte[] MANIFEST = {'m'};
 
-  private final MemoryObjectStore.Bucket bucket = MemoryObjectStore.Bucket.directory();
+  private final FakeBucket bucket = new FakeBucket(MemoryObjectStore.Bucket.directory());
   private final S3BackupStore backups = new S3BackupStore(bucket.open(), "s3://b", "");
 
   /**
@@ -64,13 +63,6 @@ public final class BackupCleanupTest {
     }
   }
 
-  private List<String> keys() throws IOException {
-    clearInterrupt();
-    return BlockingObjectStoreClient.forBackups(bucket.open()).list("").stream()
-        .map(item -> item.key())
-        .toList();
-  }
-
   @Test
   public void backupInterruptedDuringManifestWriteKeepsItsParts() throws IOException {
     S3BackupStore faulty =
@@ -80,7 +72,7 @@ public final class BackupCleanupTest {
     clearInterrupt();
 
     assertThat(backups.list()).containsEntry("monday", true);
-    assertThat(keys()).as("manifest and part").hasSize(2);
+    assertThat(bucket.keys()).as("manifest and part").hasSize(2);
     assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
   }
 
@@ -102,7 +94,7 @@ public final class BackupCleanupTest {
           .hasMessageContaining("created concurrently by another writer");
     }
 
-    assertThat(keys()).hasSize(2);
+    assertThat(bucket.keys()).hasSize(2);
     assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
   }
 
@@ -115,36 +107,28 @@ public final class BackupCleanupTest {
     backups.delete("orders");
 
     assertThat(nested.content("monday")).hasBinaryContent(CONTENT);
-    assertThat(keys()).hasSize(2);
+    assertThat(bucket.keys()).hasSize(2);
   }
 
   @Test
   void backupWithoutManifestIsIncomplete() throws IOException {
-    BlockingObjectStoreClient.forBackups(bucket.open())
-        .put("monday/", new byte[0]); // The S3 console creates directory markers like this one.
+    bucket.put("monday/", new byte[0]); // The S3 console creates directory markers like this one.
 
     assertThat(backups.list()).containsEntry("monday", false);
   }
 
   @Test
   public void restoreInterruptedDuringRootWriteKeepsItsSnapshot() throws IOException {
-    SnapshotRef draft =
-        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
-    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
-    GroupRestorer root =
-        new GroupRestorer(interruptingStore(ObjectRequest.Create.class), "", GroupId.of("orders"));
 
-    assertThatThrownBy(() -> root.createGroup(NodeId.of("n1"), seed, 1024))
+    assertThatThrownBy(() -> restore(interruptingStore(ObjectRequest.Create.class)))
         .isInstanceOf(InterruptedIOException.class);
 
-    assertThat(keys()).as("root, manifest and part").hasSize(3);
+    assertThat(bucket.keys()).as("root, manifest and part").hasSize(3);
   }
 
   @Test
   void restoreKeepsItsSnapshotIfAReplicaTakesOverBeforeTheRetry() throws IOException {
-    SnapshotRef draft =
-        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
-    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+
     ObjectStore store = bucket.open();
     StubObjectStore retrying =
         (request, timeoutNanos, listener) -> {
@@ -154,16 +138,14 @@ public final class BackupCleanupTest {
           store.submit(request, timeoutNanos, listener);
         };
 
-    new GroupRestorer(retrying, "", GroupId.of("orders")).createGroup(NodeId.of("n1"), seed, 1024);
+    restore(retrying);
 
-    assertThat(keys()).as("root, manifest and part").hasSize(3);
+    assertThat(bucket.keys()).as("root, manifest and part").hasSize(3);
   }
 
   @Test
   void restoreKeepsItsSnapshotIfTheRootIsBrieflyMissingAfterARetry() throws IOException {
-    SnapshotRef draft =
-        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
-    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+
     ObjectStore store = bucket.open();
     var hidesRoot = new AtomicBoolean();
     StubObjectStore retrying =
@@ -177,32 +159,28 @@ public final class BackupCleanupTest {
             store.submit(request, timeoutNanos, listener);
           }
         };
-    var restorer = new GroupRestorer(retrying, "", GroupId.of("orders"));
 
-    assertThatThrownBy(() -> restorer.createGroup(NodeId.of("n1"), seed, 1024))
-        .hasMessageContaining("Run the command again");
+    assertThatThrownBy(() -> restore(retrying)).hasMessageContaining("Run the command again");
 
-    assertThat(keys()).as("root, manifest and part").hasSize(3);
+    assertThat(bucket.keys()).as("root, manifest and part").hasSize(3);
+  }
+
+  private static void restore(ObjectStore store) throws IOException {
+    var draft = new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
+    var seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+    new GroupRestorer(store, "", GROUP).createGroup(NodeId.of("n1"), seed, 1024);
   }
 
   private void takeOver() {
-    var group =
-        new GroupObjects(
-            BlockingObjectStoreClient.forBackups(bucket.open()), "", GroupId.of("orders"));
-    try {
-      StoredRoot root = Objects.requireNonNull(group.readRoot(group.keys().root()));
-      var leader = new LeaderId(NodeId.of("n2"), new UUID(2, 2));
-      RootManifest next =
-          root.manifest().withNewLeader(new UUID(3, 3), leader, 6, ChainHash.ROOT, 0, 0);
-      assertThat(group.compareAndSet(root, next)).isTrue();
-    } catch (IOException | CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+    String key = new ObjectKeys("", GROUP).root();
+    RootManifest root = intact(() -> RootManifest.decode(key, GROUP, bucket.get(key)));
+    var leader = new LeaderId(NodeId.of("n2"), new UUID(2, 2));
+    bucket.put(key, root.withNewLeader(new UUID(3, 3), leader, 6, ChainHash.ROOT, 0, 0).encode());
   }
 
   @Test
   void emptyManifestObjectIsReportedAsDamage() throws IOException {
-    BlockingObjectStoreClient.forBackups(bucket.open()).put("monday/manifest", new byte[0]);
+    bucket.put("monday/manifest", new byte[0]);
     byte[] manifest = Objects.requireNonNull(backups.manifest("monday"));
 
     assertThatThrownBy(() -> BackupManifest.decode("monday", manifest))

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.backup;
 
+import static io.quorate.s3.layout.TestObjects.intact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,14 +20,13 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.SharedLog.Inspection;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.StubObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
-import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.MemberRegistration;
 import io.quorate.s3.layout.ObjectHeader;
 import io.quorate.s3.layout.ObjectKeys;
-import io.quorate.s3.request.BlockingObjectStoreClient;
 import io.quorate.s3.request.WaitStrategy;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.Closeable;
@@ -72,11 +72,9 @@ public final class S3RemoteLogManagerTest {
           STATE.length,
           Checksums.sha256().digest(STATE));
 
-  private final MemoryObjectStore.Bucket bucket = MemoryObjectStore.Bucket.directory();
-  private final BlockingObjectStoreClient objects =
-      BlockingObjectStoreClient.forInspection(bucket.open());
+  private final FakeBucket bucket = new FakeBucket(MemoryObjectStore.Bucket.directory());
   private final SplittableRandom random = new SplittableRandom(1);
-  private final RemoteLogManager log = intercepted(this::execute);
+  private final RemoteLogManager log = intercepted(bucket::execute);
 
   static IntStream createRequests() {
     return IntStream.range(0, 6);
@@ -93,7 +91,7 @@ public final class S3RemoteLogManagerTest {
     assertThat(log.hasMarker(SECOND)).isFalse();
 
     log.deleteMarker(FIRST);
-    assertThat(objects.list("")).isEmpty();
+    assertThat(bucket.keys()).isEmpty();
   }
 
   @Test
@@ -114,7 +112,7 @@ public final class S3RemoteLogManagerTest {
     create(pausedAt(request, () -> destroySwitch(log)), FIRST, 100);
 
     assertThat(log.id()).isNull();
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @ParameterizedTest
@@ -123,52 +121,47 @@ public final class S3RemoteLogManagerTest {
     destroySwitch(pausedAt(request, () -> create(log, FIRST, 100)));
 
     assertThat(log.id()).isNull();
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @Test
   void destroyDeletesDamagedObjects() throws IOException {
     createAndUse(FIRST, 100);
     byte[] damaged = "damaged".getBytes(StandardCharsets.UTF_8);
-    for (ObjectResult.Item item : objects.list(KEYS.snapshots())) {
-      objects.put(item.key(), damaged);
-    }
-    objects.put(KEYS.slot(100, 6), damaged);
+    bucket.keys(KEYS.snapshots()).forEach(key -> bucket.put(key, damaged));
+    bucket.put(KEYS.slot(100, 6), damaged);
 
     log.destroy(FIRST, GroupIdentity.UNKNOWN);
 
-    assertThat(objects.get(KEYS.slot(100, 8))).as("the fence after the last entry").isNotNull();
-    for (ObjectResult.Item item : objects.list("")) {
-      assertThat(kindOf(item.key()))
-          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.FENCE_MARKER);
-    }
+    assertThat(bucket.has(KEYS.slot(100, 8))).as("the fence after the last entry").isTrue();
+    assertOnlyRootsAndFenceMarkersRemain();
   }
 
   @Test
   void destroyIdentifiesASnapshotByAnyIntactObject() throws IOException {
     create(log, FIRST, 100);
-    byte[] part = objects.get(objects.list(KEYS.snapshots()).getLast().key());
-    objects.put(UNREFERENCED + ".foreign", new byte[0]);
-    objects.put(UNREFERENCED + "manifest", new byte[1]);
-    objects.put(UNREFERENCED + "part-00000", part);
+    byte[] part = bucket.get(bucket.keys(KEYS.snapshots()).getLast());
+    bucket.put(UNREFERENCED + ".foreign", new byte[0]);
+    bucket.put(UNREFERENCED + "manifest", new byte[1]);
+    bucket.put(UNREFERENCED + "part-00000", part);
 
     log.destroy(FIRST, GroupIdentity.UNKNOWN);
 
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @Test
   void destroyNamesASnapshotThatItCannotIdentify() throws IOException {
     create(log, FIRST, 100);
-    objects.put(UNREFERENCED + "part-00000", new byte[100]);
+    bucket.put(UNREFERENCED + "part-00000", new byte[100]);
 
-    log.retire(FIRST, "raft");
+    log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
     assertThatThrownBy(() -> log.destroy(FIRST, GroupIdentity.UNKNOWN))
         .hasMessageContaining(UNREFERENCED);
 
-    objects.delete(UNREFERENCED + "part-00000");
+    bucket.remove(UNREFERENCED + "part-00000");
     log.destroy(FIRST, GroupIdentity.UNKNOWN);
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @Test
@@ -189,7 +182,7 @@ public final class S3RemoteLogManagerTest {
         cx/ti0GTBgAAAG9yZGVyc8xLXr8O+tUM0S584bHFSKkEAAAAcmFmdAEAAAABAAAAAAAAAAEAAAAAAAAAAAAAAAAA
         AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAgAAAA==
         """;
-    objects.put(KEYS.root(), Base64.getMimeDecoder().decode(stored));
+    bucket.put(KEYS.root(), Base64.getMimeDecoder().decode(stored));
 
     assertThat(log.state())
         .isEqualTo(new RemoteLogManager.LogState(FIRST, 1, true, GroupIdentity.UNKNOWN));
@@ -198,7 +191,7 @@ public final class S3RemoteLogManagerTest {
   @Test
   void createsALogThatPassesInspection() throws IOException {
     log.checkVacant();
-    assertThat(objects.list("")).isEmpty();
+    assertThat(bucket.keys()).isEmpty();
     assertThat(log.id()).isNull();
 
     create(log, FIRST, 100);
@@ -223,15 +216,15 @@ public final class S3RemoteLogManagerTest {
             request,
             () -> {
               create(log, FIRST, 100);
-              log.retire(FIRST, "raft");
+              log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
               create(log, SECOND, 300);
-              log.retire(SECOND, "vsr");
+              log.retire(SECOND, "vsr", GroupIdentity.UNKNOWN);
             });
 
     create(delayed, FIRST, 100);
 
     assertThat(log.id()).isNull();
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @ParameterizedTest
@@ -244,21 +237,21 @@ public final class S3RemoteLogManagerTest {
 
     assertThat(log.id()).isEqualTo(FIRST);
     assertThat(inspect().damage()).isEmpty();
-    log.retire(FIRST, "raft");
-    assertThat(objects.list(KEYS.snapshots())).isEmpty();
+    log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
+    assertThat(bucket.keys(KEYS.snapshots())).isEmpty();
   }
 
   @Test
   void toleratesRetriesOfRequestsThatSucceeded() throws IOException {
     RemoteLogManager retrying =
         intercepted(request -> {
-          var _ = execute(request);
-          return execute(request);
+          var _ = bucket.execute(request);
+          return bucket.execute(request);
         });
 
     create(retrying, FIRST, 100);
     assertIntact(FIRST);
-    retrying.retire(FIRST, "raft");
+    retrying.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
     create(retrying, SECOND, 300);
     assertIntact(SECOND);
   }
@@ -269,25 +262,21 @@ public final class S3RemoteLogManagerTest {
             () -> log.create(FIRST, 100, List.of(NODE), SNAPSHOT, out -> out.write(STATE, 0, 1500)))
         .hasMessageContaining("1500 bytes");
 
-    assertThat(objects.list("")).isEmpty();
+    assertThat(bucket.keys()).isEmpty();
   }
 
   @ParameterizedTest
   @MethodSource("retireRequests")
   void retireCanBeRepeatedAfterACrash(int request) throws IOException {
     createAndUse(FIRST, 100);
-    assertThatThrownBy(() -> failingFrom(request).retire(FIRST, "raft"))
+    assertThatThrownBy(() -> failingFrom(request).retire(FIRST, "raft", GroupIdentity.UNKNOWN))
         .isInstanceOf(IOException.class);
 
-    log.retire(FIRST, "raft");
+    log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
 
-    assertThat(objects.list(""))
-        .extracting(ObjectResult.Item::key)
-        .contains(KEYS.root(), KEYS.slot(100, 8));
-    for (ObjectResult.Item item : objects.list("")) {
-      assertThat(kindOf(item.key()))
-          .isIn(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.FENCE_MARKER);
-    }
+    assertThat(bucket.keys()).contains(KEYS.root(), KEYS.slot(100, 8));
+
+    assertOnlyRootsAndFenceMarkersRemain();
   }
 
   @ParameterizedTest
@@ -298,11 +287,11 @@ public final class S3RemoteLogManagerTest {
         pausedAt(
             request,
             () -> {
-              log.retire(FIRST, "raft");
+              log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
               createAndUse(SECOND, 300);
             });
 
-    delayed.retire(FIRST, "raft");
+    delayed.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
 
     assertIntact(SECOND);
     assertThat(inspect().facts()).contains(Map.entry("last slot", "7"));
@@ -311,19 +300,19 @@ public final class S3RemoteLogManagerTest {
   @Test
   public void retiresALogWhoseRootIsBrieflyMissing() throws IOException {
     createAndUse(FIRST, 100);
-    byte[] root = Objects.requireNonNull(objects.get(KEYS.root()));
-    objects.delete(KEYS.root());
+    byte[] root = bucket.get(KEYS.root());
+    bucket.remove(KEYS.root());
 
-    pausedAt(1, () -> objects.put(KEYS.root(), root)).retire(FIRST, "raft");
+    pausedAt(1, () -> bucket.put(KEYS.root(), root)).retire(FIRST, "raft", GroupIdentity.UNKNOWN);
 
-    assertThat(objects.list(KEYS.snapshots())).as("the old snapshots").isEmpty();
+    assertThat(bucket.keys(KEYS.snapshots())).as("the old snapshots").isEmpty();
   }
 
   @Test
   void neverModifiesTheLiveLogOfAnotherGroup() throws IOException {
     create(log, FIRST, 500);
 
-    log.retire(SECOND, "raft");
+    log.retire(SECOND, "raft", GroupIdentity.UNKNOWN);
     assertThatThrownBy(() -> create(log, SECOND, 100)).hasMessageContaining("another group");
 
     assertIntact(FIRST);
@@ -332,7 +321,7 @@ public final class S3RemoteLogManagerTest {
   @Test
   void continuesAboveTheEpochsOfAnUnrelatedRetiredLog() throws IOException {
     createAndUse(FIRST, 500);
-    log.retire(FIRST, "raft");
+    log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
 
     log.checkVacant();
     create(log, SECOND, 100);
@@ -345,7 +334,9 @@ public final class S3RemoteLogManagerTest {
   void checkRejectsAReadOnlyStore() {
     RemoteLogManager readOnly =
         intercepted(request ->
-            request.mutates() ? new ObjectResult.Refused("access denied") : execute(request));
+            request.mutates()
+                ? new ObjectResult.Refused("access denied")
+                : bucket.execute(request));
 
     assertThatThrownBy(readOnly::checkVacant).hasMessageContaining("access denied");
   }
@@ -353,7 +344,7 @@ public final class S3RemoteLogManagerTest {
   @Test
   void checkRejectsALogWithoutARoot() throws IOException {
     createAndUse(FIRST, 100);
-    objects.delete(KEYS.root());
+    bucket.remove(KEYS.root());
 
     assertThatThrownBy(log::checkVacant).hasMessageContaining("root manifest is missing");
   }
@@ -361,7 +352,7 @@ public final class S3RemoteLogManagerTest {
   @Test
   void inspectAndRestoreExplainATombstone() throws IOException {
     createAndUse(FIRST, 100);
-    log.retire(FIRST, "raft");
+    log.retire(FIRST, "raft", GroupIdentity.UNKNOWN);
     GroupRestorer restorer = new GroupRestorer(bucket.open(), "p", GROUP);
 
     assertThat(inspect().damage()).isEmpty();
@@ -371,7 +362,7 @@ public final class S3RemoteLogManagerTest {
     assertThat(restorer.existingGroupError())
         .endsWith("delete all objects under " + KEYS.prefix() + ", except for those in backup/");
 
-    objects.deleteAll(objects.list(KEYS.prefix()).stream().map(ObjectResult.Item::key).toList());
+    bucket.keys(KEYS.prefix()).forEach(bucket::remove);
     restorer.createGroup(NODE, new GroupSeed(SNAPSHOT, 7, out -> out.write(STATE)), PART_BYTES);
     assertIntact(Objects.requireNonNull(log.id()));
   }
@@ -380,39 +371,37 @@ public final class S3RemoteLogManagerTest {
     target.create(id, epoch, List.of(NODE), SNAPSHOT, out -> out.write(STATE));
   }
 
-  /** Creates a log with two entries and a registration. */
   private static void destroySwitch(RemoteLogManager target) throws IOException {
     target.preventCreation(FIRST, GroupIdentity.UNKNOWN);
     target.destroy(FIRST, GroupIdentity.UNKNOWN);
   }
 
+  /** Creates a log with two entries and a registration. */
   private void createAndUse(UUID id, long epoch) throws IOException {
     create(log, id, epoch);
     ChainHash parent = SNAPSHOT.hash();
     for (long slot = 6; slot <= 7; slot++) {
       Entry entry = Entry.control(EntryKind.TAKEOVER, slot, epoch, 10, slot, parent, new byte[0]);
-      objects.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).encode(id));
+      bucket.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, id).encode(id));
       parent = entry.hash();
     }
-    objects.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id).encode(id));
+    bucket.put(KEYS.node(NODE), new MemberRegistration(NODE, "a:1", id).encode(id));
   }
 
   private void assertIntact(UUID id) throws IOException {
     assertThat(log.id()).isEqualTo(id);
     assertThat(inspect().damage()).isEmpty();
-    assertThat(objects.list(KEYS.snapshots())).hasSize(SNAPSHOT_OBJECTS);
+    assertThat(bucket.keys(KEYS.snapshots())).hasSize(SNAPSHOT_OBJECTS);
   }
 
   private Inspection inspect() throws IOException {
     return BucketInspector.inspect(bucket.open(), "p", GROUP, 0);
   }
 
-  private ObjectHeader.ObjectType kindOf(String key) throws IOException {
-    try {
-      return ObjectHeader.decode(key, Objects.requireNonNull(objects.get(key))).kind();
-    } catch (CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+  private void assertOnlyRootsAndFenceMarkersRemain() {
+    assertThat(bucket.keys())
+        .map(key -> intact(() -> ObjectHeader.decode(key, bucket.get(key))).kind())
+        .containsOnly(ObjectHeader.ObjectType.ROOT, ObjectHeader.ObjectType.FENCE_MARKER);
   }
 
   /**
@@ -429,7 +418,7 @@ public final class S3RemoteLogManagerTest {
           throw new UncheckedIOException(e);
         }
       }
-      return execute(request);
+      return bucket.execute(request);
     });
   }
 
@@ -437,17 +426,12 @@ public final class S3RemoteLogManagerTest {
     AtomicInteger requests = new AtomicInteger();
     return intercepted(request ->
         requests.getAndIncrement() < number
-            ? execute(request)
+            ? bucket.execute(request)
             : new ObjectResult.Refused("crashed"));
   }
 
-  private ObjectResult execute(ObjectRequest request) {
-    return objects.submit(request).response().join();
-  }
-
   private RemoteLogManager intercepted(Function<ObjectRequest, ObjectResult> handler) {
-    StubObjectStore store =
-        (request, timeoutNanos, listener) -> listener.onDone(handler.apply(request));
+    ObjectStore store = StubObjectStore.answering(handler);
     return new S3RemoteLogManager(new WithoutPauses(store), "p", GROUP, PART_BYTES, random);
   }
 

@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.SharedLog.Inspection;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.StubObjectStore;
-import io.quorate.s3.folder.DirectoryObjectStore;
-import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
@@ -25,17 +24,10 @@ import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPartCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Each test modifies and inspects a group that has epoch 1 (slots 1 to 4, fenced at 5), epoch 2
@@ -48,59 +40,30 @@ class BucketInspectorTest {
   private static final ObjectKeys KEYS = new ObjectKeys("base", NAME);
   private static final long HOUR_NANOS = 3_600_000_000_000L;
   private static final long NOW = 100 * HOUR_NANOS;
-  private static final long TIMEOUT_NANOS = 10_000_000_000L;
   private static final byte[] STATE = "state of the machine".getBytes(StandardCharsets.UTF_8);
 
-  @TempDir private Path directory;
-  private DirectoryObjectStore store;
+  private final FakeBucket bucket = new FakeBucket();
+  private SnapshotLocation snapshot;
   private ChainHash last = ChainHash.ROOT;
 
   @BeforeEach
-  void createGroup() throws IOException, NoSuchAlgorithmException {
-    store = DirectoryObjectStore.open(directory);
+  void createGroup() {
     LeaderId leader = new LeaderId(NodeId.of("n1"), WRITER);
     RootManifest root = RootManifest.initial(NAME, GROUP, new UUID(0, 1), 1, leader, 0, 1);
-    SnapshotLocation location = null;
+
     for (long slot = 1; slot <= 4; slot++) {
       writeEntry(1, slot, NOW - 2 * HOUR_NANOS);
       if (slot == 3) {
-        location = writeSnapshot();
+        snapshot = writeSnapshot();
       }
     }
     writeFenceMarker(1, 5);
-    root = root.withSnapshot(new UUID(0, 2), Objects.requireNonNull(location), 0);
+    root = root.withSnapshot(new UUID(0, 2), snapshot, 0);
     root = root.withNewLeader(new UUID(0, 3), leader, 5, last, 0, 1);
-    put(KEYS.root(), root.encode());
+    bucket.put(KEYS.root(), root.encode());
     for (long slot = 5; slot <= 8; slot++) {
       writeEntry(2, slot, NOW - 1);
     }
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
-
-  private ObjectResult call(ObjectRequest request) {
-    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-    store.submit(request, TIMEOUT_NANOS, response::complete);
-    return response.join();
-  }
-
-  private void put(String key, byte[] bytes) {
-    assertThat(call(new ObjectRequest.Put(key, bytes))).isInstanceOf(ObjectResult.Stored.class);
-  }
-
-  private void delete(String key) {
-    assertThat(call(new ObjectRequest.Delete(key))).isInstanceOf(ObjectResult.Deleted.class);
-  }
-
-  private void corrupt(String key) {
-    ObjectResult found = call(new ObjectRequest.Get(key, null));
-    assertThat(found).isInstanceOf(ObjectResult.Found.class);
-    byte[] bytes = ((ObjectResult.Found) found).bytes().clone();
-    bytes[bytes.length - 1] ^= 1;
-    put(key, bytes);
   }
 
   private void writeEntry(long epoch, long slot, long timeNanos) {
@@ -114,28 +77,28 @@ class BucketInspectorTest {
             last,
             ("slot " + slot).getBytes(StandardCharsets.UTF_8));
     last = entry.hash();
-    put(KEYS.slot(epoch, slot), new LogObject.Data(entry, WRITER).encode(GROUP));
+    bucket.put(KEYS.slot(epoch, slot), new LogObject.Data(entry, WRITER).encode(GROUP));
   }
 
   private void writeFenceMarker(long epoch, long slot) {
-    put(
+    bucket.put(
         KEYS.slot(epoch, slot),
         new LogObject.FenceMarker(epoch, slot, WRITER, 1, LogObject.FenceReason.TAKEOVER, NOW - 1)
             .encode(GROUP));
   }
 
-  private SnapshotLocation writeSnapshot() throws NoSuchAlgorithmException {
-    byte[] sum = MessageDigest.getInstance("SHA-256").digest(STATE);
+  private SnapshotLocation writeSnapshot() {
+    byte[] sum = Checksums.sha256().digest(STATE);
     SnapshotRef ref = new SnapshotRef("3-1-ab", 3, 1, last, 0, 1, new byte[0], STATE.length, sum);
     SnapshotManifest manifest = new SnapshotManifest(ref, STATE.length);
     SnapshotLocation location = manifest.location(77);
-    put(KEYS.part(location, 0), SnapshotPartCodec.encode(GROUP, WRITER, location, 0, STATE));
-    put(KEYS.manifest(location), manifest.encode(GROUP, WRITER));
+    bucket.put(KEYS.part(location, 0), SnapshotPartCodec.encode(GROUP, WRITER, location, 0, STATE));
+    bucket.put(KEYS.manifest(location), manifest.encode(GROUP, WRITER));
     return location;
   }
 
   private Inspection inspect() throws IOException {
-    return BucketInspector.inspect(store, "base", NAME, NOW);
+    return BucketInspector.inspect(bucket.open(), "base", NAME, NOW);
   }
 
   @Test
@@ -159,55 +122,41 @@ class BucketInspectorTest {
 
   @Test
   void detectsCorruptEntry() throws IOException {
-    corrupt(KEYS.slot(1, 2));
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains(KEYS.slot(1, 2), "checksum"));
+    bucket.flipBit(KEYS.slot(1, 2), -1);
+    assertDamage(KEYS.slot(1, 2), "checksum");
   }
 
   @Test
   void detectsMissingSlotInFencedEpoch() throws IOException {
-    delete(KEYS.slot(1, 3));
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains(KEYS.slot(1, 3), "is missing"));
+    bucket.remove(KEYS.slot(1, 3));
+    assertDamage(KEYS.slot(1, 3), "is missing");
   }
 
   @Test
   void detectsMissingFenceMarker() throws IOException {
-    delete(KEYS.slot(1, 5));
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains("the fence marker at the end of epoch 1"));
+    bucket.remove(KEYS.slot(1, 5));
+    assertDamage("the fence marker at the end of epoch 1");
   }
 
   @Test
   void detectsBrokenHashChain() throws IOException {
     last = new ChainHash(9, 9);
     writeEntry(2, 8, NOW);
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains(KEYS.slot(2, 8), "does not link"));
+    assertDamage(KEYS.slot(2, 8), "does not link");
   }
 
   @Test
   void toleratesOrphan() throws IOException {
     writeEntry(1, 7, NOW - 2 * HOUR_NANOS);
-    Inspection report = inspect();
-    assertThat(report.damage()).isEmpty();
-    assertThat(report.notes()).singleElement().asString().startsWith("1 orphans: ");
+    assertThat(onlyNote(inspect())).startsWith("1 orphans: ");
   }
 
   @Test
   void toleratesGapOnlyWithinInFlightWindow() throws IOException {
     writeEntry(2, 10, NOW);
-    Inspection inFlight = inspect();
-    assertThat(inFlight.damage()).isEmpty();
-    assertThat(inFlight.notes()).singleElement().asString().startsWith("1 objects after slot 9");
+    assertThat(onlyNote(inspect())).startsWith("1 objects after slot 9");
     writeEntry(2, 25, NOW);
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains(KEYS.slot(2, 9), "is missing"));
+    assertDamage(KEYS.slot(2, 9), "is missing");
   }
 
   @Test
@@ -220,11 +169,10 @@ class BucketInspectorTest {
               writeEntry(2, slot, NOW);
             }
           }
-          store.submit(request, timeoutNanos, listener);
+          bucket.open().submit(request, timeoutNanos, listener);
         };
-    Inspection report = BucketInspector.inspect(growing, "base", NAME, NOW);
-    assertThat(report.damage()).isEmpty();
-    assertThat(report.notes()).singleElement().asString().contains("after slot 8", "not verified");
+    assertThat(onlyNote(BucketInspector.inspect(growing, "base", NAME, NOW)))
+        .contains("after slot 8", "not verified");
   }
 
   @Test
@@ -232,71 +180,57 @@ class BucketInspectorTest {
     writeEntry(1, 30, NOW);
     writeEntry(1, 31, NOW);
 
-    assertThat(inspect().damage())
-        .singleElement()
-        .asString()
-        .contains("replaced a committed entry");
+    assertDamage("replaced a committed entry");
   }
 
   @Test
   void detectsGapThatWasFenced() throws IOException {
     writeFenceMarker(2, 9);
     writeEntry(2, 25, NOW);
-    assertThat(inspect().damage()).singleElement().asString().contains(KEYS.slot(2, 9), "gap");
+    assertDamage(KEYS.slot(2, 9), "gap");
   }
 
   @Test
   void detectsCorruptSnapshotPart() throws IOException {
-    SnapshotLocation location = Objects.requireNonNull(readRoot().snapshot());
-    corrupt(KEYS.part(location, 0));
-    assertThat(inspect().damage())
-        .singleElement()
-        .satisfies(damage -> assertThat(damage).contains("part-00000"));
+    bucket.flipBit(KEYS.part(snapshot, 0), -1);
+    assertDamage("part-00000");
   }
 
   @Test
   void reportsUnreferencedSnapshot() throws IOException {
-    put(
+    bucket.put(
         KEYS.snapshots() + new SnapshotLocation(2, 1, 5, last, 0, 1).directoryName() + "/manifest",
         STATE);
-    Inspection report = inspect();
-    assertThat(report.damage()).isEmpty();
-    assertThat(report.notes())
-        .singleElement()
-        .asString()
-        .startsWith("1 unreferenced snapshot objects");
+    assertThat(onlyNote(inspect())).startsWith("1 unreferenced snapshot objects");
   }
 
   @Test
   void detectsRootRollback() throws IOException {
     writeEntry(3, 9, NOW);
-    assertThat(inspect().damage())
-        .singleElement()
-        .asString()
-        .contains("The root manifest was rolled back");
+    assertDamage("The root manifest was rolled back");
   }
 
   @Test
   void detectsMissingRootUnlessPrefixIsEmpty() throws IOException {
-    delete(KEYS.root());
-    assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
-    Inspection nothing = BucketInspector.inspect(store, "elsewhere", NAME, NOW);
-    assertThat(nothing.damage()).isEmpty();
-    assertThat(nothing.notes()).singleElement().asString().startsWith("no objects under");
+    bucket.remove(KEYS.root());
+    assertDamage(KEYS.root());
+    assertThat(onlyNote(BucketInspector.inspect(bucket.open(), "elsewhere", NAME, NOW)))
+        .startsWith("no objects under");
   }
 
   @Test
   void detectsCorruptRoot() throws IOException {
-    corrupt(KEYS.root());
-    assertThat(inspect().damage()).singleElement().asString().contains(KEYS.root());
+    bucket.flipBit(KEYS.root(), -1);
+    assertDamage(KEYS.root());
   }
 
-  private RootManifest readRoot() {
-    ObjectResult found = call(new ObjectRequest.Get(KEYS.root(), null));
-    try {
-      return RootManifest.decode(KEYS.root(), NAME, ((ObjectResult.Found) found).bytes());
-    } catch (CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+  private void assertDamage(String... parts) throws IOException {
+    assertThat(inspect().damage()).singleElement().asString().contains(parts);
+  }
+
+  private static String onlyNote(Inspection report) {
+    assertThat(report.damage()).isEmpty();
+    assertThat(report.notes()).hasSize(1);
+    return report.notes().getFirst();
   }
 }

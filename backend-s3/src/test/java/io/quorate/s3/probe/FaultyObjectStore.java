@@ -4,8 +4,8 @@ package io.quorate.s3.probe;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.StubObjectStore;
-import io.quorate.sim.contract.Await;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +43,7 @@ final class FaultyObjectStore implements StubObjectStore {
   private static final long BETWEEN_WRITES_NANOS = 100_000_000;
 
   private final Defect defect;
-  private final MemoryObjectStore store = MemoryObjectStore.Bucket.directory().open();
+  private final FakeBucket bucket = new FakeBucket(MemoryObjectStore.Bucket.directory());
   private final ConcurrentHashMap<String, ObjectResult> old = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Long> writtenNanos = new ConcurrentHashMap<>();
   private final AtomicInteger requests = new AtomicInteger();
@@ -220,11 +220,10 @@ final class FaultyObjectStore implements StubObjectStore {
 
   /** Returns the keys of all stored objects. */
   List<String> keys() {
-    ObjectResult.Listed listed = (ObjectResult.Listed) call(new ObjectRequest.List("", null));
-    return listed.items().stream().map(ObjectResult.Item::key).toList();
+    return bucket.keys();
   }
 
   private ObjectResult call(ObjectRequest request) {
-    return Await.call(store, request);
+    return bucket.execute(request);
   }
 }

@@ -47,9 +47,10 @@ public final class StoreProbeTest {
     return StoreProbe.run(store, "probe/", SHORT);
   }
 
-  @Test
-  void correctStorePasses() {
-    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "SOME_ANSWERS_ARE_UNCLEAR", "PER_KEY_RATE_LIMIT"})
+  void correctStorePassesAndIsCleanedUp(Defect harmless) {
+    FaultyObjectStore store = new FaultyObjectStore(harmless);
     ProbeReport report = probe(store);
 
     assertThat(report.results())
@@ -59,6 +60,8 @@ public final class StoreProbeTest {
     assertThat(report.passed()).isTrue();
     assertThat(report.failed()).isFalse();
     assertThat(report.rejectionReason("orders")).isEmpty();
+    assertThat(report.undeletedKeys()).isEmpty();
+    assertThat(store.keys()).isEmpty();
   }
 
   @ParameterizedTest
@@ -100,13 +103,14 @@ public final class StoreProbeTest {
   @ParameterizedTest
   @EnumSource(names = {"CREATE_IS_CHECK_THEN_ACT", "REPLACE_IS_CHECK_THEN_ACT"})
   void onlyRacesDetectCheckThenAct(Defect flaw) {
-    List<CheckResult> broken =
-        probe(new FaultyObjectStore(flaw)).results().stream()
-            .filter(line -> line.verdict() == CheckStatus.BROKEN)
-            .toList();
-    assertThat(broken).hasSize(1);
-    assertThat(broken.get(0).requirement())
+    FaultyObjectStore store = new FaultyObjectStore(flaw);
+
+    assertThat(probe(store).results())
+        .filteredOn(CheckResult::verdict, CheckStatus.BROKEN)
+        .extracting(CheckResult::requirement)
+        .singleElement()
         .isIn(StoreRequirement.ATOMIC_CREATE, StoreRequirement.ATOMIC_REPLACE);
+    assertThat(store.keys()).isEmpty();
   }
 
   @ParameterizedTest
@@ -134,15 +138,6 @@ public final class StoreProbeTest {
           assertThat(line.requirement()).isEqualTo(StoreRequirement.LIST);
           assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
         });
-  }
-
-  @Test
-  void toleratesOccasionalErrors() {
-    FaultyObjectStore store = new FaultyObjectStore(Defect.SOME_ANSWERS_ARE_UNCLEAR);
-    ProbeReport report = probe(store);
-    assertThat(report.rejectionReason("orders")).isEmpty();
-    assertThat(report.undeletedKeys()).isEmpty();
-    assertThat(store.keys()).isEmpty();
   }
 
   /** The errors are periodic, so they hit other requests in each run. */
@@ -179,26 +174,6 @@ public final class StoreProbeTest {
   }
 
   @Test
-  void toleratesPerKeyRateLimit() {
-    FaultyObjectStore store = new FaultyObjectStore(Defect.PER_KEY_RATE_LIMIT);
-    ProbeReport report = probe(store);
-    assertThat(report.rejectionReason("orders")).isEmpty();
-    assertThat(report.results()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
-    assertThat(store.keys()).isEmpty();
-  }
-
-  @Test
-  void deletesScratchObjects() throws IOException {
-    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
-    assertThat(probe(store).undeletedKeys()).isEmpty();
-    assertThat(store.keys()).isEmpty();
-
-    FaultyObjectStore broken = new FaultyObjectStore(Defect.CREATE_IS_CHECK_THEN_ACT);
-    probe(broken);
-    assertThat(broken.keys()).isEmpty();
-  }
-
-  @Test
   void reportsUndeletedKeys() {
     ProbeReport report = probe(new FaultyObjectStore(Defect.DELETIONS_ARE_FORBIDDEN));
     assertThat(report.rejectionReason("orders").orElseThrow())
@@ -206,9 +181,10 @@ public final class StoreProbeTest {
     assertThat(report.undeletedKeys()).isNotEmpty().allMatch(key -> key.startsWith("probe/"));
   }
 
-  @Test
-  void reportsTimeoutAndCleansUp() {
-    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+  @ParameterizedTest
+  @CsvSource({"NONE, ''", "NOTHING_IS_ANSWERED, '; last error: request timed out'"})
+  void reportsTimeoutAndCleansUp(Defect flaw, String cause) {
+    FaultyObjectStore store = new FaultyObjectStore(flaw);
     List<StoreRequirement> begun = new ArrayList<>();
     ProbeOptions noTime =
         new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO);
@@ -217,26 +193,8 @@ public final class StoreProbeTest {
     assertThat(begun).containsExactly(StoreRequirement.READ_AFTER_WRITE);
     assertThat(report.failed()).isFalse();
     assertThat(report.rejectionReason("orders"))
-        .contains("orders could not be probed: the store check timed out");
+        .contains("orders could not be probed: the store check timed out" + cause);
     assertThat(store.keys()).isEmpty();
-  }
-
-  @Test
-  void timeoutReportsUnderlyingError() {
-    StubObjectStore unreachable =
-        (request, timeoutNanos, listener) ->
-            listener.onDone(new ObjectResult.Unclear("connection refused"));
-    ProbeReport report =
-        StoreProbe.run(
-            unreachable,
-            "probe/",
-            new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO),
-            begun -> {});
-
-    assertThat(report.rejectionReason("orders"))
-        .contains(
-            "orders could not be probed: the store check timed out; last error: connection"
-                + " refused");
   }
 
   @Test

@@ -29,15 +29,7 @@ final class ValidatingObjectStoreTest {
   private static final ProbeOptions SHORT =
       new ProbeOptions(4, 10, Duration.ofSeconds(9), Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  /** A store that is unresponsive until the test replaces its delegate. */
-  private static final class InitiallyUnavailableStore implements StubObjectStore {
-    private volatile FaultyObjectStore store = new FaultyObjectStore(Defect.NOTHING_IS_ANSWERED);
-
-    @Override
-    public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-      store.submit(request, timeoutNanos, listener);
-    }
-  }
+  private volatile FaultyObjectStore current = new FaultyObjectStore(Defect.NOTHING_IS_ANSWERED);
 
   private static ValidatingObjectStore probing(ObjectStore store) {
     return new ValidatingObjectStore(
@@ -96,47 +88,36 @@ final class ValidatingObjectStoreTest {
     assertThat(probing(slow).checkAtStartup()).contains("no such bucket");
   }
 
-  @Test
-  void probesStoreOnceItBecomesAvailable() {
-    InitiallyUnavailableStore store = new InitiallyUnavailableStore();
+  /** Starts with an unresponsive store, and tries to create the group until it has been probed. */
+  private ObjectResult createOnceAvailable(Defect defect) {
+    StubObjectStore store =
+        (request, timeoutNanos, listener) -> current.submit(request, timeoutNanos, listener);
     ValidatingObjectStore probing = probing(store);
     assertThat(probing.checkAtStartup()).isEmpty();
-    assertThat(call(probing, CREATE_ROOT))
-        .isInstanceOfSatisfying(
-            ObjectResult.Unclear.class,
-            waits ->
-                assertThat(waits.what())
-                    .startsWith(
-                        "checking the object store's consistency guarantees before creating the"
-                            + " group"));
+    ObjectResult result = call(probing, CREATE_ROOT);
+    assertThat(((ObjectResult.Unclear) result).what())
+        .startsWith("checking the object store's consistency guarantees before creating the group");
 
-    FaultyObjectStore fit = new FaultyObjectStore(Defect.NONE);
-    store.store = fit;
-    while (call(probing, CREATE_ROOT) instanceof ObjectResult.Unclear) {
-      assertThat(fit.keys()).doesNotContain(ROOT);
+    current = new FaultyObjectStore(defect);
+    while (result instanceof ObjectResult.Unclear) {
+      assertThat(current.keys()).doesNotContain(ROOT);
+      result = call(probing, CREATE_ROOT);
     }
-    assertThat(fit.keys()).contains(ROOT);
+    return result;
+  }
+
+  @Test
+  void probesStoreOnceItBecomesAvailable() {
+    assertThat(createOnceAvailable(Defect.NONE)).isInstanceOf(ObjectResult.Stored.class);
+    assertThat(current.keys()).contains(ROOT);
   }
 
   @Test
   void failedProbePreventsGroupCreation() {
-    InitiallyUnavailableStore store = new InitiallyUnavailableStore();
-    ValidatingObjectStore probing = probing(store);
-    assertThat(probing.checkAtStartup()).isEmpty();
+    var refused = (ObjectResult.Refused) createOnceAvailable(Defect.REPLACE_IGNORES_ITS_CONDITION);
 
-    FaultyObjectStore unfit = new FaultyObjectStore(Defect.REPLACE_IGNORES_ITS_CONDITION);
-    store.store = unfit;
-    ObjectResult result = call(probing, CREATE_ROOT);
-    while (result instanceof ObjectResult.Unclear) {
-      result = call(probing, CREATE_ROOT);
-    }
-    assertThat(result)
-        .isInstanceOfSatisfying(
-            ObjectResult.Refused.class,
-            refused ->
-                assertThat(refused.what())
-                    .contains("is unsafe and could lose acknowledged commands"));
-    assertThat(unfit.keys()).doesNotContain(ROOT);
+    assertThat(refused.what()).contains("is unsafe and could lose acknowledged commands");
+    assertThat(current.keys()).doesNotContain(ROOT);
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
@@ -242,7 +243,7 @@ final class BackendSwitchLogTest {
   }
 
   private void retire() throws IOException {
-    log.retire(harness.root().group(), "raft");
+    log.retire(harness.root().group(), "raft", GroupIdentity.UNKNOWN);
   }
 
   private static void assertExcluded(TestReplica replica, String reason) {

@@ -2,18 +2,13 @@
 
 package io.quorate.s3.scenario;
 
-import static io.quorate.sim.contract.Await.call;
-
-import io.quorate.core.port.ObjectStore;
-import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.FakeBucket;
 import io.quorate.s3.backup.GroupRestorer;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.DisasterRecoveryScenarios;
 import io.quorate.sim.contract.DisasterRecoverySimulation;
-import io.quorate.sim.memory.MemoryObjectStore;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
 import java.util.Objects;
@@ -38,15 +33,10 @@ public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScen
   public DisasterRecoverySimulation.BucketRestore bucketRestore() {
     return (group, draft, epoch, state) -> {
       SimBucket bucket = Objects.requireNonNull(group.bucket());
-      try (ObjectStore store = MemoryObjectStore.Bucket.directory().open()) {
-        new GroupRestorer(store, "", group.group())
-            .createGroup(group.members().getFirst(), new GroupSeed(draft, epoch, state), 1 << 10);
-        var all = (ObjectResult.Listed) call(store, new ObjectRequest.List("", null));
-        for (ObjectResult.Item item : all.items()) {
-          var found = (ObjectResult.Found) call(store, new ObjectRequest.Get(item.key(), null));
-          bucket.plant(item.key(), found.bytes());
-        }
-      }
+      var restored = new FakeBucket();
+      new GroupRestorer(restored.open(), "", group.group())
+          .createGroup(group.members().getFirst(), new GroupSeed(draft, epoch, state), 1 << 10);
+      restored.keys().forEach(key -> bucket.plant(key, restored.get(key)));
     };
   }
 }

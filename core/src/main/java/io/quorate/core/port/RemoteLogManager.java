@@ -112,11 +112,9 @@ public interface RemoteLogManager {
    *
    * @param id the ID of the log to retire
    * @param successor the name of the backend that replaces the log, for use in messages
+   * @param group the id to record for {@link LogState#retiredBy}
    * @throws IOException if the store fails; calling this method again completes the work
    */
-  void retire(UUID id, String successor) throws IOException;
-
-  /** Retires a log, and records the group's id for {@link LogState#retiredBy}. */
   void retire(UUID id, String successor, GroupIdentity group) throws IOException;
 
   /**

@@ -52,7 +52,7 @@ final class RemoteLogOverHttpTest {
         assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
 
         assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).endsWith("/backup/" + id);
-        log.retire(id, "raft");
+        log.retire(id, "raft", GroupIdentity.UNKNOWN);
         assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).isNull();
         assertThat(log.id()).isNull();
         assertThat(shared.occupant(GROUP)).contains("switched to the raft backend");
