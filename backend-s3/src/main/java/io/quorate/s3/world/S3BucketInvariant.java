@@ -97,6 +97,12 @@ public final class S3BucketInvariant implements BucketInvariant {
     retired = true;
   }
 
+  /** Returns the object in a slot, or null if there is none. */
+  public @Nullable LogObject objectAt(long epoch, long slot) {
+    byte[] bytes = bucket().get(keys.slot(epoch, slot));
+    return bytes == null ? null : decodeLogObject(new ParsedKey.SlotKey(epoch, slot), bytes);
+  }
+
   /** Returns the group's keys. */
   public ObjectKeys keys() {
     return keys;
@@ -128,7 +134,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     switch (sent.request()) {
       case ObjectRequest.Create create -> {
         if (parsedKey instanceof ParsedKey.SlotKey slot
-            && decodeLogObject(sent.key(), slot, create.bytes()) instanceof LogObject.Data data) {
+            && decodeLogObject(slot, create.bytes()) instanceof LogObject.Data data) {
           checkDataWrite(sent, data, create.bytes());
         }
       }
@@ -347,18 +353,13 @@ public final class S3BucketInvariant implements BucketInvariant {
         ended.hash().equals(lastHash()) && currentRoot.openSegment().parent().equals(lastHash()),
         "the parent hash of the new epoch does not match the log at slot",
         end - 1);
-    String key = keys.slot(before.epoch(), end);
-    byte[] existing = bucket().get(key);
-    ParsedKey.SlotKey slot = new ParsedKey.SlotKey(before.epoch(), end);
     // Skip this check if fencing is deliberately disabled, so that the simulation can show the
     // consequences.
     require(
-        Rule.SEAL.isOff()
-            || (existing != null
-                && decodeLogObject(key, slot, existing) instanceof LogObject.FenceMarker),
+        Rule.SEAL.isOff() || objectAt(before.epoch(), end) instanceof LogObject.FenceMarker,
         "violated rule: Fence the log before becoming leader; the previous epoch has no marker"
             + " at its end slot:",
-        key);
+        keys.slot(before.epoch(), end));
     earliestWriteByEpoch.put(currentRoot.epoch(), world().now() + before.leaseMillis() * 1_000_000);
     recordCoverage("take-over");
     recordFenceMarkerCoverage(before.epoch(), end);
@@ -368,14 +369,9 @@ public final class S3BucketInvariant implements BucketInvariant {
     boolean data = false;
     boolean markers = false;
     for (long slot = end + 1; slot <= end + 16; slot++) {
-      byte[] existing = bucket().get(keys.slot(epoch, slot));
-      if (existing != null) {
-        ParsedKey.SlotKey parsedKey = new ParsedKey.SlotKey(epoch, slot);
-        boolean isData =
-            decodeLogObject(keys.slot(epoch, slot), parsedKey, existing) instanceof LogObject.Data;
-        data |= isData;
-        markers |= !isData;
-      }
+      LogObject existing = objectAt(epoch, slot);
+      data |= existing instanceof LogObject.Data;
+      markers |= existing instanceof LogObject.FenceMarker;
     }
     if (data) {
       recordCoverage("orphan above a seal");
@@ -417,13 +413,13 @@ public final class S3BucketInvariant implements BucketInvariant {
     byte[] before = execution.before();
     switch (sent.request()) {
       case ObjectRequest.Create create -> {
-        LogObject written = decodeLogObject(sent.key(), slot, create.bytes());
+        LogObject written = decodeLogObject(slot, create.bytes());
         if (execution.changed()) {
           checkCreatedSlot(sent, written, slot);
         } else if (before != null
             && execution.result() instanceof ObjectResult.PreconditionFailed) {
           if (written instanceof LogObject.Data) {
-            checkConflict(sent, decodeLogObject(sent.key(), slot, before), before);
+            checkConflict(sent, decodeLogObject(slot, before), before);
           }
         }
       }
@@ -492,14 +488,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     while (currentRoot != null) {
       long next = log.size() + 1L;
       EpochSlotRange segment = currentRoot.segmentOf(next);
-      if (segment == null) {
-        return;
-      }
-      String key = keys.slot(segment.epoch(), next);
-      byte[] existing = bucket().get(key);
-      ParsedKey.SlotKey parsedKey = new ParsedKey.SlotKey(segment.epoch(), next);
-      if (existing == null
-          || !(decodeLogObject(key, parsedKey, existing) instanceof LogObject.Data data)) {
+      if (segment == null || !(objectAt(segment.epoch(), next) instanceof LogObject.Data data)) {
         return;
       }
       require(
@@ -543,7 +532,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     return Objects.requireNonNull(bucket);
   }
 
-  RootManifest decodeRoot(byte[] bytes) {
+  /** Decodes a root manifest of the group, which must be intact. */
+  public RootManifest decodeRoot(byte[] bytes) {
     try {
       return RootManifest.decode(keys.root(), name, bytes);
     } catch (CorruptObjectException e) {
@@ -551,11 +541,13 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  private LogObject decodeLogObject(String key, ParsedKey.SlotKey slot, byte[] bytes) {
+  /** Decodes the object in a slot, which must be intact. */
+  public LogObject decodeLogObject(ParsedKey.SlotKey slot, byte[] bytes) {
     RootManifest currentRoot = root;
     UUID group = currentRoot == null ? new UUID(0, 0) : currentRoot.group();
     try {
-      return LogObject.decode(key, group, slot.epoch(), slot.slot(), bytes);
+      return LogObject.decode(
+          keys.slot(slot.epoch(), slot.slot()), group, slot.epoch(), slot.slot(), bytes);
     } catch (CorruptObjectException e) {
       throw new InvariantViolation(String.valueOf(e.getMessage()));
     }
@@ -567,7 +559,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     return switch (parsedKey) {
       case ParsedKey.RootKey rootKey -> describe(decodeRoot(bytes));
       case ParsedKey.SlotKey slot ->
-          switch (decodeLogObject(key, slot, bytes)) {
+          switch (decodeLogObject(slot, bytes)) {
             case LogObject.Data data -> "data " + data.entry();
             case LogObject.FenceMarker marker -> "seal";
           };

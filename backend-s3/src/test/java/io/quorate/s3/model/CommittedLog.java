@@ -54,16 +54,7 @@ final class CommittedLog {
 
   /** Records that a command was acknowledged at the given slot. */
   void acknowledge(int slot, int command) {
-    if (slot > last || commands[slot] != command) {
-      throw new SafetyViolationException(
-          Invariant.ACKNOWLEDGED_IS_LOGGED,
-          "expected command "
-              + command
-              + " at slot "
-              + slot
-              + ", but the log has "
-              + describeSlot(slot));
-    }
+    checkLogged(Invariant.ACKNOWLEDGED_IS_LOGGED, slot, command);
     observe(slot);
   }
 
@@ -90,9 +81,13 @@ final class CommittedLog {
 
   /** Checks that a command applied by a replica matches the log. */
   void checkApplied(int slot, int command) {
+    checkLogged(Invariant.APPLIED_IS_LOGGED, slot, command);
+  }
+
+  private void checkLogged(Invariant invariant, int slot, int command) {
     if (slot > last || commands[slot] != command) {
       throw new SafetyViolationException(
-          Invariant.APPLIED_IS_LOGGED,
+          invariant,
           "expected command "
               + command
               + " at slot "

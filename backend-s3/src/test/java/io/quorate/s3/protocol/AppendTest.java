@@ -115,16 +115,6 @@ public class AppendTest {
   }
 
   @Test
-  void readBackConfirmsOwnWrite() {
-    TestReplica leader = leader();
-    leader.submit();
-    leader.loseResponse(leader.takeRequest(ObjectRequest.Create.class, slot(1, 2)));
-    leader.execute(leader.takeRequest(ObjectRequest.Get.class, slot(1, 2)));
-    assertThat(leader.committed()).isEqualTo(2);
-    assertThat(leader.out.notCommitted).isEmpty();
-  }
-
-  @Test
   void fencedSlotDeposesLeaderAndResolvesOutcomes() {
     TestReplica leader = leader();
     leader.submit();

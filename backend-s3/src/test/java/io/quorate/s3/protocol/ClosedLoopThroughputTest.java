@@ -5,6 +5,7 @@ package io.quorate.s3.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.s3.S3Config;
+import io.quorate.s3.guice.TestConfig;
 import io.quorate.s3.protocol.ClosedLoopSimulation.Throughput;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -21,19 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClosedLoopThroughputTest {
 
   private static Throughput run(int callers, int lingerMs, int putsPerSecond, int microsEach) {
-    S3Config.Append append = S3Config.Append.defaults();
     S3Config config =
-        S3Config.defaults()
-            .with(
-                new S3Config.Append(
-                    append.putsInFlightMax(),
-                    append.putBytesInFlightMax(),
-                    append.batchBytesMax(),
-                    append.batchCommandsMax(),
-                    Duration.ofMillis(lingerMs),
-                    append.lingerMax(),
-                    putsPerSecond,
-                    append.putBurst()));
+        TestConfig.of(
+            "linger = %s ms, max-puts-per-second = %s".formatted(lingerMs, putsPerSecond));
     return new ClosedLoopSimulation(config, Duration.ofNanos(microsEach * 1_000L)).run(callers);
   }
 

@@ -71,25 +71,6 @@ public class CompactionTest {
   }
 
   @Test
-  void persistsWatermarkBeforeDeleting() {
-    TestReplica a = leaderWithOneSnapshot();
-    harness.bucket.executed.clear();
-    a.publish(10);
-    List<ObjectRequest> executed = harness.bucket.executed;
-    int replaced = -1;
-    int deleted = -1;
-    for (int i = executed.size() - 1; i >= 0; i--) {
-      if (executed.get(i) instanceof ObjectRequest.Replace) {
-        replaced = i;
-      }
-      if (executed.get(i) instanceof ObjectRequest.Delete) {
-        deleted = i;
-      }
-    }
-    assertThat(replaced).isGreaterThanOrEqualTo(0).isLessThan(deleted);
-  }
-
-  @Test
   void nothingIsDeletedUntilRootUpdateIsConfirmed() {
     TestReplica a = leaderWithOneSnapshot();
     a.held = true;

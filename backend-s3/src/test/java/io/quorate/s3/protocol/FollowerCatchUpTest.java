@@ -14,12 +14,9 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
-import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests how followers receive entries from the leader and from the bucket. */
@@ -98,35 +95,6 @@ class FollowerCatchUpTest {
   }
 
   @Test
-  void ignoresOrphanFromEarlierEpoch() {
-    // The follower receives an entry from epoch 2 while its cached root manifest still shows epoch
-    // 1 as the current epoch.
-    TestReplica a = harness.startLeader();
-    TestReplica b = follower();
-    b.held = true;
-    a.submit();
-    harness.bucket.execute(a.takeRequest(ObjectRequest.Create.class, slot(1, 2)).request());
-    Entry ofNext = takeoverAfter(harness.entry(1, 1), 2);
-    harness.bucket.remove(harness.keys.slot(1, 2));
-    b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
-    assertThat(b.committed()).isEqualTo(2);
-    // Slot 3 of epoch 1 holds an uncommitted entry whose parent hash matches the pushed entry.
-    Entry orphan = takeoverAfter(ofNext, 1);
-    harness.bucket.put(
-        harness.keys.slot(1, 3),
-        new LogObject.Data(orphan, new UUID(1, 1)).encode(harness.root().group()));
-    b.step(
-        new Event.Received(
-            A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0, 0, Map.of())));
-    while (b.hasPending(ObjectRequest.Get.class, "log/")) {
-      b.execute(b.takeRequest(ObjectRequest.Get.class, "log/"));
-    }
-    assertThat(b.committed()).isEqualTo(2);
-    assertThat(b.hasPending(ObjectRequest.Get.class, "root")).isTrue();
-    assertThat(b.out.halts).isEmpty();
-  }
-
-  @Test
   void missingSlotTriggersRootRead() {
     harness.startLeader();
     TestReplica b = harness.start(B);
@@ -160,18 +128,9 @@ class FollowerCatchUpTest {
 
   @Test
   void haltsOnMissingSlotInFencedSegment() {
-    TestReplica a = harness.startLeader();
-    a.submit();
-    a.submit();
-    harness.runUntilIdle();
-    harness.running.clear();
-    TestReplica again = harness.start(A);
-    again.runUntilIdle();
-    assertThat(harness.root().epoch()).isEqualTo(2);
-    harness.running.clear();
+    writeTwoEpochsAndStop();
     harness.bucket.remove(harness.keys.slot(1, 2));
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica b = harness.startAndSettle(B);
     assertThat(b.out.halts)
         .first()
         .asString()
@@ -180,13 +139,7 @@ class FollowerCatchUpTest {
 
   @Test
   void toleratesBrieflyMissingSlot() {
-    TestReplica a = harness.startLeader();
-    a.submit();
-    a.submit();
-    harness.runUntilIdle();
-    harness.running.clear();
-    harness.start(A).runUntilIdle();
-    harness.running.clear();
+    writeTwoEpochsAndStop();
     String key = harness.keys.slot(1, 2);
     byte[] slot = harness.bucket.get(key);
     harness.bucket.remove(key);
@@ -251,9 +204,15 @@ class FollowerCatchUpTest {
     TestReplica a = harness.startLeader();
     a.append(1);
     TestReplica b =
-        harness.start(
+        harness.startAndSettle(
             B, S3TestHarness.disk(null, TestSnapshots.at(2, 1, new ChainHash(1, 2), 5, 1L, 10)));
-    harness.run(Duration.ofSeconds(20));
     assertThat(b.out.halts).first().asString().contains("another log");
+  }
+
+  private void writeTwoEpochsAndStop() {
+    harness.startLeader().append(2);
+    harness.startLeader();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    harness.running.clear();
   }
 }

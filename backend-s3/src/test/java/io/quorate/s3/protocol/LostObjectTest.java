@@ -103,8 +103,7 @@ public final class LostObjectTest {
     harness.run(Duration.ofSeconds(1));
     peer.held = true;
     bucket.remove(keys.slot(1, 30));
-    TestReplica again = harness.start(A);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A);
     assertThat(bucket.has(keys.slot(1, 30))).as("the gap is fenced").isFalse();
     assertThat(again.out.halts.getFirst()).contains(keys.slot(1, 30));
   }
@@ -117,8 +116,7 @@ public final class LostObjectTest {
     TestReplica peer = harness.start(B, S3TestHarness.disk(null, other));
     harness.run(Duration.ofSeconds(1));
 
-    TestReplica again = harness.start(A);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A);
 
     assertThat(again.out.halts).as("the halts of the intact replica").isEmpty();
     assertThat(peer.out.halts.getFirst()).contains("does not match");
@@ -209,8 +207,7 @@ public final class LostObjectTest {
   void snapshotReplacesLostEntry() {
     leader.publish(20);
     bucket.remove(keys.slot(1, 5));
-    TestReplica again = harness.start(A);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A);
     again.completeSnapshotIo();
     harness.runUntilIdle();
     assertThat(again.out.halts).isEmpty();
@@ -224,8 +221,7 @@ public final class LostObjectTest {
     var last = harness.snapshotAt(slot);
     leader.publish(20);
     bucket.remove(keys.slot(1, slot));
-    TestReplica again = harness.start(A, S3TestHarness.disk(null, last));
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A, S3TestHarness.disk(null, last));
     assertThat(again.out.halts).isEmpty();
     assertThat(again.committed()).isEqualTo(31);
   }
@@ -235,8 +231,7 @@ public final class LostObjectTest {
     leader.publish(30);
     bucket.remove(keys.slot(1, 30));
     var other = TestSnapshots.at(30, 1, ChainHash.ROOT, 29, 0, 200);
-    TestReplica again = harness.start(A, S3TestHarness.disk(null, other));
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A, S3TestHarness.disk(null, other));
     assertThat(again.out.halts.getFirst()).contains("does not match");
   }
 
@@ -244,8 +239,7 @@ public final class LostObjectTest {
   void rejectsLocalSnapshotFromAnotherRestoreOfTheSameBackup() {
     leader.publish(30);
     var other = TestSnapshots.at(30, 1, harness.snapshotAt(30).hash(), 5_000_000, 0, 200);
-    TestReplica again = harness.start(A, S3TestHarness.disk(null, other));
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A, S3TestHarness.disk(null, other));
     assertThat(again.out.halts).singleElement().asString().contains("does not match");
     assertThat(harness.root().epoch()).isEqualTo(1);
   }
@@ -270,8 +264,7 @@ public final class LostObjectTest {
     var seen = new HardState(harness.root().group(), 2, new UUID(7, 7), 2);
     leader.publish(1);
     leader.publish(2);
-    TestReplica returned = harness.start(B, S3TestHarness.disk(seen.encode(), null));
-    harness.run(Duration.ofSeconds(20));
+    TestReplica returned = harness.startAndSettle(B, S3TestHarness.disk(seen.encode(), null));
     assertThat(returned.out.halts).first().asString().contains(keys.root() + " was rolled back");
   }
 
@@ -324,8 +317,7 @@ public final class LostObjectTest {
 
   private void assertRefusesToStart(String message) {
     bucket.executed.clear();
-    TestReplica again = harness.start(A);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A);
     assertThat(again.out.halts.getFirst()).contains(message, "quorate admin rebuild");
     assertThat(bucket.executed).noneMatch(ObjectRequest::mutates);
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol;
 
+import static io.quorate.s3.layout.TestObjects.intact;
 import static io.quorate.s3.protocol.S3TestHarness.A;
 import static io.quorate.s3.protocol.S3TestHarness.B;
 import static io.quorate.s3.protocol.S3TestHarness.C;
@@ -10,9 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.MemberRegistration;
 import java.time.Duration;
 import java.util.List;
@@ -28,45 +27,35 @@ public class MemberRegistryTest {
 
   @BeforeEach
   void startLeader() {
-    harness.addresses.put(A, "a:1");
-    assertThat(harness.start(A)).isNotNull();
-    harness.run(Duration.ofSeconds(2));
+    startAt(A, "a:1");
     assertThat(harness.running.get(A).isLeader()).isTrue();
-  }
-
-  private boolean isRegistered(NodeId node) {
-    ObjectRequest read = new ObjectRequest.Get(harness.keys.node(node), null);
-    return harness.bucket.execute(read) instanceof ObjectResult.Found;
   }
 
   private MemberRegistration registration(NodeId node) {
     String key = harness.keys.node(node);
-    try {
-      return MemberRegistration.decode(key, harness.root().group(), node, harness.bucket.get(key));
-    } catch (CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+    return intact(() ->
+        MemberRegistration.decode(key, harness.root().group(), node, harness.bucket.get(key)));
+  }
+
+  private void startAt(NodeId node, String address) {
+    harness.addresses.put(node, address);
+    harness.start(node);
+    harness.run(Duration.ofSeconds(2));
   }
 
   @Test
   void restartReplacesRegistration() {
-    harness.addresses.put(B, "b:1");
-    assertThat(harness.start(B)).isNotNull();
-    harness.run(Duration.ofSeconds(2));
+    startAt(B, "b:1");
     assertThat(registration(B).address()).isEqualTo("b:1");
 
-    harness.addresses.put(B, "b:2");
-    assertThat(harness.start(B)).isNotNull();
-    harness.run(Duration.ofSeconds(2));
+    startAt(B, "b:2");
     assertThat(registration(B).address()).isEqualTo("b:2");
   }
 
   @Test
   void replicaOverwritesItsCorruptRegistration() {
     harness.addresses.put(B, "b:1");
-    String key = harness.keys.node(B);
-    ObjectResult put = harness.bucket.execute(new ObjectRequest.Put(key, new byte[100]));
-    assertThat(put).isInstanceOf(ObjectResult.Stored.class);
+    harness.bucket.put(harness.keys.node(B), new byte[100]);
     assertThat(harness.start(B)).isNotNull();
     harness.run(Duration.ofSeconds(5));
     assertThat(registration(B).address()).isEqualTo("b:1");
@@ -81,8 +70,7 @@ public class MemberRegistryTest {
     for (int i = 1; i <= 30; i++) {
       NodeId node = NodeId.of("m" + i);
       MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i));
-      harness.bucket.execute(
-          new ObjectRequest.Put(harness.keys.node(node), one.encode(harness.root().group())));
+      harness.bucket.put(harness.keys.node(node), one.encode(harness.root().group()));
     }
     harness.dropResponseEvery = 4;
     S3TestHarness.TestReplica a = harness.running.get(A);
@@ -94,9 +82,7 @@ public class MemberRegistryTest {
   /** Time during which the leader was paused must not count towards the expiry of other members. */
   @Test
   void pausedLeaderExpiresNoMembers() {
-    harness.addresses.put(B, "b:1");
-    assertThat(harness.start(B)).isNotNull();
-    harness.run(Duration.ofSeconds(2));
+    startAt(B, "b:1");
     harness.advance(MEMBER_TIMEOUT.multipliedBy(2));
     S3TestHarness.TestReplica a = harness.running.get(A);
     a.step(Event.Tick.INSTANCE);

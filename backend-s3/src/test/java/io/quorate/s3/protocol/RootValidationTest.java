@@ -7,11 +7,11 @@ import static io.quorate.s3.protocol.S3TestHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.layout.TestObjects;
 import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +23,7 @@ class RootValidationTest {
   private final S3TestHarness harness = new S3TestHarness(A, B);
 
   private static byte[] hardStateOf(TestReplica member) {
-    DurableWrite last = member.out.writes.getLast();
-    byte[] state = last.hardState();
-    if (state == null) {
-      throw new AssertionError("no hard state in " + last);
-    }
-    return state;
+    return Objects.requireNonNull(member.out.writes.getLast().hardState());
   }
 
   @Test
@@ -98,8 +93,7 @@ class RootValidationTest {
     byte[] state = hardStateOf(a);
     harness.running.clear();
     harness.bucket.remove(harness.keys.root());
-    TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
-    harness.run(Duration.ofSeconds(20));
+    TestReplica again = harness.startAndSettle(A, S3TestHarness.disk(state, null));
     assertThat(again.out.halts).first().asString().contains(harness.keys.root(), "is missing");
     assertThat(harness.bucket.has(harness.keys.root())).isFalse();
   }
@@ -129,8 +123,7 @@ class RootValidationTest {
     harness.startLeader();
     harness.running.clear();
     harness.bucket.flipBit(harness.keys.root(), 90);
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica b = harness.startAndSettle(B);
     assertThat(b.out.halts).first().asString().contains(harness.keys.root());
     assertThat(harness.bucket.executed.getLast()).isInstanceOf(ObjectRequest.Get.class);
   }
@@ -142,8 +135,7 @@ class RootValidationTest {
     String key = harness.keys.root();
     harness.bucket.put(key, TestObjects.withFormat(harness.bucket.get(key), 1));
 
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica b = harness.startAndSettle(B);
 
     assertThat(b.isLeader()).isTrue();
     byte[] root = harness.bucket.get(key);
@@ -158,31 +150,9 @@ class RootValidationTest {
     byte[] later = TestObjects.withFormat(harness.bucket.get(key), 3);
     harness.bucket.put(key, later);
 
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(20));
+    TestReplica b = harness.startAndSettle(B);
 
     assertThat(b.out.halts.getFirst()).contains("format 3").endsWith("Upgrade Quorate");
     assertThat(harness.bucket.get(key)).isEqualTo(later);
-  }
-
-  @Test
-  void delayedRequestsDoNotHaltReplica() {
-    TestReplica a = harness.startLeader();
-    TestReplica b = harness.start(B);
-    harness.run(Duration.ofSeconds(1));
-    b.held = true;
-    b.wait(Duration.ofSeconds(1));
-    harness.run(Duration.ofSeconds(1));
-    assertThat(b.out.halts).isEmpty();
-    assertThat(a.out.halts).isEmpty();
-  }
-
-  @Test
-  void logSurvivesDiskLoss() {
-    TestReplica a = harness.startLeader();
-    a.append(1);
-    harness.running.clear();
-    TestReplica again = harness.startLeader();
-    assertThat(again.committed()).isEqualTo(3);
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol;
 
+import static io.quorate.s3.layout.TestObjects.intact;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.GroupId;
@@ -24,7 +25,6 @@ import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Seat;
 import io.quorate.s3.FakeBucket;
 import io.quorate.s3.S3Config;
-import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
@@ -138,6 +138,17 @@ final class S3TestHarness {
     return leader;
   }
 
+  /** Starts a replica, and lets it run for long enough to confirm a fault and halt. */
+  TestReplica startAndSettle(NodeId node, DurableState state) {
+    TestReplica replica = start(node, state);
+    run(Duration.ofSeconds(20));
+    return replica;
+  }
+
+  TestReplica startAndSettle(NodeId node) {
+    return startAndSettle(node, DurableState.empty());
+  }
+
   static DurableState disk(byte @Nullable [] hardState, @Nullable SnapshotRef snapshot) {
     return new DurableState(
         hardState,
@@ -150,20 +161,12 @@ final class S3TestHarness {
   }
 
   RootManifest root() {
-    try {
-      return RootManifest.decode(keys.root(), GROUP, bucket.get(keys.root()));
-    } catch (CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+    return intact(() -> RootManifest.decode(keys.root(), GROUP, bucket.get(keys.root())));
   }
 
   LogObject object(long epoch, long slot) {
     String key = keys.slot(epoch, slot);
-    try {
-      return LogObject.decode(key, root().group(), epoch, slot, bucket.get(key));
-    } catch (CorruptObjectException e) {
-      throw new AssertionError(e);
-    }
+    return intact(() -> LogObject.decode(key, root().group(), epoch, slot, bucket.get(key)));
   }
 
   Entry entry(long epoch, long slot) {

@@ -5,6 +5,7 @@ package io.quorate.s3.protocol;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.sim.contract.LogFixture;
 
 /** Creates snapshots with dummy content. */
 final class TestSnapshots {
@@ -25,12 +26,6 @@ final class TestSnapshots {
   }
 
   static SnapshotRef after(Entry entry, int bytes) {
-    return at(
-        entry.slot(),
-        entry.epoch(),
-        entry.hash(),
-        entry.lastIndex(),
-        entry.timeFloorNanos(),
-        bytes);
+    return LogFixture.snapshotAt(entry, new byte[0], bytes);
   }
 }

@@ -2,6 +2,8 @@
 
 package io.quorate.s3.refinement;
 
+import static io.quorate.s3.layout.TestObjects.intact;
+
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.InvariantViolation;
@@ -121,11 +123,7 @@ final class ObservedResponseTracker {
   }
 
   private static RootManifest decode(String key, byte[] bytes) {
-    try {
-      return RootManifest.decode(key, GroupId.of("sim"), bytes);
-    } catch (CorruptObjectException e) {
-      throw new InvariantViolation(String.valueOf(e.getMessage()));
-    }
+    return intact(() -> RootManifest.decode(key, GroupId.of("sim"), bytes));
   }
 
   // Protocol outputs.

@@ -2,15 +2,16 @@
 
 package io.quorate.s3.scenario;
 
+import static io.quorate.s3.scenario.S3ScenarioTestBase.recordRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.s3.S3Config;
+import io.quorate.s3.guice.TestConfig;
 import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,11 +23,7 @@ public final class DegradedStorageScenariosTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void servesReadsIfTheStoreReturnsFull(int nodes) {
-    Scenario s = start(nodes, 10);
-    s.bucket().faults().outageBegins();
-    s.run(Duration.ofSeconds(30));
-    s.bucket().faults().fill();
-    s.bucket().faults().outageEnds();
+    Scenario s = fullAfterOutage(nodes);
 
     assertThat(successfulReads(s, 3)).isEqualTo(3);
     assertEpochIsRenewed(s);
@@ -45,11 +42,7 @@ public final class DegradedStorageScenariosTest {
 
   @Test
   void probesDoNotHideFailingLogWrites() {
-    Scenario s = start(1, 10);
-    s.bucket().faults().outageBegins();
-    s.run(Duration.ofSeconds(30));
-    s.bucket().faults().fill();
-    s.bucket().faults().outageEnds();
+    Scenario s = fullAfterOutage(1);
     assertThat(successfulReads(s, 2)).isEqualTo(2);
 
     s.bucket().hold(sent -> sent.request().mutates() && !sent.key().contains("/probe/"), 1_000);
@@ -76,17 +69,11 @@ public final class DegradedStorageScenariosTest {
     s.happens("fill-disk " + broken.id());
     s.restart(broken);
     s.run(Duration.ofSeconds(100));
-    AtomicInteger downloads = new AtomicInteger();
-    s.bucket()
-        .holdNext(request -> {
-          if (request.key().contains("/part-00000") && !request.request().mutates()) {
-            downloads.incrementAndGet();
-          }
-          return false;
-        });
+    var downloads =
+        recordRequests(s, sent -> sent.key().contains("/part-00000") && !sent.mutates());
     s.run(Duration.ofSeconds(100));
 
-    assertThat(downloads.get()).as("downloads in 100 s").isBetween(1, 4);
+    assertThat(downloads).as("downloads in 100 s").hasSizeBetween(1, 4);
     s.heal();
     s.run(Duration.ofSeconds(60));
     s.untilEqual();
@@ -94,21 +81,19 @@ public final class DegradedStorageScenariosTest {
   }
 
   private static Scenario start(int nodes, int stepDownSeconds) {
-    S3Config.Timing timing =
-        new S3Config.Timing(
-            Duration.ofMillis(250),
-            Duration.ofMillis(1500),
-            Duration.ofMillis(250),
-            Duration.ofMillis(750),
-            Duration.ofSeconds(stepDownSeconds),
-            Duration.ofSeconds(10));
-    Scenario s =
-        Scenario.of(S3SimBackends.with(S3Config.defaults().with(timing)))
-            .nodes(nodes)
-            .seed(7)
-            .start();
+    S3Config config = TestConfig.of("step-down-after = " + stepDownSeconds + " s");
+    Scenario s = Scenario.of(S3SimBackends.with(config)).nodes(nodes).seed(7).start();
     s.await(s.client(1).get(1));
     s.run(Duration.ofSeconds(2));
+    return s;
+  }
+
+  private static Scenario fullAfterOutage(int nodes) {
+    Scenario s = start(nodes, 10);
+    s.bucket().faults().outageBegins();
+    s.run(Duration.ofSeconds(30));
+    s.bucket().faults().fill();
+    s.bucket().faults().outageEnds();
     return s;
   }
 

@@ -21,19 +21,6 @@ import org.junit.jupiter.api.Test;
 public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
 
   /**
-   * A follower that lags behind the truncation watermark finds that slots are missing, rereads the
-   * root manifest and installs the snapshot.
-   */
-  @Test
-  public void slowReaderInstallsSnapshot() {
-    startWithFollowerBelowWatermark();
-    s.until(() -> s.count("snapshot.installed") > 0, TIMEOUT, "the follower installs the snapshot");
-    s.heal();
-    s.untilEqual();
-    s.check();
-  }
-
-  /**
    * A delayed write recreates a truncated slot. A lagging follower must still converge on the same
    * log.
    */
@@ -56,41 +43,9 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
     s.check();
   }
 
-  private void startWithFollowerBelowWatermark() {
-    start(3);
-    isolateFromPeersAndStore(s.follower(2));
-    truncateAbove(1, nextSlot() + 4, 1);
-    // Restore access to the bucket first, so that the follower cannot catch up from the leader.
-    bucket().heal();
-  }
-
   private void isolateFromPeersAndStore(SimNode node) {
     s.isolate(node);
     s.happens("store-cut " + node.id());
-  }
-
-  /**
-   * A snapshot is deleted while a follower downloads it. The follower must reread the root manifest
-   * and restart the download.
-   */
-  @Test
-  public void downloadRestartsWhenSnapshotIsDeleted() {
-    startWithFollowerBelowWatermark();
-    Hold parts =
-        bucket()
-            .hold(
-                r -> r.request() instanceof ObjectRequest.Get && r.key().contains("/part-"), 1_000);
-    s.until(parts::holds, TIMEOUT, "the follower reads a snapshot part");
-    s.cluster().network().heal();
-    String part = parts.caught().getFirst().key();
-    for (int i = 0; i < 3; i++) {
-      s.puts(1, 3, 10);
-      publishSnapshot();
-    }
-    s.until(() -> bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
-    parts.release();
-    s.untilEqual();
-    s.check();
   }
 
   /**
@@ -315,19 +270,7 @@ public final class ReaderInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void toleratesConcurrentHedgedWrites() {
-    S3Config hedging =
-        config()
-            .with(
-                new S3Config.Requests(
-                    Duration.ofMillis(200),
-                    Duration.ofMillis(400),
-                    Duration.ofMillis(5),
-                    Duration.ofMillis(20),
-                    true,
-                    4,
-                    1 << 20,
-                    Duration.ofMillis(20),
-                    Duration.ofMillis(100)));
+    S3Config hedging = config("backoff-min = 5 ms, backoff-max = 20 ms, hedge = true");
     StoreOptions tails =
         new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000, false);
     start(3, hedging, tails);

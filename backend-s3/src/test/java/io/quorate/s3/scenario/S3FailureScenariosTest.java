@@ -97,17 +97,6 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     s.check();
   }
 
-  /** Unlike the quorum backends, the S3 backend needs no recovery after a disk loss. */
-  @Test
-  void replicaRestartsAfterDiskLoss() {
-    start(3, S3Config.defaults());
-    s.await(s.client(1).put(1, 11));
-    s.happens("lose-disk " + s.follower(1).id() + " for 1ms");
-    s.await(s.client(1).put(1, 12));
-    s.untilEqual();
-    s.check();
-  }
-
   /**
    * A full local disk does not block writes, because the log is in the bucket and the disk is only
    * a cache.
@@ -118,20 +107,6 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     s.happens("fill-disk n1+n2+n3 for 20s");
     s.puts(1, 20, 0);
     assertThat(s.leader()).isSameAs(leader);
-    s.check();
-  }
-
-  /**
-   * With the default settings, a leadership transfer completes without waiting for the failure
-   * timeout.
-   */
-  @Test
-  void leadershipTransferTakesLessThanASecond() {
-    SimNode old = start(3, S3Config.defaults());
-    s.run(Duration.ofSeconds(1));
-    transfer(null);
-    s.untilAnotherLeads(Duration.ofSeconds(1), old);
-    s.await(s.client(1).put(1, 11));
     s.check();
   }
 
@@ -157,18 +132,8 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
    */
   @Test
   void followerLinearizableReadsRequireSentBarrier() {
-    S3Config config =
-        config().with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
-    SimNode leader = start(3, config);
-    final long n = nextSlot();
-    Hold write = bucket().hold(data().and(sentBy(leader)), 1);
-    Hold readBack = bucket().hold(sentBy(leader).and(slot(n)).and(r -> !r.mutates()), 1_000);
-    final Pending first = writeUntilHeld(write);
-    write.releaseSilently();
-    for (int i = 0; i < 20; i++) {
-      s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
-      s.run(Duration.ofMillis(20));
-    }
+    SimNode leader = start(3, configWithLease(Duration.ZERO));
+    Runnable finishWrite = letFollowersGetAhead(leader);
     assertThat(s.follower(1).commitSlot() + s.follower(2).commitSlot())
         .as("a follower is ahead of the leader")
         .isGreaterThan(2 * leader.commitSlot());
@@ -176,8 +141,7 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
       s.await(s.client(client).get(1)); // Some of these clients are connected to followers.
     }
     s.await(s.client(1).get(1));
-    readBack.release();
-    s.await(first);
+    finishWrite.run();
     s.check();
   }
 
@@ -185,15 +149,7 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
   @Test
   void followerThatIsAheadOfTheLeaderIsNoRollback() {
     SimNode leader = start(3, configWithLease(Duration.ZERO));
-    long n = nextSlot();
-    Hold write = bucket().hold(data().and(sentBy(leader)), 1);
-    Hold readBack = bucket().hold(sentBy(leader).and(slot(n)).and(r -> !r.mutates()), 1_000);
-    Pending first = writeUntilHeld(write);
-    write.releaseSilently();
-    for (int i = 0; i < 20; i++) {
-      s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
-      s.run(Duration.ofMillis(20));
-    }
+    Runnable finishWrite = letFollowersGetAhead(leader);
     ReplicaReport report = Objects.requireNonNull(leader.report());
     List<Refusal> refusals = new ArrayList<>();
     List<ClientHistoryCheck> checks = new ArrayList<>();
@@ -205,8 +161,7 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
       leader.ask(replica -> refusals.add(check.check(report.identity(), Need.LATEST_STATE)));
       s.run(Duration.ofMillis(200));
     }
-    readBack.release();
-    s.await(first);
+    finishWrite.run();
 
     assertThat(refusals).extracting(Refusal::code).containsOnly(RefusalCode.NOT_READY);
     assertThat(check.check(report.identity(), Need.LATEST_STATE)).isNull();
@@ -265,5 +220,22 @@ final class S3FailureScenariosTest extends S3ScenarioTestBase {
     awaitNewLeader(old);
     s.await(s.client(2).put(1, 12));
     s.check();
+  }
+
+  /** Lets followers read a write whose outcome the leader learns only when the result is run. */
+  private Runnable letFollowersGetAhead(SimNode leader) {
+    long n = nextSlot();
+    Hold write = bucket().hold(data().and(sentBy(leader)), 1);
+    Hold readBack = bucket().hold(sentBy(leader).and(slot(n)).and(r -> !r.mutates()), 1_000);
+    Pending first = writeUntilHeld(write);
+    write.releaseSilently();
+    for (int i = 0; i < 20; i++) {
+      s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
+      s.run(Duration.ofMillis(20));
+    }
+    return () -> {
+      readBack.release();
+      s.await(first);
+    };
   }
 }

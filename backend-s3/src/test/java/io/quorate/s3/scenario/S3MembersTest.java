@@ -13,7 +13,6 @@ import io.quorate.s3.S3Config;
 import io.quorate.sim.cluster.SimNode;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests that replicas join the group when they start and leave it when they stop. */
@@ -79,20 +78,13 @@ public final class S3MembersTest extends S3ScenarioTestBase {
   public void memberDiscoveryIsCheapWhenIdle() {
     start(3, S3Config.defaults());
     s.run(Duration.ofMinutes(2));
-    AtomicInteger lists = new AtomicInteger();
-    AtomicInteger reads = new AtomicInteger();
-    bucket()
-        .hold(
-            request -> {
-              boolean members = request.key().startsWith(keys().nodes());
-              boolean list = request.request() instanceof ObjectRequest.List;
-              (list ? lists : reads).addAndGet(members ? 1 : 0);
-              return false;
-            },
-            1);
+    var sent = recordRequests(s, request -> request.key().startsWith(keys().nodes()));
+
     s.run(Duration.ofMinutes(20));
-    assertThat(lists).hasValueBetween(3, 6);
-    assertThat(reads).hasValueBetween(9, 18);
+
+    long lists = sent.stream().filter(each -> each.request() instanceof ObjectRequest.List).count();
+    assertThat(lists).isBetween(3L, 6L);
+    assertThat(sent.size() - lists).isBetween(9L, 18L);
     s.check();
   }
 

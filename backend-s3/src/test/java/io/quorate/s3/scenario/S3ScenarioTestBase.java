@@ -2,12 +2,11 @@
 
 package io.quorate.s3.scenario;
 
-import io.quorate.api.GroupId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.s3.S3Config;
-import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.guice.TestConfig;
 import io.quorate.s3.layout.LogObject;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.ObjectKeys.ParsedKey;
@@ -22,8 +21,9 @@ import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -36,29 +36,20 @@ abstract class S3ScenarioTestBase {
 
   /** Returns a configuration with short timeouts and no automatic snapshots or hedging. */
   static S3Config config() {
-    return S3Config.defaults()
-        .with(
-            new S3Config.Timing(
-                Duration.ofMillis(50),
-                Duration.ofMillis(300),
-                Duration.ofMillis(100),
-                Duration.ofMillis(200),
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(1)))
-        .with(
-            new S3Config.Append(
-                4, 1 << 20, 1 << 16, 1_000, Duration.ZERO, Duration.ofMillis(100), 0, 10))
-        .with(
-            new S3Config.Requests(
-                Duration.ofMillis(200),
-                Duration.ofMillis(400),
-                Duration.ofMillis(20),
-                Duration.ofMillis(100),
-                false,
-                4,
-                1 << 20,
-                Duration.ofMillis(20),
-                Duration.ofMillis(100)))
+    return config("backoff-min = 20 ms, backoff-max = 100 ms, hedge = false");
+  }
+
+  static S3Config config(String retries) {
+    String common =
+        """
+        heartbeat-interval = 50 ms, failure-timeout = 300 ms, takeover-stagger = 100 ms
+        log-idle-timeout = 200 ms, step-down-after = 5 s, root-poll-interval = 1 s
+        put-bytes-in-flight-max = 1 MiB, batch-size-max = 64 KiB, batch-commands-max = 1000
+        linger = 0 ms, linger-max = 100 ms, max-puts-per-second = 0, put-burst = 10
+        attempt-timeout = 200 ms, attempt-timeout-max = 400 ms, gets-in-flight = 4
+        get-bytes-in-flight-max = 1 MiB, tail-poll-min = 20 ms, tail-poll-max = 100 ms
+        """;
+    return TestConfig.of(common + retries)
         .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofHours(1)));
   }
 
@@ -111,30 +102,12 @@ abstract class S3ScenarioTestBase {
     return Objects.requireNonNull(root().endOf(epoch), "epoch " + epoch + " has no end").end();
   }
 
-  /** Returns the object in a slot, or null if there is none. */
-  @Nullable LogObject objectAt(long epoch, long slot) {
-    byte[] bytes = bucket().get(keys().slot(epoch, slot));
-    return bytes == null ? null : decode(keys().slot(epoch, slot), bytes);
-  }
-
   boolean isData(long epoch, long slot) {
-    return objectAt(epoch, slot) instanceof LogObject.Data;
+    return invariant.objectAt(epoch, slot) instanceof LogObject.Data;
   }
 
   boolean isFenceMarker(long epoch, long slot) {
-    return objectAt(epoch, slot) instanceof LogObject.FenceMarker;
-  }
-
-  private LogObject decode(String key, byte[] bytes) {
-    if (!(keys().parse(key) instanceof ParsedKey.SlotKey slot)) {
-      throw new IllegalArgumentException(key);
-    }
-    UUID group = root().group();
-    try {
-      return LogObject.decode(key, group, slot.epoch(), slot.slot(), bytes);
-    } catch (CorruptObjectException e) {
-      throw new IllegalStateException(e);
-    }
+    return invariant.objectAt(epoch, slot) instanceof LogObject.FenceMarker;
   }
 
   // Request matchers.
@@ -144,17 +117,31 @@ abstract class S3ScenarioTestBase {
   }
 
   Predicate<SimRequest> data() {
-    return request ->
-        request.request() instanceof ObjectRequest.Create create
-            && keys().parse(create.key()) instanceof ParsedKey.SlotKey
-            && decode(create.key(), create.bytes()) instanceof LogObject.Data;
+    return creates(LogObject.Data.class);
   }
 
   Predicate<SimRequest> fenceMarker() {
+    return creates(LogObject.FenceMarker.class);
+  }
+
+  private Predicate<SimRequest> creates(Class<? extends LogObject> kind) {
     return request ->
         request.request() instanceof ObjectRequest.Create create
-            && keys().parse(create.key()) instanceof ParsedKey.SlotKey
-            && decode(create.key(), create.bytes()) instanceof LogObject.FenceMarker;
+            && keys().parse(create.key()) instanceof ParsedKey.SlotKey slot
+            && kind.isInstance(invariant.decodeLogObject(slot, create.bytes()));
+  }
+
+  /** Returns a list to which the matching requests are added from now on. */
+  static List<SimRequest> recordRequests(Scenario s, Predicate<SimRequest> matcher) {
+    List<SimRequest> sent = new ArrayList<>();
+    s.bucket()
+        .holdNext(request -> {
+          if (matcher.test(request)) {
+            sent.add(request);
+          }
+          return false;
+        });
+    return sent;
   }
 
   Predicate<SimRequest> slot(long slot) {
@@ -172,22 +159,14 @@ abstract class S3ScenarioTestBase {
   Predicate<SimRequest> takeoverUpdate() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
-            && decodeRoot(replace).epoch() > root().epoch();
+            && invariant.decodeRoot(replace.bytes()).epoch() > root().epoch();
   }
 
   /** Matches requests that update the root manifest to publish a snapshot. */
   Predicate<SimRequest> snapshotUpdate() {
     return request ->
         request.request() instanceof ObjectRequest.Replace replace
-            && !Objects.equals(decodeRoot(replace).snapshot(), root().snapshot());
-  }
-
-  private RootManifest decodeRoot(ObjectRequest.Replace replace) {
-    try {
-      return RootManifest.decode(replace.key(), GroupId.of("sim"), replace.bytes());
-    } catch (CorruptObjectException e) {
-      throw new IllegalStateException(e);
-    }
+            && !Objects.equals(invariant.decodeRoot(replace.bytes()).snapshot(), root().snapshot());
   }
 
   // Common scenario steps.

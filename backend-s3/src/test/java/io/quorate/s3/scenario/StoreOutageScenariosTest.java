@@ -2,17 +2,19 @@
 
 package io.quorate.s3.scenario;
 
+import static io.quorate.s3.scenario.S3ScenarioTestBase.recordRequests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.s3.S3Config;
 import io.quorate.s3.world.S3SimBackends;
+import io.quorate.sim.objectstore.SimRequest;
 import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +82,7 @@ public final class StoreOutageScenariosTest {
   @Test
   void throttlingStoreGetsNoProbes() {
     Scenario s = start(1);
-    AtomicInteger probes = countProbes(s);
+    var probes = recordProbes(s);
     s.bucket().faults().throttle(1);
 
     for (int client = 1; client <= 40; client++) {
@@ -88,7 +90,7 @@ public final class StoreOutageScenariosTest {
       s.run(Duration.ofMillis(200));
     }
 
-    assertThat(probes).as("probes").hasValue(0);
+    assertThat(probes).as("probes").isEmpty();
   }
 
   @Test
@@ -110,13 +112,10 @@ public final class StoreOutageScenariosTest {
 
   private static int mostRetries(Scenario s) {
     s.run(Duration.ofSeconds(5));
-    Map<String, Integer> writes = new HashMap<>();
-    s.bucket()
-        .holdNext(request -> {
-          writes.merge(request.node() + request.key(), request.mutates() ? 1 : 0, Integer::sum);
-          return false;
-        });
+    var sent = recordRequests(s, SimRequest::mutates);
     s.run(Duration.ofSeconds(150));
+    Map<String, Integer> writes = new HashMap<>();
+    sent.forEach(request -> writes.merge(request.node() + request.key(), 1, Integer::sum));
     return Collections.max(writes.values());
   }
 
@@ -124,12 +123,12 @@ public final class StoreOutageScenariosTest {
   void idleGroupSendsNoProbes() {
     Scenario s = start(1);
     s.run(Duration.ofSeconds(11));
-    AtomicInteger probes = countProbes(s);
+    var probes = recordProbes(s);
 
     s.bucket().faults().outageBegins();
     s.run(Duration.ofSeconds(15));
 
-    assertThat(probes).as("probes").hasValue(0);
+    assertThat(probes).as("probes").isEmpty();
   }
 
   private static Scenario start(int seed) {
@@ -138,13 +137,7 @@ public final class StoreOutageScenariosTest {
     return s;
   }
 
-  private static AtomicInteger countProbes(Scenario s) {
-    var probes = new AtomicInteger();
-    s.bucket()
-        .holdNext(request -> {
-          probes.addAndGet(request.key().endsWith("/.reachable") ? 1 : 0);
-          return false;
-        });
-    return probes;
+  private static List<SimRequest> recordProbes(Scenario s) {
+    return recordRequests(s, sent -> sent.key().endsWith("/.reachable"));
   }
 }

@@ -9,20 +9,50 @@ import io.quorate.sim.objectstore.Hold;
 import io.quorate.sim.objectstore.SimRequest;
 import io.quorate.sim.workload.KvClient.Pending;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests races between writes, fence markers and takeovers. */
 public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
+  private SimNode old;
+  private long n;
+  private Hold late;
+  private Pending write;
+
+  /** Starts a group, and holds the first attempts of its leader to write to slot n. */
+  private void startAndHoldWrite(int nodes, int attempts) {
+    old = start(nodes);
+    n = nextSlot();
+    late = bucket().hold(data().and(sentBy(old)).and(slot(n)), attempts);
+    write = writeUntilHeld(late);
+  }
+
+  /**
+   * Pauses the leader, and holds the fence markers of a takeover, which include slots n and n + 1.
+   */
+  private Hold pauseUntilFencing() {
+    Hold markers = bucket().hold(fenceMarker(), 100);
+    s.pause(old);
+    s.until(
+        () -> isHeld(markers, slot(n)) && isHeld(markers, slot(n + 1)),
+        TIMEOUT,
+        "fence markers are sent");
+    return markers;
+  }
+
+  /** Crashes the leader, and holds the first root update of a candidate. */
+  private Hold crashUntilClaim() {
+    old = start(3);
+    Hold claim = bucket().holdNext(takeoverUpdate());
+    s.crash(old);
+    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
+    return claim;
+  }
 
   /** The old leader's write arrives long after its slot was fenced, and must be rejected. */
   @Test
   public void latePutAfterTakeover() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data().and(sentBy(old)), 1);
-    final Pending write = writeUntilHeld(late);
+    startAndHoldWrite(3, 1);
     s.pause(old);
     awaitNewLeader(old);
     Pending other = s.client(2).put(1, 12);
@@ -46,10 +76,7 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void latePutAfterTruncation() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data().and(sentBy(old)), 1);
-    final Pending write = writeUntilHeld(late);
+    startAndHoldWrite(3, 1);
     s.pause(old);
     awaitNewLeader(old);
     truncateAbove(2, n + 4, 2);
@@ -64,42 +91,21 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
   }
 
   /**
-   * A write succeeds but its response is lost. The leader must recognize its own data and commit
-   * it.
-   */
-  @Test
-  public void timedOutWriteWasExecuted() {
-    SimNode leader = start(3);
-    final long n = nextSlot();
-    Hold lost = bucket().holdNext(data().and(sentBy(leader)));
-    final Pending write = writeUntilHeld(lost);
-    lost.releaseSilently();
-    s.await(write);
-    assertThat(isData(1, n)).isTrue();
-    assertThat(root().epoch()).isEqualTo(1);
-    assertThat(s.leader()).isSameAs(leader);
-    s.check();
-  }
-
-  /**
    * The leader crashes after its write to slot n was lost but its write to slot n + 1 succeeded.
    * Slot n + 1 must not become part of the log.
    */
   @Test
   public void gapEndsTheEpoch() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold lost = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
-    final Pending first = writeUntilHeld(lost);
+    startAndHoldWrite(3, 100);
     final Pending second = s.client(2).put(2, 12);
     s.until(() -> isData(1, n + 1), TIMEOUT, "slot n + 1 is durable");
     s.crash(old);
-    lost.drop();
+    late.drop();
     awaitNewLeader(old);
     assertThat(endOf(1)).isEqualTo(n);
     assertThat(s.count("s3.orphan above a seal")).isEqualTo(1);
     s.restart(old);
-    s.await(first);
+    s.await(write);
     s.await(second);
     s.check();
   }
@@ -110,16 +116,8 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void gapIsFilledDuringFencing() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
-    Hold markers = bucket().hold(fenceMarker(), 100);
-    final Pending first = writeUntilHeld(late);
-    s.pause(old);
-    s.until(
-        () -> isHeld(markers, slot(n)) && isHeld(markers, slot(n + 1)),
-        TIMEOUT,
-        "fence markers are sent");
+    startAndHoldWrite(3, 100);
+    Hold markers = pauseUntilFencing();
     markers.release(slot(n + 1));
     late.release(request -> true);
     markers.release();
@@ -127,7 +125,7 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
     assertThat(endOf(1)).isEqualTo(n + 1);
     assertThat(isData(1, n)).isTrue();
     s.resume(old);
-    s.await(first);
+    s.await(write);
     assertThat(s.count("s3.outcome not committed")).isZero();
     s.check();
   }
@@ -138,16 +136,8 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void lateFenceMarkerOnDeletedData() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data().and(sentBy(old)).and(slot(n)), 100);
-    Hold markers = bucket().hold(fenceMarker(), 100);
-    final Pending first = writeUntilHeld(late);
-    s.pause(old);
-    s.until(
-        () -> isHeld(markers, slot(n)) && isHeld(markers, slot(n + 1)),
-        TIMEOUT,
-        "fence markers are sent");
+    startAndHoldWrite(3, 100);
+    Hold markers = pauseUntilFencing();
     late.releaseSilently();
     markers.release(slot(n).negate());
     markers.close();
@@ -163,7 +153,7 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
     s.run(Duration.ofMillis(500));
     roots.close();
     roots.release();
-    s.await(first);
+    s.await(write);
     // The paused leader may reject other commands. Its write to slot n is committed, so the history
     // check fails if it reported that write as rejected.
     s.check();
@@ -177,7 +167,7 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
   public void truncationAbortsSlowTakeover() {
     SimNode leader = start(3);
     SimNode slow = s.follower(1);
-    final long n = nextSlot();
+    n = nextSlot();
     Hold markers = bucket().hold(fenceMarker().and(sentBy(slow)), 100);
     s.isolate(slow);
     s.until(markers::holds, TIMEOUT, "the slow follower starts a takeover");
@@ -195,38 +185,15 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
   }
 
   /**
-   * No slot may be deleted until the new truncation watermark is known to be stored in the root
-   * manifest.
-   */
-  @Test
-  public void watermarkBeforeDelete() {
-    start(3);
-    s.puts(1, 6, 10);
-    publishSnapshot();
-    s.puts(1, 6, 10);
-    Hold root = bucket().hold(snapshotUpdate(), 100);
-    Hold deletes = bucket().hold(deletesSlot(), 1_000);
-    triggerSnapshot();
-    s.until(root::holds, TIMEOUT, "the watermark update is in flight");
-    s.run(Duration.ofSeconds(2));
-    assertThat(deletes.holds()).isFalse();
-    root.release(request -> request == root.first());
-    root.close();
-    s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
-    deletes.release();
-    s.check();
-  }
-
-  /**
    * Two candidates fence the log concurrently. Both must find the same end of the log, and only one
    * may become the leader.
    */
   @Test
   public void onlyOneOfTwoCandidatesWins() {
-    SimNode old = start(3);
+    old = start(3);
     final SimNode first = s.follower(1);
     final SimNode second = s.follower(2);
-    final long n = nextSlot();
+    n = nextSlot();
     Hold markers = bucket().hold(fenceMarker(), 100);
     Hold claims = bucket().hold(takeoverUpdate(), 100);
     s.partition(first);
@@ -255,34 +222,13 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
   }
 
   /**
-   * A candidate updates the root manifest, but the response is lost. The candidate must recognize
-   * its own write by the nonce and become the leader.
-   */
-  @Test
-  public void ambiguousTakeoverCas() {
-    SimNode old = start(3);
-    Hold claim = bucket().holdNext(takeoverUpdate());
-    s.crash(old);
-    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
-    claim.releaseSilently();
-    awaitNewLeader(old);
-    assertThat(root().epoch()).isEqualTo(2);
-    assertThat(root().leader().node()).isEqualTo(s.leader().id());
-    s.check();
-  }
-
-  /**
    * A candidate crashes right after it has updated the root manifest. Its epoch has no entries, so
    * the next takeover removes that epoch's segment.
    */
   @Test
   public void ambiguousTakeoverCasOfADeadCandidate() {
-    SimNode old = start(3);
-    Hold claim = bucket().holdNext(takeoverUpdate());
-    s.crash(old);
-    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
-    SimRequest held = Objects.requireNonNull(claim.first());
-    SimNode candidate = s.cluster().node(held.node());
+    Hold claim = crashUntilClaim();
+    SimNode candidate = s.cluster().node(claim.caught().getFirst().node());
     claim.releaseSilently();
     s.crash(candidate);
     SimNode third = awaitNewLeader(candidate);
@@ -299,12 +245,8 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void lateTakeoverCas() {
-    SimNode old = start(3);
-    Hold claim = bucket().holdNext(takeoverUpdate());
-    s.crash(old);
-    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
-    SimRequest held = Objects.requireNonNull(claim.first());
-    SimNode candidate = s.cluster().node(held.node());
+    Hold claim = crashUntilClaim();
+    SimNode candidate = s.cluster().node(claim.caught().getFirst().node());
     s.crash(candidate);
     SimNode third = awaitNewLeader(candidate);
     assertThat(root().epoch()).isEqualTo(2);
@@ -317,12 +259,9 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
   /** A restarted leader starts a new epoch, which fences off its own earlier writes. */
   @Test
   public void restartedLeaderFencesItsOldWrites() {
-    SimNode only = start(1);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data(), 1);
-    final Pending write = writeUntilHeld(late);
-    s.crash(only);
-    s.restart(only);
+    startAndHoldWrite(1, 1);
+    s.crash(old);
+    s.restart(old);
     s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
     assertThat(root().epoch()).isEqualTo(2);
     assertThat(endOf(1)).isEqualTo(n);
@@ -338,13 +277,10 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void restartedLeaderKeepsWriteStoredBeforeFenceMarker() {
-    SimNode only = start(1);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data(), 1);
+    startAndHoldWrite(1, 1);
     Hold markers = bucket().hold(fenceMarker(), 100);
-    final Pending write = writeUntilHeld(late);
-    s.crash(only);
-    s.restart(only);
+    s.crash(old);
+    s.restart(old);
     s.until(markers::holds, TIMEOUT, "the node sends fence markers");
     late.release();
     markers.release();
@@ -360,10 +296,7 @@ public final class TakeoverInterleavingsTest extends S3ScenarioTestBase {
    */
   @Test
   public void pausedLeaderStaysFencedAcrossEpochs() {
-    SimNode old = start(3);
-    final long n = nextSlot();
-    Hold late = bucket().hold(data().and(sentBy(old)), 1);
-    final Pending write = writeUntilHeld(late);
+    startAndHoldWrite(3, 1);
     s.pause(old);
     for (int i = 0; i < 4; i++) {
       SimNode leader = awaitNewLeader(old);

@@ -71,18 +71,19 @@ final class S3RandomizedTest implements SwarmContract {
   @Test
   @Tag("full")
   void followerReadsAreLinearizable() {
-    Simulation barrier =
-        Simulation.of(S3SimBackends.randomizedWithBarrier()).time(Duration.ofSeconds(10));
-    assertThat(SwarmContract.staysRight(barrier, 3_000, 15))
-        .containsKeys("s3.take-over", "snapshot.installed");
+    runWithBarrier(15);
   }
 
   @Test
   @Tag("slow")
   void followerReadsAreLinearizableForManySeeds() {
+    runWithBarrier(500);
+  }
+
+  private static void runWithBarrier(int seeds) {
     Simulation barrier =
         Simulation.of(S3SimBackends.randomizedWithBarrier()).time(Duration.ofSeconds(10));
-    assertThat(SwarmContract.staysRight(barrier, 3_000, 500))
+    assertThat(SwarmContract.staysRight(barrier, 3_000, seeds))
         .containsKeys("s3.take-over", "snapshot.installed");
   }
 }

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 final class BatchSchedulerTest {
   private static final long MS = 1_000_000L;
 
+  private BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
+
   private static BatchScheduler newScheduler(
       int window, int lingerMillis, int perSecond, int burst) {
     return new BatchScheduler(
@@ -28,7 +30,6 @@ final class BatchSchedulerTest {
 
   @Test
   void waitEndsWhenAllCallersResubmit() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
     scheduler.setQueuedCommands(
         30); // Another 30 commands arrive while the batch of 100 is in flight.
@@ -41,7 +42,6 @@ final class BatchSchedulerTest {
 
   @Test
   void waitsForCallersOfBothSlots() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onCommitted(1, 100, 40 * MS);
     scheduler.onCommitted(2, 100, 40 * MS);
     scheduler.setQueuedCommands(199);
@@ -52,7 +52,6 @@ final class BatchSchedulerTest {
 
   @Test
   void stopsWaitingForCallersThatLeft() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onCommitted(1, 100, 40 * MS);
     scheduler.setQueuedCommands(60);
     scheduler.onSent(43 * MS);
@@ -63,7 +62,7 @@ final class BatchSchedulerTest {
 
   @Test
   void budgetIsLowAfterHalfTheBurst() {
-    BatchScheduler scheduler = newScheduler(4, 20, 10, 9);
+    scheduler = newScheduler(4, 20, 10, 9);
     for (int put = 0; put < 5; put++) {
       scheduler.onSent(0);
       assertThat(scheduler.isBudgetLow(0)).isFalse();
@@ -75,7 +74,6 @@ final class BatchSchedulerTest {
 
   @Test
   void budgetIsNeverLowWithoutRateLimit() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
     scheduler.onSent(0);
     assertThat(scheduler.isBudgetLow(0)).isFalse();
@@ -83,7 +81,6 @@ final class BatchSchedulerTest {
 
   @Test
   void firstBatchAfterPauseIsSentImmediately() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     assertThat(scheduler.nextSendNanos(false, 0, 0, 5 * MS)).isLessThanOrEqualTo(5 * MS);
     scheduler.onSent(5 * MS);
     assertThat(scheduler.nextSendNanos(false, 0, 0, 6 * MS)).isLessThanOrEqualTo(6 * MS);
@@ -91,7 +88,6 @@ final class BatchSchedulerTest {
 
   @Test
   void batchLingersWhileAnotherIsInFlight() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(5 * MS);
     assertThat(scheduler.nextSendNanos(false, 1, 10, 6 * MS)).isEqualTo(25 * MS);
     assertThat(scheduler.nextSendNanos(false, 1, 10, 25 * MS)).isLessThanOrEqualTo(25 * MS);
@@ -99,7 +95,6 @@ final class BatchSchedulerTest {
 
   @Test
   void waitsForCallersToResubmit() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(0);
     scheduler.onCommitted(1, 100, 40 * MS);
     assertThat(scheduler.nextSendNanos(false, 0, 0, 40 * MS))
@@ -115,7 +110,6 @@ final class BatchSchedulerTest {
 
   @Test
   void waitForCallersIsCappedByLinger() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onCommitted(1, 10_000, 0);
     assertThat(scheduler.nextSendNanos(false, 0, 0, 0)).isEqualTo(20 * MS);
     scheduler.onApplied(1, 500 * MS);
@@ -124,21 +118,19 @@ final class BatchSchedulerTest {
 
   @Test
   void doesNotWaitForSingleCaller() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onCommitted(1, 1, 0);
     assertThat(scheduler.nextSendNanos(false, 0, 0, 0)).isLessThanOrEqualTo(0);
   }
 
   @Test
   void fullBatchIsSentImmediately() {
-    BatchScheduler scheduler = newScheduler(4, 20, 0, 1);
     scheduler.onSent(5 * MS);
     assertThat(scheduler.nextSendNanos(true, 1, 10, 6 * MS)).isLessThanOrEqualTo(6 * MS);
   }
 
   @Test
   void fullWindowBlocksBatches() {
-    BatchScheduler scheduler = newScheduler(2, 0, 0, 1);
+    scheduler = newScheduler(2, 0, 0, 1);
     scheduler.onSent(0);
     scheduler.onSent(0);
     assertThat(scheduler.nextSendNanos(true, 2, 20, MS)).isEqualTo(Long.MAX_VALUE);
@@ -148,13 +140,13 @@ final class BatchSchedulerTest {
 
   @Test
   void emptyWindowAlwaysAllowsOneBatch() {
-    BatchScheduler scheduler = newScheduler(1, 0, 0, 1);
+    scheduler = newScheduler(1, 0, 0, 1);
     assertThat(scheduler.nextSendNanos(true, 0, 0, MS)).isLessThanOrEqualTo(MS);
   }
 
   @Test
   void rateLimitDelaysFullBatch() {
-    BatchScheduler scheduler = newScheduler(4, 20, 10, 2);
+    scheduler = newScheduler(4, 20, 10, 2);
     scheduler.onSent(0);
     scheduler.onSent(0);
     assertThat(scheduler.nextSendNanos(true, 0, 0, MS)).isEqualTo(100 * MS);
@@ -163,7 +155,7 @@ final class BatchSchedulerTest {
 
   @Test
   void retryConsumesAToken() {
-    BatchScheduler scheduler = newScheduler(4, 0, 10, 1);
+    scheduler = newScheduler(4, 0, 10, 1);
     scheduler.onSent(0);
     scheduler.onRetry(0);
     assertThat(scheduler.nextSendNanos(true, 0, 0, 0)).isEqualTo(200 * MS);
@@ -171,7 +163,7 @@ final class BatchSchedulerTest {
 
   @Test
   void throttlingShrinksWindowAndGrowsLinger() {
-    BatchScheduler scheduler = newScheduler(8, 20, 0, 1);
+    scheduler = newScheduler(8, 20, 0, 1);
     scheduler.onThrottled(1, 2);
     assertThat(scheduler.window()).isEqualTo(4);
     assertThat(scheduler.lingerNanos()).isEqualTo(40 * MS);
