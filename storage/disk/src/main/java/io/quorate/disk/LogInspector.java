@@ -199,7 +199,7 @@ public final class LogInspector {
         if (first < slot) {
           onUnreadable(first, slot - 1, cause);
         }
-        acceptRepaired(repaired);
+        acceptEntry(slot, repaired);
         first = slot + 1;
       }
     }
@@ -215,7 +215,7 @@ public final class LogInspector {
     @Nullable Entry repaired =
         LogVerifier.readRepaired(db, slot, RedundantHeaderReader.readSingle(db, slot));
     if (repaired != null) {
-      acceptRepaired(repaired);
+      acceptEntry(slot, repaired);
       return true;
     }
     Entry entry;
@@ -225,25 +225,16 @@ public final class LogInspector {
       onUnreadable(slot, slot, String.valueOf(e.getMessage()));
       return true;
     }
+    acceptEntry(slot, entry);
+    return true;
+  }
+
+  private void acceptEntry(long slot, Entry entry) {
     @Nullable String damage = damageOf(entry, slot);
     if (damage != null) {
       recordDamage("slot " + slot + ": " + damage);
     }
     visitor.onEntry(entry, damage);
-    advanceTo(entry);
-    return true;
-  }
-
-  private void acceptRepaired(Entry entry) {
-    @Nullable String damage = damageOf(entry, entry.slot());
-    if (damage != null) {
-      recordDamage("slot " + entry.slot() + ": " + damage);
-    }
-    visitor.onEntry(entry, damage);
-    advanceTo(entry);
-  }
-
-  private void advanceTo(Entry entry) {
     lastSlot = entry.slot();
     lastHash = entry.hash();
     captureMarkerHash();

@@ -3,20 +3,15 @@
 package io.quorate.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.segments.SegmentCorruptor;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +21,9 @@ import java.util.Random;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests corruption, loss and recycling of segment files. */
 @Tag("full")
@@ -39,54 +37,31 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     return DiskFixtures.listFiles(logDirectory(), ".segment");
   }
 
-  private String inspect() {
-    StringWriter text = new StringWriter();
-    PrintWriter out = new PrintWriter(text);
-    LogInspector.InspectionResult verdict = LogInspector.inspect(path, new InspectionPrinter(out));
-    out.println(verdict.text());
-    out.flush();
-    return text.toString();
-  }
-
   /**
    * An invalid entry must be treated as corrupt rather than torn if a later write group or the sync
    * marker shows that it was synced.
    */
-  @Test
-  void bitFlipMarksEntryFaulty() throws IOException {
-    for (long slot : new long[] {1, 8, 20}) {
-      writeGroupsAndCrash(20, 200);
-      SegmentCorruptor.flipFrame(logDirectory(), DiskFixtures.markerSequence(path), slot, 130);
-      assertThat(inspect()).contains("damaged: slot " + slot);
-      assertThat(recoveredFaulty()).containsExactly(faulty(slot));
-      try (DiskStorage storage = open()) {
-        storage.log().recover(null, 1);
-        storage.log().write(List.of(DurableWrite.repairing(1, List.of(log.entry(slot)))));
-      }
-      assertThat(inspect()).contains("sound: slots 1 to 20");
-      assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
-      log.truncateFrom(1);
-      DurableFiles.delete(path);
-      path = DiskFixtures.newDirectory();
-    }
+  @ParameterizedTest
+  @ValueSource(longs = {1, 8, 20})
+  void bitFlipMarksEntryFaulty(long slot) throws IOException {
+    writeGroupsAndCrash(20, 200);
+    SegmentCorruptor.flipFrame(logDirectory(), DiskFixtures.markerSequence(path), slot, 130);
+    assertThat(inspect()).contains("damaged: slot " + slot);
+    assertThat(recover().faulty()).containsExactly(faulty(slot));
+
+    use(store -> repair(store, List.of(faulty(slot))));
+
+    assertThat(inspect()).contains("sound: slots 1 to 20");
+    assertRecovers(20, true, hardState(20));
   }
 
-  @Test
-  void recoversWithEitherMetadataBlock() throws IOException {
-    for (long slot : new long[] {1, 8, 20}) {
-      writeGroupsAndCrash(20, 200);
-      Path sound = DiskFixtures.copy(path);
-      for (boolean before : new boolean[] {true, false}) {
-        SegmentCorruptor.corruptBlocks(logDirectory(), slot, before, !before);
-        assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
-        DurableFiles.delete(path);
-        path = DiskFixtures.copy(sound);
-      }
-      DurableFiles.delete(sound);
-      log.truncateFrom(1);
-      DurableFiles.delete(path);
-      path = DiskFixtures.newDirectory();
-    }
+  @ParameterizedTest
+  @CsvSource({"1, true", "1, false", "8, true", "8, false", "20, true", "20, false"})
+  void recoversWithEitherMetadataBlock(long slot, boolean leading) throws IOException {
+    writeGroupsAndCrash(20, 200);
+    SegmentCorruptor.corruptBlocks(logDirectory(), slot, leading, !leading);
+
+    assertRecovers(20, true, hardState(20));
   }
 
   /**
@@ -101,7 +76,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     Files.move(
         first,
         first.resolveSibling(first.getFileName().toString().replace("0000000001-", "٠٠٠٠٠٠٠٠٠١-")));
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(300, true, 300));
+    assertRecovers(300, true, hardState(300));
   }
 
   /** Without a locale in the environment, Java cannot decode non-ASCII file names. */
@@ -110,10 +85,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     writeGroupsAndCrash(20, 200);
     Path first = segments().getFirst();
     Files.move(first, first.resolveSibling("\ufffd\ufffd-0a0b0c0d.segment"));
-    assertThatThrownBy(this::reopen)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("invalid file name")
-        .hasMessageContaining("set the environment variable LC_ALL=C.UTF-8");
+    assertRecoveryFails("invalid file name", "set the environment variable LC_ALL=C.UTF-8");
   }
 
   @Test
@@ -122,24 +94,21 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     SegmentCorruptor.corruptBlocks(logDirectory(), 8, true, true);
     assertThat(inspect()).contains("damaged");
     for (int i = 0; i < 2; i++) {
-      assertThatThrownBy(this::reopen)
-          .isInstanceOf(StorageFault.class)
-          .hasMessageContaining(path.toString())
-          .hasMessageContaining("after write group 8 is lost")
-          .hasMessageContaining("leave this replica stopped");
+      assertRecoveryFails(
+          path.toString(), "after write group 8 is lost", "leave this replica stopped");
     }
   }
 
   @Test
   void lostLastWriteGroupMakesHeadUncertain() throws IOException {
     writeGroupsAndCrash(20, 200);
-    SegmentCorruptor.corruptLastBlocks(logDirectory(), true, true);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(19, false, 20));
+    SegmentCorruptor.corruptLastBlocks(logDirectory());
+    assertRecovers(19, false, hardState(20));
     assertThat(reopen().certain()).isFalse();
     append(20, 20);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, false, 20));
+    assertRecovers(20, false, hardState(20));
     writeHardState(20);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(20, true, 20));
+    assertRecovers(20, true, hardState(20));
   }
 
   /**
@@ -148,52 +117,33 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
    */
   @Test
   void detectsCorruptionDespiteStaleMarker() throws IOException {
-    byte[] old;
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
-      storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
-      old = Files.readAllBytes(path.resolve("marker"));
-      for (int i = 0; i < 300; i++) {
-        storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
-      }
-      left = DiskFixtures.copy(path);
-    }
-    DurableFiles.delete(path);
-    path = left;
-    Files.write(path.resolve("marker"), old);
+    writeAndRollBackMarker();
     assertThat(segments().size()).isGreaterThan(2);
-    Path sound = DiskFixtures.copy(path);
+    Path sound = save();
     assertThat(reopen()).isEqualTo(new RecoveredLog(301, true, null));
     for (long slot : new long[] {1, 2, 60, 299, 300}) {
-      DurableFiles.delete(path);
-      path = DiskFixtures.copy(sound);
+      restore(sound);
       SegmentCorruptor.flipFrame(logDirectory(), Long.MAX_VALUE, slot, 130);
-      assertThat(recoveredFaulty()).containsExactly(faulty(slot));
+      assertThat(recover().faulty()).containsExactly(faulty(slot));
     }
     // There is no evidence that the last write group was acknowledged, so it is treated as a torn
     // write.
-    DurableFiles.delete(path);
-    path = DiskFixtures.copy(sound);
+    restore(sound);
     SegmentCorruptor.flipFrame(logDirectory(), Long.MAX_VALUE, 301, 130);
     assertThat(reopen()).isEqualTo(new RecoveredLog(300, true, null));
-    DurableFiles.delete(sound);
   }
 
   @Test
   void detectsMissingSegment() throws IOException {
     writeGroupsAndCrash(300, 200);
-    Path sound = DiskFixtures.copy(path);
+    Path sound = save();
     List<Path> all = segments();
     assertThat(all.size()).isGreaterThan(3);
     for (int i = 0; i < all.size(); i++) {
-      DurableFiles.delete(path);
-      path = DiskFixtures.copy(sound);
+      restore(sound);
       Files.delete(segments().get(i));
       if (i < all.size() - 1) {
-        assertThatThrownBy(this::reopen)
-            .isInstanceOf(StorageFault.class)
-            .hasMessageContaining("the entry is missing");
+        assertRecoveryFails("the entry is missing");
       } else {
         RecoveredLog found = reopen();
         assertThat(found.certain()).isFalse();
@@ -201,58 +151,39 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
         assertThat(found.entries()).isBetween(100, 299);
       }
     }
-    DurableFiles.delete(path);
-    path = sound;
   }
 
   /** A crash can undo the rename of a recycled segment, so that an obsolete file reappears. */
   @Test
   void ignoresReappearingObsoleteSegment() throws IOException {
-    Path old;
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
-      appendMany(storage, 300, 800);
-      old = DiskFixtures.copy(path);
-      storage.log().write(List.of(log.write(null, 0, log.baseAt(250), List.of())));
-      log.dropThrough(250);
-      appendMany(storage, 20, 800);
-      left = DiskFixtures.copy(path);
-    }
-    DurableFiles.delete(path);
-    path = left;
+    use(store -> appendMany(store, 300, 800));
+    Path old = save();
+    crashAfter(store -> {
+      dropThrough(store, 250);
+      appendMany(store, 20, 800);
+    });
     List<Path> kept = segments();
     List<Path> before = DiskFixtures.listFiles(old.resolve("log"), ".segment");
     assertThat(before.size()).isGreaterThan(kept.size());
     Files.copy(before.getFirst(), logDirectory().resolve(before.getFirst().getFileName()));
     assertThat(reopen()).isEqualTo(new RecoveredLog(70, true, null));
-    DurableFiles.delete(old);
-  }
-
-  private void appendMany(DiskStorage storage, int count, int payloadBytes) {
-    for (int i = 0; i < count; i++) {
-      storage.log().write(List.of(log.append(List.of(log.random(1, payloadBytes)))));
-    }
   }
 
   @Test
   void recycledSegmentsExposeNoOldEntries() throws IOException {
     byte[] hardState = {7, 7};
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
-      storage.log().write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
+    use(store -> {
+      store.write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
       for (int round = 0; round < 12; round++) {
-        appendMany(storage, 100, 800);
-        long base = log.lastSlot() - 50;
-        storage.log().write(List.of(log.write(null, 0, log.baseAt(base), List.of())));
-        log.dropThrough(base);
+        appendMany(store, 100, 800);
+        dropThrough(store, log.lastSlot() - 50);
       }
-      SortedMap<String, String> counts = storage.log().statistics();
+      SortedMap<String, String> counts = store.statistics();
       assertThat(Integer.parseInt(counts.get("segments.recycled"))).isGreaterThan(12);
       assertThat(Integer.parseInt(counts.get("segments"))).isLessThan(5);
       assertThat(segments()).hasSize(Integer.parseInt(counts.get("segments")));
       assertThat(DiskFixtures.listFiles(logDirectory(), ".spare").size()).isLessThanOrEqualTo(3);
-    }
+    });
     assertRecovers(50, true, hardState);
     assertThat(inspect()).contains("sound: slots 1152 to 1201");
   }
@@ -260,14 +191,10 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   /** Truncates the last write group at various offsets. Only a complete group may be recovered. */
   @Test
   void discardsTruncatedWriteGroup() throws IOException {
-    Path before;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
-      storage.log().write(List.of(log.write(hardState(1), 0, null, log.random(1, 6, 100))));
-      before = DiskFixtures.copy(path);
-      log.truncateFrom(5);
-      storage.log().write(List.of(log.write(hardState(2), 5, null, log.random(2, 4, 700))));
-    }
+    use(store -> store.write(List.of(log.write(hardState(1), 0, null, log.random(1, 6, 100)))));
+    Path before = save();
+    log.truncateFrom(5);
+    use(store -> store.write(List.of(log.write(hardState(2), 5, null, log.random(2, 4, 700)))));
     byte[] old = Files.readAllBytes(DiskFixtures.listFiles(before, ".segment").getFirst());
     byte[] whole = Files.readAllBytes(segments().getFirst());
     int first = Arrays.mismatch(old, whole);
@@ -278,17 +205,14 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     Random random = new Random(3);
     for (int i = 0; i < 25; i++) {
       int cut = i < 8 ? end - 1 - i : first + random.nextInt(end - first);
-      DurableFiles.delete(path);
-      path = DiskFixtures.copy(before);
+      restore(before);
       byte[] torn = Arrays.copyOf(Arrays.copyOf(whole, cut), whole.length);
       if (Arrays.equals(torn, whole)) {
         continue;
       }
       Files.write(segments().getFirst(), torn);
-      RecoveredLog found = reopen();
-      assertThat(found).usingRecursiveComparison().isEqualTo(expectedLog(6, true, 1));
+      assertRecovers(6, true, hardState(1));
     }
-    DurableFiles.delete(before);
   }
 
   /** The remains of a torn write must not reappear after a shorter write at the same offset. */
@@ -323,7 +247,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     Entry next = log.entry(entries + 1);
     append(next.slot(), 300);
     writeHardState(300);
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(expectedLog(300, true, 300));
+    assertRecovers(300, true, hardState(300));
   }
 
   @Test
@@ -334,9 +258,9 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     try (DiskStorage storage =
         DiskStorage.open(path, DiskFixtures.GROUP, DiskFixtures.NODE, null, options)) {
       storage.log().recover(null, 1);
-      appendMany(storage, 1, 800);
+      appendMany(storage.log(), 1, 800);
       assertThat(segmentSizes()).containsExactly(first);
-      appendMany(storage, 120, 100_000);
+      appendMany(storage.log(), 120, 100_000);
       assertThat(segmentSizes())
           .containsExactly(first, mebibyte, 2 * mebibyte, 4 * mebibyte, 4 * mebibyte, 4 * mebibyte);
     }
@@ -359,17 +283,14 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     for (long slot : slots) {
       SegmentCorruptor.flipFrame(logDirectory(), DiskFixtures.markerSequence(path), slot, 200);
     }
-    List<Entry> repair = new ArrayList<>();
-    slots.forEach(slot -> repair.add(log.entry(slot)));
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1);
-      storage.log().write(List.of(DurableWrite.repairing(1, repair)));
-      storage.log().write(List.of(log.append(List.of(log.random(1, 300_000)))));
-      appendMany(storage, 100, 800);
-      storage.log().write(List.of(log.write(null, 0, log.baseAt(140), List.of())));
-      log.dropThrough(140);
-      appendMany(storage, 100, 800);
-    }
+
+    use(store -> {
+      repair(store, slots.stream().map(this::faulty).toList());
+      appendMany(store, 1, 300_000);
+      appendMany(store, 100, 800);
+      dropThrough(store, 140);
+      appendMany(store, 100, 800);
+    });
     assertRecovers(261, true, hardState(200));
   }
 
@@ -389,9 +310,7 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
   }
 
   private void runRandomCorruption(int times) throws IOException {
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1 << 20);
+    crashAfter(store -> {
       for (int i = 1; i <= 120; i++) {
         long truncateFrom = i % 9 == 0 ? log.lastSlot() - 1 : 0;
         if (truncateFrom > 0) {
@@ -403,18 +322,17 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
         }
         byte[] hard = i % 5 == 0 ? hardState(i) : null;
         List<Entry> added = log.random(1 + i / 9, 1 + i % 3, 10 + i % 7 * 200);
-        storage.log().write(List.of(log.write(hard, truncateFrom, base, added)));
+        store.write(List.of(log.write(hard, truncateFrom, base, added)));
       }
-      left = DiskFixtures.copy(path);
-    }
+    });
+    Path left = save();
     int refused = 0;
     int faulty = 0;
     for (int seed = 0; seed < times; seed++) {
-      DurableFiles.delete(path);
-      path = DiskFixtures.copy(left);
+      restore(left);
       damage(new Random(seed));
-      try (DiskStorage storage = open()) {
-        DurableState state = storage.log().recover(null, Long.MAX_VALUE);
+      try {
+        DurableState state = recover();
         assertThat(state.hardState()).as("seed %d", seed).isEqualTo(hardState(120));
         if (state.headCertain()) {
           assertThat(state.head().hash()).as("seed %d", seed).isEqualTo(log.lastHash());
@@ -433,7 +351,6 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
     }
     assertThat(faulty).isPositive();
     assertThat(refused).isLessThan(times / 2);
-    DurableFiles.delete(left);
   }
 
   /** Flips a few bits, or overwrites 512 bytes to simulate a bad sector. */
@@ -449,9 +366,5 @@ final class DamagedSegmentsTest extends LogRecoveryTestBase {
       }
       Files.write(file, bytes);
     }
-  }
-
-  private static RecoveredLog expectedLog(int entries, boolean certain, int hardState) {
-    return new RecoveredLog(entries, certain, hardState(hardState));
   }
 }

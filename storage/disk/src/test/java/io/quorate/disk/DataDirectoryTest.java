@@ -30,6 +30,12 @@ final class DataDirectoryTest {
     return DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, null);
   }
 
+  private void assertRefused(String... messageParts) {
+    assertThatThrownBy(this::open)
+        .isInstanceOf(StorageFault.class)
+        .hasMessageContainingAll(messageParts);
+  }
+
   @Test
   void incarnationIsGeneratedOnce() {
     String incarnation;
@@ -101,9 +107,7 @@ final class DataDirectoryTest {
   @Test
   void directoryCannotBeOpenedTwice() {
     DataDirectory first = open();
-    assertThatThrownBy(this::open)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("is in use by this process");
+    assertRefused("is in use by this process");
     // An equivalent path is rejected too, and the failed open has not released the lock.
     Path detour = path().resolve("..").resolve("n1");
     assertThatThrownBy(
@@ -119,9 +123,7 @@ final class DataDirectoryTest {
     try (TestProcess holder =
         TestProcess.java(DirectoryLockHolder.class, path().toString()).start()) {
       holder.awaitLine("open");
-      assertThatThrownBy(this::open)
-          .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("in use by another process (pid " + holder.pid() + ")");
+      assertRefused("in use by another process (pid " + holder.pid() + ")");
     }
     open().close();
   }
@@ -129,9 +131,7 @@ final class DataDirectoryTest {
   @Test
   void reportsFileInPlaceOfDirectory() throws IOException {
     Path file = Files.createFile(tempDir.resolve("data"));
-    assertThatThrownBy(this::open)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining(file + " is a file; choose another data directory");
+    assertRefused(file + " is a file; choose another data directory");
   }
 
   @Test
@@ -153,10 +153,7 @@ final class DataDirectoryTest {
           "", text.replace("node=n1", "node=n2"), text.substring(0, text.length() / 2)
         }) {
       Files.writeString(identity, damaged);
-      assertThatThrownBy(this::open)
-          .isInstanceOf(StorageFault.class)
-          .hasMessageContaining(identity.toString())
-          .hasMessageContaining("damaged");
+      assertRefused(identity.toString(), "damaged");
     }
     Files.writeString(identity, text);
     open().close();
@@ -167,9 +164,7 @@ final class DataDirectoryTest {
     open().close();
     Path identity = path().resolve("identity");
     Files.writeString(identity, Files.readString(identity).replace("format=3", "format=4"));
-    assertThatThrownBy(this::open)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("format version 4 (this release reads versions up to 3)");
+    assertRefused("format version 4 (this release reads versions up to 3)");
   }
 
   @ParameterizedTest
@@ -204,9 +199,7 @@ final class DataDirectoryTest {
   void rejectsLogWithoutIdentityFile() throws IOException {
     DiskFixtures.open(path()).close();
     Files.delete(path().resolve("identity"));
-    assertThatThrownBy(this::open)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("contains a log but no \"identity\" file");
+    assertRefused("contains a log but no \"identity\" file");
   }
 
   /** Opens a data directory and holds its lock. */

@@ -42,6 +42,12 @@ final class DiskFixtures {
   static final LogOptions SMALL =
       LogOptions.DEFAULT.withMemtableBytes(64 << 10).withSegmentBytes(64 << 10);
 
+  /** The kind of log under test. The RocksDB module runs the same tests with its engine. */
+  static final LogStorageType KIND =
+      ServiceLoader.load(LogEngine.class).findFirst().isPresent()
+          ? LogStorageType.ROCKSDB
+          : LogStorageType.SEGMENTS;
+
   private DiskFixtures() {}
 
   static Path newDirectory() throws IOException {
@@ -49,7 +55,7 @@ final class DiskFixtures {
   }
 
   static DiskStorage open(Path path) {
-    return open(path, LogStorageType.SEGMENTS);
+    return open(path, KIND);
   }
 
   static DiskStorage open(Path path, LogStorageType kind) {
@@ -72,7 +78,7 @@ final class DiskFixtures {
     }
   }
 
-  private static void copyAll(Path from, Path to) throws IOException {
+  static void copyAll(Path from, Path to) throws IOException {
     for (File file : filesBelow(from.toFile())) {
       Path target = to.resolve(from.relativize(file.toPath()).toString());
       Files.createDirectories(target.getParent());
@@ -142,18 +148,17 @@ final class DiskFixtures {
   /** A log on a real disk. */
   static final class LogFixtureDisk implements LogStoreHarness {
     private final Path path;
-    private final LogStorageType kind;
+
     private long crashes;
     private @Nullable Path remembered;
 
-    LogFixtureDisk(Path path, LogStorageType kind) {
+    LogFixtureDisk(Path path) {
       this.path = path;
-      this.kind = kind;
     }
 
     @Override
     public LogStore open() {
-      return new ClosingLogStore(DiskFixtures.open(path, kind));
+      return new ClosingLogStore(DiskFixtures.open(path));
     }
 
     /**
@@ -163,11 +168,11 @@ final class DiskFixtures {
     @Override
     public Optional<LogStoreHarness> crashCopy() throws IOException {
       Path crashed = copy(path);
-      if (kind == LogStorageType.SEGMENTS) {
+      if (KIND == LogStorageType.SEGMENTS) {
         SegmentCorruptor.appendTornWrite(
             crashed.resolve("log"), DiskFixtures.size(crashed) + crashes++);
       }
-      return Optional.of(new LogFixtureDisk(crashed, kind));
+      return Optional.of(new LogFixtureDisk(crashed));
     }
 
     @Override
@@ -181,7 +186,7 @@ final class DiskFixtures {
      */
     @Override
     public boolean corrupt(long slot, int offset) throws IOException {
-      if (kind == LogStorageType.SEGMENTS) {
+      if (KIND == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipFrame(path.resolve("log"), markerSequence(path), slot, offset);
         return true;
       }
@@ -199,7 +204,7 @@ final class DiskFixtures {
 
     @Override
     public boolean corruptHeader(long slot) throws IOException {
-      if (kind == LogStorageType.SEGMENTS) {
+      if (KIND == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipHeaderCopy(path.resolve("log"), markerSequence(path), slot);
         return true;
       }
@@ -212,7 +217,7 @@ final class DiskFixtures {
 
     @Override
     public boolean misdirect(long slot, long other) throws IOException {
-      if (kind == LogStorageType.SEGMENTS) {
+      if (KIND == LogStorageType.SEGMENTS) {
         SegmentCorruptor.misdirect(path.resolve("log"), markerSequence(path), slot, other);
         return true;
       }
@@ -223,7 +228,7 @@ final class DiskFixtures {
 
     @Override
     public boolean corruptHardState() throws IOException {
-      if (kind == LogStorageType.SEGMENTS) {
+      if (KIND == LogStorageType.SEGMENTS) {
         SegmentCorruptor.flipHardState(path.resolve("log"));
         return true;
       }

@@ -9,7 +9,6 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -20,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,8 +33,27 @@ final class DiskSnapshotStoreTest {
 
   @TempDir Path tempDir;
 
-  private DiskStorage open() {
-    return DiskFixtures.open(tempDir);
+  private DiskStorage storage;
+  private DiskSnapshotStore store;
+
+  @BeforeEach
+  void open() {
+    storage = DiskFixtures.open(tempDir);
+    store = storage.snapshots();
+  }
+
+  @AfterEach
+  void close() {
+    storage.close();
+  }
+
+  private void reopen() {
+    close();
+    open();
+  }
+
+  private SnapshotRef save(long slot, byte[] content) {
+    return store.save(ref("s" + slot, slot, new byte[0]), out -> out.write(content));
   }
 
   private static SnapshotRef ref(String id, long slot, byte[] content) {
@@ -55,33 +75,24 @@ final class DiskSnapshotStoreTest {
   @Test
   void roundTripsSizesNearBlockBoundaries() throws IOException {
     int[] sizes = {0, 1, MEBIBYTE - 1, MEBIBYTE, MEBIBYTE + 1, 3 * MEBIBYTE};
-    try (DiskStorage storage = open()) {
-      for (int size : sizes) {
-        byte[] content = content(size);
-        SnapshotRef saved =
-            storage
-                .snapshots()
-                .save(ref("s" + size, size + 1, new byte[0]), out -> out.write(content));
-        assertThat(saved).isEqualTo(ref("s" + size, size + 1, content));
-      }
+    for (int size : sizes) {
+      byte[] content = content(size);
+      SnapshotRef saved = save(size + 1, content);
+      assertThat(saved).isEqualTo(ref("s" + (size + 1), size + 1, content));
     }
-    try (DiskStorage storage = open()) {
-      assertThat(storage.snapshots().list()).hasSize(sizes.length);
-      for (SnapshotRef saved : storage.snapshots().list()) {
-        byte[] content = content((int) saved.sizeBytes());
-        try (InputStream in = storage.snapshots().open(saved)) {
-          assertThat(in.readAllBytes()).isEqualTo(content);
-          assertThat(in.read()).isEqualTo(-1);
-        }
-        // A chunk may span blocks.
-        byte[] chunk = storage.snapshots().readChunk(saved, content.length / 3, 2 * MEBIBYTE);
-        assertThat(chunk)
-            .isEqualTo(
-                Arrays.copyOfRange(
-                    content,
-                    content.length / 3,
-                    Math.min(content.length, content.length / 3 + 2 * MEBIBYTE)));
-      }
+    reopen();
+    assertThat(store.list()).hasSize(sizes.length);
+    for (SnapshotRef saved : store.list()) {
+      byte[] content = content((int) saved.sizeBytes());
+      assertHolds(saved, content);
+      // A chunk may span blocks.
+      byte[] chunk = store.readChunk(saved, content.length / 3, 2 * MEBIBYTE);
+      assertThat(chunk)
+          .isEqualTo(
+              Arrays.copyOfRange(
+                  content,
+                  content.length / 3,
+                  Math.min(content.length, content.length / 3 + 2 * MEBIBYTE)));
     }
   }
 
@@ -89,25 +100,20 @@ final class DiskSnapshotStoreTest {
   void transferResumesAfterLastCompleteBlock() throws IOException {
     byte[] content = content(5 * MEBIBYTE / 2);
     SnapshotRef remote = ref("remote", 9, content);
-    try (DiskStorage storage = open()) {
-      int at = 0;
-      while (at < 3 * MEBIBYTE / 2) {
-        byte[] chunk = Arrays.copyOfRange(content, at, at + 100_000);
-        at = (int) storage.snapshots().receive(remote, at, chunk);
-      }
-      assertThat(at).isEqualTo(1_600_000);
+    int at = 0;
+    while (at < 3 * MEBIBYTE / 2) {
+      byte[] chunk = Arrays.copyOfRange(content, at, at + 100_000);
+      at = (int) store.receive(remote, at, chunk);
     }
-    try (DiskStorage storage = open()) {
-      // The sender is unaware of the restart and continues at its previous offset.
-      byte[] chunk = Arrays.copyOfRange(content, 1_600_000, 1_700_000);
-      assertThat(storage.snapshots().receive(remote, 1_600_000, chunk)).isEqualTo(MEBIBYTE);
-      byte[] rest = Arrays.copyOfRange(content, MEBIBYTE, content.length);
-      assertThat(storage.snapshots().receive(remote, MEBIBYTE, rest)).isEqualTo(content.length);
-      assertThat(storage.snapshots().list()).containsExactly(remote);
-      try (InputStream in = storage.snapshots().open(remote)) {
-        assertThat(in.readAllBytes()).isEqualTo(content);
-      }
-    }
+    assertThat(at).isEqualTo(1_600_000);
+    reopen();
+    // The sender is unaware of the restart and continues at its previous offset.
+    byte[] chunk = Arrays.copyOfRange(content, 1_600_000, 1_700_000);
+    assertThat(store.receive(remote, 1_600_000, chunk)).isEqualTo(MEBIBYTE);
+    byte[] rest = Arrays.copyOfRange(content, MEBIBYTE, content.length);
+    assertThat(store.receive(remote, MEBIBYTE, rest)).isEqualTo(content.length);
+    assertThat(store.list()).containsExactly(remote);
+    assertHolds(remote, content);
   }
 
   /**
@@ -143,31 +149,19 @@ final class DiskSnapshotStoreTest {
 
   @Test
   void corruptSnapshotIsSkippedAndPruned() throws IOException {
-    SnapshotRef older;
-    SnapshotRef newer;
-    try (DiskStorage storage = open()) {
-      older =
-          storage
-              .snapshots()
-              .save(ref("a", 1, new byte[0]), out -> out.write(content(3 * MEBIBYTE)));
-      newer =
-          storage
-              .snapshots()
-              .save(ref("b", 2, new byte[0]), out -> out.write(content(3 * MEBIBYTE)));
-    }
+    SnapshotRef older = save(1, content(3 * MEBIBYTE));
+    SnapshotRef newer = save(2, content(3 * MEBIBYTE));
     for (long at : new long[] {20, MEBIBYTE + 500, Files.size(file(newer)) - 3}) {
       DiskFixtures.flipBit(file(newer), at);
-      try (DiskStorage storage = open()) {
-        assertThat(storage.snapshots().list()).containsExactly(older);
-      }
+      reopen();
+      assertThat(store.list()).containsExactly(older);
       DiskFixtures.flipBit(file(newer), at);
     }
     DiskFixtures.flipBit(file(newer), 20);
-    try (DiskStorage storage = open()) {
-      storage.snapshots().prune(2);
-      assertThat(file(newer)).doesNotExist();
-      assertThat(file(older)).exists();
-    }
+    reopen();
+    store.prune(2);
+    assertThat(file(newer)).doesNotExist();
+    assertThat(file(older)).exists();
   }
 
   /**
@@ -176,119 +170,90 @@ final class DiskSnapshotStoreTest {
    */
   @Test
   void fullyReadSnapshotIsNotVerifiedAgain() throws IOException {
-    SnapshotRef older;
-    SnapshotRef newer;
-    try (DiskStorage storage = open()) {
-      SnapshotStore.Content content = out -> out.write(content(3 * MEBIBYTE));
-      older = storage.snapshots().save(ref("a", 1, new byte[0]), content);
-      newer = storage.snapshots().save(ref("b", 2, new byte[0]), content);
-    }
-    try (DiskStorage storage = open()) {
-      assertThat(storage.snapshots().found()).containsExactly(older, newer);
-      try (InputStream in = storage.snapshots().open(newer)) {
-        assertThat(in.readAllBytes()).hasSize(3 * MEBIBYTE);
-      }
-      DiskFixtures.flipBit(file(newer), 20);
-      DiskFixtures.flipBit(file(older), 20);
-      assertThat(storage.snapshots().list())
-          .as("only the older snapshot is verified")
-          .containsExactly(newer);
-    }
-    try (DiskStorage storage = open()) {
-      assertThat(storage.snapshots().found()).containsExactly(older, newer);
-      assertThat(storage.snapshots().list()).isEmpty();
-      assertThat(storage.snapshots().found()).isEmpty();
-    }
+    byte[] content = content(3 * MEBIBYTE);
+    SnapshotRef older = save(1, content);
+    SnapshotRef newer = save(2, content);
+    reopen();
+    assertThat(store.found()).containsExactly(older, newer);
+    assertHolds(newer, content);
+    DiskFixtures.flipBit(file(newer), 20);
+    DiskFixtures.flipBit(file(older), 20);
+    assertThat(store.list()).as("only the older snapshot is verified").containsExactly(newer);
+    reopen();
+    assertThat(store.found()).containsExactly(older, newer);
+    assertThat(store.list()).isEmpty();
+    assertThat(store.found()).isEmpty();
   }
 
   @Test
   void deferredSnapshotsAreVerifiedByReading() throws IOException {
     byte[] content = content(2 * MEBIBYTE);
-    SnapshotRef older;
-    SnapshotRef newer;
-    try (DiskStorage storage = open()) {
-      older = storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
-      newer = storage.snapshots().save(ref("b", 2, new byte[0]), out -> out.write(content));
-    }
+    SnapshotRef older = save(1, content);
+    SnapshotRef newer = save(2, content);
     DiskFixtures.flipBit(file(newer), 20);
-    try (DiskStorage storage = open()) {
-      SnapshotStore store = storage.snapshots();
-      store.deferVerification();
-      assertThat(store.list()).containsExactly(older, newer);
-      try (InputStream in = store.open(older)) {
-        assertThat(in.readAllBytes()).isEqualTo(content);
-      }
-      assertThat(store.unverified()).containsExactly(newer);
-      assertThat(store.receive(newer, 0, Arrays.copyOf(content, 10)))
-          .as("an unverified copy does not complete a transfer")
-          .isEqualTo(10);
-      assertThatThrownBy(() -> store.readChunk(newer, 0, 1)).hasMessageContaining("damaged");
-      assertThat(store.list()).containsExactly(older);
-      assertThat(store.unverified()).isEmpty();
-    }
+    reopen();
+    store.deferVerification();
+    assertThat(store.list()).containsExactly(older, newer);
+    assertHolds(older, content);
+    assertThat(store.unverified()).containsExactly(newer);
+    assertThat(store.receive(newer, 0, Arrays.copyOf(content, 10)))
+        .as("an unverified copy does not complete a transfer")
+        .isEqualTo(10);
+    assertThatThrownBy(() -> store.readChunk(newer, 0, 1)).hasMessageContaining("damaged");
+    assertThat(store.list()).containsExactly(older);
+    assertThat(store.unverified()).isEmpty();
   }
 
   @Test
   void readErrorDoesNotMarkSnapshotAsDamaged() throws IOException {
-    try (DiskStorage storage = open()) {
-      SnapshotStore store = storage.snapshots();
-      SnapshotRef saved = store.save(ref("a", 1, new byte[0]), out -> out.write(content(100)));
-      InputStream in = store.open(saved);
-      in.close();
+    SnapshotRef saved = save(1, content(100));
+    InputStream in = store.open(saved);
+    in.close();
 
-      assertThatThrownBy(in::readAllBytes).isInstanceOf(IOException.class);
-      assertThat(store.list()).containsExactly(saved);
-    }
+    assertThatThrownBy(in::readAllBytes).isInstanceOf(IOException.class);
+    assertThat(store.list()).containsExactly(saved);
   }
 
   @Test
   void readDetectsLaterCorruption() throws IOException {
-    try (DiskStorage storage = open()) {
-      byte[] content = content(2 * MEBIBYTE);
-      SnapshotRef saved =
-          storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
-      DiskFixtures.flipBit(file(saved), MEBIBYTE + 4000);
-      assertThat(storage.snapshots().list()).containsExactly(saved);
-      try (InputStream in = storage.snapshots().open(saved)) {
-        assertThat(in.readNBytes(MEBIBYTE)).isEqualTo(Arrays.copyOf(content, MEBIBYTE));
-        assertThatThrownBy(in::read)
-            .isInstanceOf(IOException.class)
-            .hasMessageContaining("checksum of block 1");
-      }
-      assertThat(storage.snapshots().list()).isEmpty();
+    byte[] content = content(2 * MEBIBYTE);
+    SnapshotRef saved = save(1, content);
+    DiskFixtures.flipBit(file(saved), MEBIBYTE + 4000);
+    assertThat(store.list()).containsExactly(saved);
+    try (InputStream in = store.open(saved)) {
+      assertThat(in.readNBytes(MEBIBYTE)).isEqualTo(Arrays.copyOf(content, MEBIBYTE));
+      assertThatThrownBy(in::read)
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("checksum of block 1");
     }
+    assertThat(store.list()).isEmpty();
   }
 
   @Test
   void openRemovesIncompleteSnapshots() throws IOException {
-    open().close();
+
     Path abandoned = tempDir.resolve("snapshots").resolve("x.saving");
     Files.write(abandoned, content(100));
-    try (DiskStorage storage = open()) {
-      assertThat(abandoned).doesNotExist();
-      assertThat(storage.snapshots().list()).isEmpty();
-    }
+    reopen();
+    assertThat(abandoned).doesNotExist();
+    assertThat(store.list()).isEmpty();
   }
 
   @Test
   void snapshotIdCannotEscapeTheDirectory() {
-    try (DiskStorage storage = open()) {
-      for (String id : new String[] {"../identity", "a/b", "", ".hidden", "..", "a\0b"}) {
-        SnapshotRef remote = ref(id, 1, new byte[] {1});
-        assertThatThrownBy(() -> storage.snapshots().receive(remote, 0, new byte[] {1}))
-            .isInstanceOf(StorageFault.class)
-            .hasMessageContaining("invalid snapshot id");
-        assertThatThrownBy(() -> storage.snapshots().readChunk(remote, 0, 1))
-            .isInstanceOf(StorageFault.class);
-      }
+    for (String id : new String[] {"../identity", "a/b", "", ".hidden", "..", "a\0b"}) {
+      SnapshotRef remote = ref(id, 1, new byte[] {1});
+      assertThatThrownBy(() -> store.receive(remote, 0, new byte[] {1}))
+          .isInstanceOf(StorageFault.class)
+          .hasMessageContaining("invalid snapshot id");
+      assertThatThrownBy(() -> store.readChunk(remote, 0, 1)).isInstanceOf(StorageFault.class);
     }
   }
 
   @Test
   void closedStoreRejectsCalls() {
-    DiskStorage storage = open();
     storage.close();
-    assertThatThrownBy(() -> storage.snapshots().list())
+    assertThatThrownBy(() -> store.list())
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is closed");
   }
@@ -297,16 +262,18 @@ final class DiskSnapshotStoreTest {
   void interleavedTransfersDoNotMixTheirContent() throws IOException {
     byte[] content = content(200);
     SnapshotRef download = ref("download", 9, content);
-    try (DiskStorage storage = open()) {
-      DiskSnapshotStore store = storage.snapshots();
-      assertThat(store.receive(download, 0, Arrays.copyOf(content, 100))).isEqualTo(100);
-      assertThat(store.receive(ref("other", 5, new byte[300]), 0, new byte[100])).isEqualTo(100);
+    assertThat(store.receive(download, 0, Arrays.copyOf(content, 100))).isEqualTo(100);
+    assertThat(store.receive(ref("other", 5, new byte[300]), 0, new byte[100])).isEqualTo(100);
 
-      assertThat(store.receive(download, 100, Arrays.copyOfRange(content, 100, 200))).isZero();
-      assertThat(store.receive(download, 0, content)).isEqualTo(200);
-      try (InputStream in = store.open(download)) {
-        assertThat(in).hasBinaryContent(content);
-      }
+    assertThat(store.receive(download, 100, Arrays.copyOfRange(content, 100, 200))).isZero();
+    assertThat(store.receive(download, 0, content)).isEqualTo(200);
+    assertHolds(download, content);
+  }
+
+  private void assertHolds(SnapshotRef snapshot, byte[] content) throws IOException {
+    try (InputStream in = store.open(snapshot)) {
+      assertThat(in.readAllBytes()).isEqualTo(content);
+      assertThat(in.read()).isEqualTo(-1);
     }
   }
 }

@@ -6,45 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.sim.contract.LogFixture;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests disk-specific log behavior that the contract suite does not cover, for each log format. */
-class DurableLogTest {
-
-  @TempDir Path tempDir;
-
-  private final LogFixture log = LogFixture.empty();
-
-  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogStorageType kind() {
-    return LogStorageType.SEGMENTS;
-  }
-
-  private static DurableLog recover(DiskStorage storage) {
-    storage.log().recover(null, 1);
-    return storage.log();
-  }
-
-  private void append(DurableLog store, int groups, int payloadBytes) {
-    for (int i = 0; i < groups; i++) {
-      store.write(List.of(log.append(log.random(1, 1, payloadBytes))));
-    }
-  }
+class DurableLogTest extends LogRecoveryTestBase {
 
   @Test
   void writeGroupNeedsOneSync() {
-    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      DurableLog store = recover(storage);
+    use(store -> {
       LogMetrics meter = store.metrics();
       store.write(
           List.of(
@@ -60,14 +35,15 @@ class DurableLogTest {
       store.write(List.of(log.write(new byte[] {1}, 0, null, List.of())));
       assertThat(meter.syncs() - meter.markerSyncs()).isEqualTo(2);
       assertThat(meter.markerSyncs()).isGreaterThan(markerSyncs);
-    }
+    });
   }
 
   @Test
   void closedStoreRejectsCalls() throws Exception {
-    DiskStorage storage = DiskFixtures.open(tempDir, kind());
-    DurableLog store = recover(storage);
-    append(store, 200, 1000);
+    DiskStorage storage = open();
+    DurableLog store = storage.log();
+    store.recover(null, 1);
+    appendMany(store, 200, 1000);
     AtomicBoolean started = new AtomicBoolean();
     List<CompletableFuture<Void>> readers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -92,7 +68,7 @@ class DurableLogTest {
     for (CompletableFuture<Void> reader : readers) {
       reader.get();
     }
-    assertThatThrownBy(() -> append(store, 1, 1))
+    assertThatThrownBy(() -> appendMany(store, 1, 1))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is closed");
     storage.close();
@@ -100,8 +76,8 @@ class DurableLogTest {
 
   @Test
   void rejectsAccessBeforeRecovery() {
-    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      assertThatThrownBy(() -> append(storage.log(), 1, 1))
+    try (DiskStorage storage = open()) {
+      assertThatThrownBy(() -> appendMany(storage.log(), 1, 1))
           .isInstanceOf(InvariantViolation.class)
           .hasMessageContaining("before recover()");
       assertThatThrownBy(() -> storage.log().read(1, 1, 1)).isInstanceOf(InvariantViolation.class);
@@ -112,13 +88,8 @@ class DurableLogTest {
   void storesHardStateTooLargeForMarker() {
     byte[] hardState = new byte[SyncMarker.HARD_STATE_BYTES_MAX + 1];
     hardState[7] = 7;
-    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      recover(storage).write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
-    }
-    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
-      DurableState state = storage.log().recover(null, 1 << 20);
-      assertThat(state.hardState()).isEqualTo(hardState);
-      assertThat(state.headCertain()).isTrue();
-    }
+    use(store -> store.write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10)))));
+
+    assertRecovers(1, true, hardState);
   }
 }

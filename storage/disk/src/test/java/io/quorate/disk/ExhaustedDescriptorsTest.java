@@ -30,14 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @EnabledOnOs(OS.LINUX)
 class ExhaustedDescriptorsTest {
-  LogStorageType kind() {
-    return LogStorageType.SEGMENTS;
-  }
 
   @Test
   void storageContinuesOnceDescriptorsAreFree(@TempDir Path directory) {
     String output =
-        TestProcess.java(Main.class, directory.toString(), kind().name())
+        TestProcess.java(Main.class, directory.toString())
             .jvmOptions("-XX:-UseContainerSupport") // It opens files at any time.
             .wrapper("sh", "-c", "ulimit -n 300 && exec \"$@\"", "sh")
             .set("LC_ALL", "C.UTF-8")
@@ -48,10 +45,10 @@ class ExhaustedDescriptorsTest {
 
   static final class Main {
     public static void main(String[] arguments) throws Exception {
-      LogStorageType kind = LogStorageType.valueOf(arguments[1]);
+
       // The first run loads the classes, which needs descriptors.
-      useStorage(Path.of(arguments[0], "first"), kind, Runnable::run);
-      useStorage(Path.of(arguments[0], "second"), kind, step -> runExhausted(step, () -> {}));
+      useStorage(Path.of(arguments[0], "first"), Runnable::run);
+      useStorage(Path.of(arguments[0], "second"), step -> runExhausted(step, () -> {}));
       assertThatThrownBy(
               () -> runExhausted(() -> DiskFixtures.open(Path.of(arguments[0], "third")), () -> {}))
           .hasMessageContaining("ulimit");
@@ -73,9 +70,9 @@ class ExhaustedDescriptorsTest {
       }
     }
 
-    private static void useStorage(Path path, LogStorageType kind, Executor steps) {
+    private static void useStorage(Path path, Executor steps) {
       LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = DiskFixtures.open(path, kind)) {
+      try (DiskStorage storage = DiskFixtures.open(path)) {
         storage.log().recover(null, 1);
         append(storage, log, 1);
         storage.log().releaseResources();
@@ -98,7 +95,7 @@ class ExhaustedDescriptorsTest {
         }
         steps.execute(() -> append(storage, log, 40)); // Fills several segments or memtables.
       }
-      try (DiskStorage storage = DiskFixtures.open(path, kind)) {
+      try (DiskStorage storage = DiskFixtures.open(path)) {
         assertThat(storage.log().recover(null, 1).head().slot()).isEqualTo(42);
       }
     }

@@ -63,13 +63,13 @@ final class FullDiskTest {
     run(disk, OversizedSnapshotMain.class);
   }
 
-  static DiskStorage open(Path disk, LogStorageType kind) {
+  static DiskStorage open(Path disk) {
     return DiskStorage.open(
         disk.resolve("n1"),
         DiskFixtures.GROUP,
         DiskFixtures.NODE,
         null,
-        LogOptions.DEFAULT.withKind(kind));
+        LogOptions.DEFAULT.withKind(DiskFixtures.KIND));
   }
 
   /** Appends entries until the log reports low disk space, and returns their count. */
@@ -104,7 +104,7 @@ final class FullDiskTest {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
       Path filler;
-      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
+      try (DiskStorage storage = open(disk)) {
         storage.log().recover(null, 1);
         int written = writeUntilLowOnSpace(storage.log(), log);
         // The writes should have filled most of the disk.
@@ -123,7 +123,7 @@ final class FullDiskTest {
             .hasMessageContaining("is full; free some space");
         vote(storage.log(), log, 101); // The log is usable after the rejected write.
       }
-      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
+      try (DiskStorage storage = open(disk)) {
         DurableState found = storage.log().recover(null, 1);
         assertThat(found.hardState()).containsExactly(101);
         assertThat(found.headCertain()).isTrue();
@@ -143,7 +143,7 @@ final class FullDiskTest {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = open(disk, LogStorageType.SEGMENTS)) {
+      try (DiskStorage storage = open(disk)) {
         storage.log().recover(null, 1);
         storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
         assertThatThrownBy(() ->

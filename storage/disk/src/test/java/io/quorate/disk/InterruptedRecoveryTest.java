@@ -27,12 +27,9 @@ final class InterruptedRecoveryTest implements MutantSuite {
 
   @Test
   void reportsLostTailDespiteCrashAfterRepair() throws IOException {
-    crashAfterTheRepair(LogStorageType.SEGMENTS);
-  }
 
-  static void crashAfterTheRepair(LogStorageType kind) throws IOException {
     Path path = DiskFixtures.newDirectory();
-    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
+    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path)) {
       LogFixture log = LogFixture.empty();
       replaceFrom(disk, log, 1, 1);
       disk.checkpointLog();
@@ -49,7 +46,7 @@ final class InterruptedRecoveryTest implements MutantSuite {
   @Test
   void reportsLostMarkerDespiteCrashBeforeRecovery() throws IOException {
     Path path = DiskFixtures.newDirectory();
-    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, LogStorageType.SEGMENTS)) {
+    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path)) {
       replaceFrom(disk, LogFixture.empty(), 1, 1);
       Files.delete(path.resolve("marker"));
 

@@ -7,10 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,22 +15,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogInspectorTest {
-  @TempDir Path tempDir;
+class LogInspectorTest extends LogRecoveryTestBase {
 
-  final LogFixture log = LogFixture.empty();
-  Path path;
   private SnapshotRef snapshot;
-
-  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
-  LogStorageType kind() {
-    return LogStorageType.SEGMENTS;
-  }
 
   @BeforeEach
   void write() {
-    path = tempDir.resolve("n1");
-    try (DiskStorage storage = DiskFixtures.open(path, kind())) {
+
+    try (DiskStorage storage = open()) {
       storage.log().recover(null, 1);
       storage
           .log()
@@ -44,23 +33,12 @@ class LogInspectorTest {
     }
   }
 
-  record InspectionOutput(LogInspector.InspectionResult verdict, String text) {}
-
-  InspectionOutput inspect() {
-    StringWriter text = new StringWriter();
-    PrintWriter out = new PrintWriter(text);
-    LogInspector.InspectionResult verdict = LogInspector.inspect(path, new InspectionPrinter(out));
-    out.flush();
-    return new InspectionOutput(verdict, text.toString());
-  }
-
   @Test
   void describesIntactDirectory() throws IOException {
     long before = DiskFixtures.size(path.resolve("log"));
-    InspectionOutput found = inspect();
-    assertThat(found.verdict())
-        .isEqualTo(new LogInspector.InspectionResult(true, "sound: slots 21 to 45"));
-    assertThat(found.text())
+    String found = inspect();
+    assertThat(found)
+        .endsWith("\nsound: slots 21 to 45")
         .startsWith("group orders, node n1, incarnation ")
         .contains("hard state: 2 bytes, 0a0b")
         .contains("base: slot 20, epoch 3, hash " + log.base().hash())
@@ -68,7 +46,7 @@ class LogInspectorTest {
         .contains("hash " + log.lastHash() + " ok")
         .contains("sync marker: write group 2, slot 45; the log ends at write group 2")
         .contains("snapshot " + snapshot.id() + " slot 20 ");
-    assertThat(found.text().lines().filter(line -> line.startsWith("slot "))).hasSize(25);
+    assertThat(found.lines().filter(line -> line.startsWith("slot "))).hasSize(25);
     // Inspection must not modify the log.
     assertThat(DiskFixtures.size(path.resolve("log"))).isEqualTo(before);
     assertThat(inspect()).isEqualTo(found);
@@ -76,15 +54,14 @@ class LogInspectorTest {
 
   @Test
   void reportsEveryCorruptSlot() throws IOException {
-    DiskFixtures.LogFixtureDisk disk = new DiskFixtures.LogFixtureDisk(path, kind());
+    DiskFixtures.LogFixtureDisk disk = new DiskFixtures.LogFixtureDisk(path);
     disk.corrupt(25, 300);
     disk.corrupt(30, 20);
     disk.corrupt(44, 300);
-    InspectionOutput found = inspect();
-    assertThat(found.verdict().intact()).isFalse();
-    assertThat(found.verdict().text())
-        .startsWith("damaged: slot 25: checksum mismatch in the entry body");
-    assertThat(found.text())
+    String found = inspect();
+
+    assertThat(found)
+        .contains("\ndamaged: slot 25: checksum mismatch in the entry body")
         .contains("slots 30 to 30 DAMAGED: checksum mismatch in the entry header")
         .containsPattern("slot 44 .* DAMAGED")
         .containsPattern("slot 45 .* ok");
@@ -93,26 +70,27 @@ class LogInspectorTest {
   @Test
   void reportsCorruptSnapshot() throws IOException {
     DiskFixtures.flipBit(path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"), 3000);
-    InspectionOutput found = inspect();
-    assertThat(found.verdict().intact()).isFalse();
-    assertThat(found.verdict().text()).contains("checksum of block 0");
-    assertThat(found.text()).containsPattern("snapshot .* DAMAGED");
+    String found = inspect();
+
+    assertThat(found)
+        .containsPattern("\ndamaged: .*checksum of block 0")
+        .containsPattern("snapshot .* DAMAGED");
   }
 
   @Test
   void reportsMissingMarker() throws IOException {
     Files.delete(path.resolve("marker"));
-    InspectionOutput found = inspect();
-    assertThat(found.verdict().intact()).isFalse();
-    assertThat(found.verdict().text())
-        .isEqualTo(
-            "slots 21 to 45, but the sync marker is unreadable. This node will not "
+    String found = inspect();
+
+    assertThat(found)
+        .endsWith(
+            "\nslots 21 to 45, but the sync marker is unreadable. This node will not "
                 + "vote or lead until it has recovered its log from the other replicas");
   }
 
   @Test
   void rejectsDirectoryInUse() {
-    try (DiskStorage storage = DiskFixtures.open(path, kind())) {
+    try (DiskStorage storage = open()) {
       assertThat(storage.freeBytes()).isPositive();
       assertThatThrownBy(this::inspect)
           .isInstanceOf(StorageFault.class)
@@ -121,8 +99,8 @@ class LogInspectorTest {
   }
 
   @Test
-  void rejectsNonDataDirectory() {
-    path = tempDir;
+  void rejectsNonDataDirectory(@TempDir Path empty) {
+    path = empty;
     assertThatThrownBy(this::inspect)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is not the data directory of a replica");

@@ -54,7 +54,7 @@ class LogReplacementTest extends LogRecoveryTestBase {
     replaceLog(path);
     append(4, 4);
 
-    assertThat(LogDirectory.detectFormat(path.resolve("log"))).isEqualTo(kind());
+    assertThat(LogDirectory.detectFormat(path.resolve("log"))).isEqualTo(DiskFixtures.KIND);
     assertThat(reopen().entries()).isEqualTo(1);
   }
 
@@ -110,7 +110,7 @@ class LogReplacementTest extends LogRecoveryTestBase {
     replaceLog(path);
 
     assertThat(path.resolve("log")).isSymbolicLink();
-    assertThat(LogDirectory.detectFormat(disk)).isEqualTo(kind());
+    assertThat(LogDirectory.detectFormat(disk)).isEqualTo(DiskFixtures.KIND);
   }
 
   @Test

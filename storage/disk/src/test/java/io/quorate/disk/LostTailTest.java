@@ -3,47 +3,41 @@
 package io.quorate.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.Memory;
-import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
 import io.quorate.disk.segments.SegmentCorruptor;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests recovery from a torn or lost log tail or sync marker, for each log format. */
 class LostTailTest extends LogRecoveryTestBase {
 
   /** Returns the file that the log currently appends to. */
   private Path newestFile() throws IOException {
-    String ending = kind() == LogStorageType.SEGMENTS ? ".segment" : ".log";
+    String ending = DiskFixtures.KIND == LogStorageType.SEGMENTS ? ".segment" : ".log";
     List<Path> logs = DiskFixtures.listFiles(path.resolve("log"), ending);
     return logs.get(logs.size() - 1);
   }
 
   /** Makes the last write group unreadable. */
   private void loseLastGroup() throws IOException {
-    if (kind() == LogStorageType.SEGMENTS) {
-      SegmentCorruptor.corruptLastBlocks(path.resolve("log"), true, true);
+    if (DiskFixtures.KIND == LogStorageType.SEGMENTS) {
+      SegmentCorruptor.corruptLastBlocks(path.resolve("log"));
       return;
     }
     try (RandomAccessFile file = new RandomAccessFile(newestFile().toFile(), "rw")) {
       file.setLength(file.length() - 5);
     }
-  }
-
-  @Test
-  void processKillLosesNoData() throws IOException {
-    writeGroupsAndCrash(20, 200);
-    assertRecovers(20, true, hardState(20));
   }
 
   @Test
@@ -55,7 +49,7 @@ class LostTailTest extends LogRecoveryTestBase {
     int next = DiskFixtures.find(wal, log.entry(19).frame());
     // Simulate a torn write of group 21: a partial record followed by zeros or garbage.
     int end =
-        kind() == LogStorageType.SEGMENTS
+        DiskFixtures.KIND == LogStorageType.SEGMENTS
             ? (int) SegmentCorruptor.endOf(path.resolve("log"), 20)
             : bytes.length;
     byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + 150));
@@ -114,126 +108,82 @@ class LostTailTest extends LogRecoveryTestBase {
   @Test
   void lostMarkerMakesHardStateUncertain() throws IOException {
     writeGroupsAndCrash(20, 200);
-    Path whole = DiskFixtures.copy(path);
+    Path whole = save();
     loseLastGroup();
-    assertThat(memory()).isEqualTo(Memory.END_LOST);
-    DurableFiles.delete(path);
-    path = whole;
+    assertThat(recover().memory()).isEqualTo(Memory.END_LOST);
+    restore(whole);
     loseLastGroup();
     Files.delete(path.resolve("marker"));
-    assertThat(memory()).isEqualTo(Memory.PROMISES_LOST);
-    assertThat(memory()).as("after another restart").isEqualTo(Memory.PROMISES_LOST);
-  }
-
-  private Memory memory() {
-    try (DiskStorage storage = open()) {
-      return storage.log().recover(null, 1).memory();
-    }
+    assertThat(recover().memory()).isEqualTo(Memory.PROMISES_LOST);
+    assertThat(recover().memory()).as("after another restart").isEqualTo(Memory.PROMISES_LOST);
   }
 
   @Test
   void commitSlotSurvivesKill() throws IOException {
-    Path left;
-    try (DiskStorage storage = open()) {
-      storage.log().recover(null, 1);
-      storage.log().write(List.of(log.append(log.random(1, 5, 100))));
+    crashAfter(store -> {
+      store.write(List.of(log.append(log.random(1, 5, 100))));
       log.random(1, 100);
-      long syncs = storage.log().metrics().syncs();
-      storage.log().write(List.of(commitMarkerWrite(3)));
-      storage.log().write(List.of(commitMarkerWrite(4), commitMarkerWrite(2)));
-      assertThat(storage.log().metrics().syncs())
+      long syncs = store.metrics().syncs();
+      store.write(List.of(commitMarkerWrite(3)));
+      store.write(List.of(commitMarkerWrite(4), commitMarkerWrite(2)));
+      assertThat(store.metrics().syncs())
           .as("recording the commit slot needs no sync")
           .isEqualTo(syncs);
-      left = DiskFixtures.copy(path);
-    }
-    DurableFiles.delete(path);
-    path = left;
-    assertThat(committed()).isEqualTo(4);
+    });
+    assertThat(recover().committed()).isEqualTo(4);
     append(6, 6);
-    assertThat(committed()).as("commit slot after a later write").isEqualTo(4);
+    assertThat(recover().committed()).as("commit slot after a later write").isEqualTo(4);
   }
 
   private static DurableWrite commitMarkerWrite(long committed) {
     return new DurableWrite(9, null, List.of(), 0, null, List.of(), committed);
   }
 
-  private long committed() {
-    try (DiskStorage storage = open()) {
-      return storage.log().recover(null, 1).committed();
-    }
-  }
-
-  @Test
-  void toleratesOneCorruptMarkerRecord() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "0, 1"})
+  void toleratesOneCorruptMarkerRecord(int firstDamaged, int lastDamaged) throws IOException {
     writeGroupsAndCrash(20, 200);
-    byte[] marker = Files.readAllBytes(path.resolve("marker"));
-    for (int record = 0; record < 2; record++) {
-      DiskFixtures.flipBit(path.resolve("marker"), record * marker.length / 2 + 40);
-      Path copy = DiskFixtures.copy(path);
-      Path original = path;
-      path = copy;
-      assertThat(reopen().certain()).isTrue();
-      DurableFiles.delete(copy);
-      path = original;
-      Files.write(path.resolve("marker"), marker);
+    Path marker = path.resolve("marker");
+    for (int record = firstDamaged; record <= lastDamaged; record++) {
+      DiskFixtures.flipBit(marker, record * Files.size(marker) / 2 + 40);
     }
-    DiskFixtures.flipBit(path.resolve("marker"), 40);
-    DiskFixtures.flipBit(path.resolve("marker"), marker.length / 2 + 40);
-    assertThat(reopen().certain()).isFalse();
+
+    assertThat(reopen().certain()).isEqualTo(firstDamaged == lastDamaged);
   }
 
   @Test
   void missingLogIsNotRecreated() throws IOException {
     writeGroupsAndCrash(5, 200);
     DurableFiles.delete(path.resolve("log"));
-    assertThatThrownBy(this::reopen)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("is missing")
-        .hasMessageContaining("keep the data directory and leave this replica stopped");
+    assertRecoveryFails("is missing", "keep the data directory and leave this replica stopped");
   }
 
   @Test
-  void rejectsLogFromDifferentDirectory() throws IOException {
+  void rejectsLogFromDifferentDirectory(@TempDir Path other) throws IOException {
     writeGroupsAndCrash(5, 200);
-    Path other = DiskFixtures.newDirectory();
-    DiskFixtures.open(other, kind()).close();
-    DurableFiles.delete(other.resolve("log"));
-    Files.move(path.resolve("log"), other.resolve("log"));
-    Files.move(
-        path.resolve("marker"), other.resolve("marker"), StandardCopyOption.REPLACE_EXISTING);
-    DurableFiles.delete(path);
-    path = other;
-    assertThatThrownBy(this::reopen)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("belongs to another data directory");
-  }
+    DiskFixtures.open(other).close();
+    Files.write(path.resolve("identity"), Files.readAllBytes(other.resolve("identity")));
 
-  /** If a synced truncation is lost, the truncated entries must not reappear. */
-  @Test
-  void lostTruncationIsReapplied() throws IOException {
-    crashAfter(storage -> {
-      storage.log().write(List.of(log.append(log.random(1, 10, 200))));
-      log.truncateFrom(8);
-      storage.log().write(List.of(log.write(hardState(2), 8, null, List.of())));
-    });
-    loseLastGroup();
-    assertRecovers(7, true, hardState(2));
-    assertRecovers(7, true, hardState(2));
+    assertRecoveryFails("belongs to another data directory");
   }
 
   /**
-   * If a write that replaced the log tail is lost, recovery must report possible data loss instead
-   * of trusting the old tail.
+   * If a synced truncation is lost, the truncated entries must not reappear. If the lost write also
+   * replaced them, recovery must report possible data loss instead of trusting the old tail.
    */
-  @Test
-  void lostTailOverwriteMakesHeadUncertain() throws IOException {
-    crashAfter(storage -> {
-      storage.log().write(List.of(log.append(log.random(1, 10, 200))));
+  @ParameterizedTest
+  @CsvSource({"0, 7, true", "2, 10, false"})
+  void lostTruncationIsReappliedOrReported(int replacements, int entries, boolean certain)
+      throws IOException {
+    crashAfter(store -> {
+      store.write(List.of(log.append(log.random(1, 10, 200))));
       log.truncateFrom(8);
-      storage.log().write(List.of(log.write(hardState(2), 8, null, log.random(2, 2, 200))));
+      store.write(List.of(log.write(hardState(2), 8, null, log.random(2, replacements, 200))));
     });
     loseLastGroup();
-    assertRecovers(10, false, hardState(2));
+
+    assertRecovers(entries, certain, hardState(2));
+    assertRecovers(entries, certain, hardState(2));
   }
 
   /**

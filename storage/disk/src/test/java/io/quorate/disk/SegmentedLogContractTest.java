@@ -13,6 +13,6 @@ import java.io.IOException;
 final class SegmentedLogContractTest extends LogStoreContract {
   @Override
   public LogStoreHarness disk() throws IOException {
-    return new DiskFixtures.LogFixtureDisk(DiskFixtures.newDirectory(), LogStorageType.SEGMENTS);
+    return new DiskFixtures.LogFixtureDisk(DiskFixtures.newDirectory());
   }
 }

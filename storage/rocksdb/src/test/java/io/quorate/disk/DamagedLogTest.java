@@ -3,20 +3,14 @@
 package io.quorate.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.core.log.DurableState;
-import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.EntryHeader;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.port.LogStore.DamagedEntries;
-import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -34,32 +30,14 @@ import org.rocksdb.RocksDBException;
 
 /** Tests recovery of a RocksDB log from corrupt, truncated and missing files. */
 final class DamagedLogTest extends LogRecoveryTestBase {
-  @Override
-  LogStorageType kind() {
-    return LogStorageType.ROCKSDB;
-  }
 
-  private Path writeAheadLog() throws IOException {
-    List<Path> logs = DiskFixtures.listFiles(path.resolve("log"), ".log");
-    return logs.get(logs.size() - 1);
-  }
-
-  @Test
-  void detectsBitFlipInLastWriteGroup() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {8, 20})
+  void markerDetectsBitFlip(int slot) throws IOException {
     writeGroupsAndCrash(20, 200);
-    Path wal = writeAheadLog();
-    DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(20).frame()) + 130);
+    damage(slot);
 
-    assertRecovers(19, false, hardState(20));
-  }
-
-  @Test
-  void markerDetectsBitFlipInMiddleOfLog() throws IOException {
-    writeGroupsAndCrash(20, 200);
-    Path wal = writeAheadLog();
-    DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(8).frame()) + 130);
-
-    assertRecovers(7, false, hardState(20));
+    assertRecovers(slot - 1, false, hardState(20));
   }
 
   /**
@@ -68,55 +46,31 @@ final class DamagedLogTest extends LogRecoveryTestBase {
    */
   @Test
   void detectsBitFlipDespiteStaleMarker() throws IOException {
-    Path left;
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1 << 20);
-      storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
-      byte[] old = Files.readAllBytes(path.resolve("marker"));
-      for (int i = 0; i < 300; i++) {
-        storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
-      }
-      left = DiskFixtures.copy(path);
-      Files.write(left.resolve("marker"), old);
-    }
-    DurableFiles.delete(path);
-    path = left;
-    Path sound = DiskFixtures.copy(path);
+    writeAndRollBackMarker();
+    Path sound = save();
     assertThat(reopen()).isEqualTo(new RecoveredLog(301, true, null));
     for (long slot : new long[] {2, 60, 299, 300}) {
-      path = DiskFixtures.copy(sound);
+      restore(sound);
+      // If the entry has already been flushed, this damages the first record of the current file.
       Path wal = writeAheadLog();
       DiskFixtures.flipBit(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
-      assertThatThrownBy(this::reopen)
-          .isInstanceOf(StorageFault.class)
-          .hasMessageContaining(path.toString())
-          .hasMessageContaining("is damaged after sequence number")
-          .hasMessageContaining("leave this replica stopped");
-      DurableFiles.delete(path);
+      assertRecoveryFails(
+          path.toString(), "is damaged after sequence number", "leave this replica stopped");
     }
-    path = sound;
   }
 
   @Test
   void detectsLostWriteAheadLog() throws IOException {
     writeGroupsAndCrash(20, 200);
     Files.delete(writeAheadLog());
-    RecoveredLog found = reopen();
-    assertThat(found.entries()).isZero();
-    assertThat(found.certain()).isFalse();
-    assertThat(found.hardState()).isEqualTo(hardState(20));
+    assertRecovers(0, false, hardState(20));
   }
 
   /** Writes 300 entries of 2 KB each and flushes them all to table files. */
   private void writeTableFiles() throws IOException {
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1 << 20);
-      for (int i = 0; i < 300; i++) {
-        storage.log().write(List.of(log.append(List.of(log.random(1, 2000)))));
-      }
-    }
+    use(store -> appendMany(store, 300, 2000));
     // Open the log, so that RocksDB flushes the write-ahead log to table files.
-    DiskFixtures.open(path, LogStorageType.ROCKSDB).close();
+    open().close();
   }
 
   private void flipInTableFile(byte[] bytes, int offset) throws IOException {
@@ -150,19 +104,17 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   @Test
   void readDetectsCorruptTableFile() throws IOException {
     writeTableFiles();
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
+    use(store -> {
       flipInTableFile(log.entry(150).frame(), 500);
       DamagedEntries damage =
-          catchThrowableOfType(
-              DamagedEntries.class, () -> storage.log().read(100, 250, Integer.MAX_VALUE));
+          catchThrowableOfType(DamagedEntries.class, () -> store.read(100, 250, Integer.MAX_VALUE));
       assertThat(damage).hasMessageContaining(path.toString());
       // Corruption affects only the entries in the same block.
       assertThat(damage.slots()).contains(faulty(150)).hasSizeBetween(1, 40);
       assertThat(damage.before()).hasSize((int) (damage.slots().getFirst().slot() - 100));
-      storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(damage.slots()))));
-      assertThat(storage.log().read(100, 250, Integer.MAX_VALUE)).hasSize(151);
-    }
+      repair(store, damage.slots());
+      assertThat(store.read(100, 250, Integer.MAX_VALUE)).hasSize(151);
+    });
     assertThat(reopen().entries()).isEqualTo(300);
   }
 
@@ -174,7 +126,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       flipInTableFile(log.entry(slot).frame(), 500);
     }
     List<FaultySlot> found;
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
+    try (DiskStorage storage = open()) {
       DurableState state = storage.log().recover(null, 1 << 20);
       found = state.faulty();
       assertThat(found).contains(faulty(1), faulty(150), faulty(151), faulty(300));
@@ -187,21 +139,15 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       // Appends succeed even before the repair.
       storage.log().write(List.of(log.append(log.random(1, 100, 2000))));
     }
-    assertThat(recoveredFaulty()).isEqualTo(found);
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
-      storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
+    assertThat(recover().faulty()).isEqualTo(found);
+    use(store -> {
+      repair(store, found);
       // Trigger flushes and compactions, which must succeed despite the damaged files.
-      for (int i = 0; i < 200; i++) {
-        storage.log().write(List.of(log.append(log.random(1, 1, 2000))));
-      }
-      assertThat(storage.log().read(1, 600, Integer.MAX_VALUE)).hasSize(600);
-    }
+      appendMany(store, 200, 2000);
+      assertThat(store.read(1, 600, Integer.MAX_VALUE)).hasSize(600);
+    });
     assertThat(reopen()).isEqualTo(new RecoveredLog(600, true, null));
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
-      storage.log().write(List.of(log.write(null, 0, log.baseAt(310), List.of())));
-    }
+    use(store -> dropThrough(store, 310));
     assertThat(reopen().entries()).isEqualTo(290);
   }
 
@@ -211,14 +157,11 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     for (long slot : new long[] {1, 150, 300}) {
       flipCopyOfHeader(slot);
     }
-    List<FaultySlot> found = recoveredFaulty();
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
-      storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
-      for (int i = 0; i < 200; i++) {
-        storage.log().write(List.of(log.append(log.random(1, 1, 2000))));
-      }
-    }
+    List<FaultySlot> found = recover().faulty();
+    use(store -> {
+      repair(store, found);
+      appendMany(store, 200, 2000);
+    });
     assertThat(reopen().entries()).isEqualTo(500);
   }
 
@@ -234,10 +177,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       }
     }
     assertThat(frame).startsWith(header);
-    assertThatThrownBy(this::reopen)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining(path.toString())
-        .hasMessageContaining("leave this replica stopped");
+    assertRecoveryFails(path.toString(), "leave this replica stopped");
   }
 
   /** Logs from earlier releases have no header copies, so recovery adds them. */
@@ -245,13 +185,11 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   void addsHeaderCopiesToLegacyLog() throws Exception {
     writeTableFiles();
     removeFamilies();
-    assertThat(
-            LogInspector.inspect(path, new InspectionPrinter(new PrintWriter(new StringWriter()))))
-        .isEqualTo(new LogInspector.InspectionResult(true, "sound: slots 1 to 300"));
+    assertThat(inspect()).endsWith("sound: slots 1 to 300");
     assertThat(reopen().entries()).isEqualTo(300);
-    DiskFixtures.open(path, LogStorageType.ROCKSDB).close();
+    open().close();
     flipInTableFile(Arrays.copyOfRange(log.entry(150).frame(), 200, 2000), 500);
-    assertThat(recoveredFaulty()).contains(faulty(150));
+    assertThat(recover().faulty()).contains(faulty(150));
   }
 
   private void removeFamilies() throws RocksDBException {
@@ -266,11 +204,7 @@ final class DamagedLogTest extends LogRecoveryTestBase {
       assertThat(families).hasSize(4);
       List<ColumnFamilyHandle> handles = new ArrayList<>();
       try (RocksDB db = RocksDB.open(dbOptions, log, families, handles)) {
-        for (int i = 0; i < handles.size(); i++) {
-          if (i >= 2) {
-            db.dropColumnFamily(handles.get(i));
-          }
-        }
+        db.dropColumnFamilies(handles.subList(2, 4));
         handles.forEach(ColumnFamilyHandle::close);
       }
     }
@@ -280,35 +214,30 @@ final class DamagedLogTest extends LogRecoveryTestBase {
   @Test
   void ignoresStaleRecordsInRecycledWal() throws IOException {
     byte[] old;
-    Path left;
-    try (DiskStorage storage = DiskFixtures.open(path, LogStorageType.ROCKSDB)) {
+    Path sound;
+    try (DiskStorage storage = open()) {
       storage.log().recover(null, 1 << 20);
       do {
         old = Files.readAllBytes(path.resolve("marker"));
-        for (int i = 0; i < 4; i++) {
-          storage.log().write(List.of(log.append(List.of(log.random(1, 500)))));
-        }
-        left = DiskFixtures.copy(path);
-      } while (!hasStaleRecordsAfterEnd(left) && discard(left));
+        appendMany(storage.log(), 4, 500);
+        sound = save();
+      } while (!hasStaleRecordsAfterEnd(sound));
     }
-    DurableFiles.delete(path);
-    path = left;
-    Path sound = DiskFixtures.copy(path);
+    restore(sound);
     assertThat(reopen()).isEqualTo(new RecoveredLog((int) log.lastSlot(), true, null));
 
-    DurableFiles.delete(path);
-    path = DiskFixtures.copy(sound);
+    restore(sound);
     damage(log.lastSlot() - 1);
     assertThat(reopen()).isEqualTo(new RecoveredLog((int) log.lastSlot() - 2, false, null));
 
-    DurableFiles.delete(path);
-    path = DiskFixtures.copy(sound);
+    restore(sound);
     damage(log.lastSlot() - 1);
     Files.write(path.resolve("marker"), old);
-    assertThatThrownBy(this::reopen)
-        .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("is damaged after sequence number");
-    DurableFiles.delete(sound);
+    assertRecoveryFails("is damaged after sequence number");
+  }
+
+  private Path writeAheadLog() {
+    return DiskFixtures.listFiles(path.resolve("log"), ".log").getLast();
   }
 
   private void damage(long slot) throws IOException {
@@ -321,11 +250,6 @@ final class DamagedLogTest extends LogRecoveryTestBase {
     return wal != null
         && wal.equals(walWith(copy, log.lastSlot() - 3))
         && Files.size(wal) - DiskFixtures.find(wal, log.entry(log.lastSlot()).frame()) > 20_000;
-  }
-
-  private static boolean discard(Path copy) throws IOException {
-    DurableFiles.delete(copy);
-    return true;
   }
 
   /** Returns the write-ahead log that contains the unfragmented entry, or null if there is none. */

@@ -9,31 +9,21 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.port.LogStore.NoSpace;
-import io.quorate.disk.files.DurableFiles;
 import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests log behavior that is specific to RocksDB. */
-final class RocksFilesTest {
-  @TempDir Path tempDir;
-
-  private final LogFixture log = LogFixture.empty();
+final class RocksFilesTest extends LogRecoveryTestBase {
 
   @Test
   void prefixTruncationDropsFilesWithoutRewriting() {
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
-      DurableLog store = storage.log();
-      store.recover(null, 1);
-      for (int i = 0; i < 500; i++) {
-        store.write(List.of(log.append(log.random(1, 1, 20_000))));
-      }
-      long grown = DiskFixtures.size(tempDir.resolve("log"));
+    use(store -> {
+      appendMany(store, 500, 20_000);
+      long grown = DiskFixtures.size(path.resolve("log"));
       assertThat(grown).isGreaterThan(9L << 20);
       // Files that are still in level 0 are dropped only by a later truncation.
       long base = 480;
@@ -42,21 +32,19 @@ final class RocksFilesTest {
         log.dropThrough(base);
         store.write(List.of(log.write(null, 0, next, log.random(1, 1, 20_000))));
         base++;
-      } while (DiskFixtures.size(tempDir.resolve("log")) > grown / 4 && base < 2000);
+      } while (DiskFixtures.size(path.resolve("log")) > grown / 4 && base < 2000);
       base--;
 
-      assertThat(DiskFixtures.size(tempDir.resolve("log"))).isLessThan(grown / 3);
+      assertThat(DiskFixtures.size(path.resolve("log"))).isLessThan(grown / 3);
       assertThat(store.sizeBytes()).isBetween(21L * 20_000, 21L * 20_300);
       assertThat(store.read(base, base, 1 << 20)).isEmpty();
       assertThat(store.read(base + 1, base + 1, 1 << 20)).hasSize(1);
       // RocksDB omits a level that has no files at the moment, unless a compaction wrote to it.
       assertThat(store.statistics()).containsEntry("compaction.Sum.ReadGB", "0.000000");
-    }
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
-      DurableState state = storage.log().recover(null, Long.MAX_VALUE);
-      assertThat(state.tail()).hasSize(21);
-      assertThat(state.base()).isEqualTo(log.base());
-    }
+    });
+    DurableState state = recover();
+    assertThat(state.tail()).hasSize(21);
+    assertThat(state.base()).isEqualTo(log.base());
   }
 
   /**
@@ -65,45 +53,24 @@ final class RocksFilesTest {
    */
   @Test
   void recoveryWritesDataToNewFiles() throws IOException {
-    Path left;
-    try (DiskStorage storage = DiskFixtures.open(tempDir, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
-      for (int i = 0; i < 10; i++) {
-        storage.log().write(List.of(log.append(log.random(1, 1, 900))));
-      }
-      left = DiskFixtures.copy(tempDir);
-    }
-    List<Path> found = new ArrayList<>(DiskFixtures.listFiles(left.resolve("log"), ".log"));
-    found.addAll(
-        DiskFixtures.listFiles(left.resolve("log"), "").stream()
-            .filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
-            .toList());
+    crashAfter(store -> appendMany(store, 10, 900));
+    List<Path> found =
+        DiskFixtures.listFiles(path.resolve("log"), "").stream()
+            .filter(file -> file.getFileName().toString().matches("MANIFEST.*|.*\\.log"))
+            .toList();
     assertThat(found).hasSizeGreaterThan(1);
-    Path lost;
-    try (DiskStorage storage = DiskFixtures.open(left, LogStorageType.ROCKSDB)) {
-      storage.log().recover(null, 1);
-      lost = DiskFixtures.copy(left);
-    }
-    for (Path file : found) {
-      Files.deleteIfExists(lost.resolve(left.relativize(file)));
-    }
-    try (DiskStorage storage = DiskFixtures.open(lost, LogStorageType.ROCKSDB)) {
-      DurableState state = storage.log().recover(null, Long.MAX_VALUE);
-      assertThat(state.tail()).hasSize(10);
-      assertThat(state.headCertain()).isTrue();
-    }
-    DurableFiles.delete(left);
-    DurableFiles.delete(lost);
-  }
 
-  @Test
-  void reportsLostRocksDbTailDespiteCrashAfterRepair() throws IOException {
-    InterruptedRecoveryTest.crashAfterTheRepair(LogStorageType.ROCKSDB);
+    crashAfter(store -> {});
+    for (Path file : found) {
+      Files.deleteIfExists(file);
+    }
+
+    assertRecovers(10, true, null);
   }
 
   @Test
   void reportsFullDiskEarlyAndReopens() throws IOException {
-    FullDiskTest.run(tempDir, FillDisk.class);
+    FullDiskTest.run(path, FillDisk.class);
   }
 
   /** Runs in a child process on a small disk. */
@@ -111,14 +78,14 @@ final class RocksFilesTest {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
-      try (DiskStorage storage = FullDiskTest.open(disk, LogStorageType.ROCKSDB)) {
+      try (DiskStorage storage = FullDiskTest.open(disk)) {
         storage.log().recover(null, 1);
         assertThat(FullDiskTest.writeUntilLowOnSpace(storage.log(), log)).isGreaterThan(30);
         for (int term = 1; term <= 100; term++) {
           FullDiskTest.vote(storage.log(), log, term);
         }
       }
-      try (DiskStorage storage = FullDiskTest.open(disk, LogStorageType.ROCKSDB)) {
+      try (DiskStorage storage = FullDiskTest.open(disk)) {
         DurableState found = storage.log().recover(null, 1);
         assertThat(found.hardState()).containsExactly(100);
         assertThat(found.head().slot()).isEqualTo(log.lastSlot());

@@ -2,14 +2,13 @@
 
 package io.quorate.rocksdb;
 
+import static io.quorate.rocksdb.RocksStateTest.toBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -28,12 +27,10 @@ final class DamagedStateTest {
   void corruptionFailsAllCallsUntilARestartRebuildsTheState() throws IOException {
     byte[] value = new byte[100_000];
     new Random(1).nextBytes(value);
-    var snapshot = new ByteArrayOutputStream();
+    byte[] snapshot;
     try (RocksState state = RocksState.open(directory, 1 << 20, 0)) {
       state.put(KEY, value);
-      try (SnapshotSource source = state.capture()) {
-        source.writeTo(snapshot);
-      }
+      snapshot = toBytes(state.capture());
       for (Path path : DurableFiles.list(directory.resolve("live"))) {
         if (path.toString().endsWith(".sst") && Files.size(path) > value.length) {
           try (var file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -54,7 +51,7 @@ final class DamagedStateTest {
 
     try (RocksState state = RocksState.open(directory, 1 << 20, 0)) {
       assertThat(directory.resolve("kept")).isEmptyDirectory();
-      state.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+      state.restore(new ByteArrayInputStream(snapshot));
       assertThat(state.get(KEY)).isEqualTo(value);
     }
   }

@@ -2,16 +2,15 @@
 
 package io.quorate.rocksdb;
 
+import static io.quorate.rocksdb.RocksStateTest.toBytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.Codec;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.sim.machine.TestContext;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -68,11 +67,7 @@ final class RocksStateMachineTest {
           new TestContext().apply(accounts, accounts.commands().encode(new Pay("ann", "ben", 200)));
       assertThat(accounts.results().decode(response)).isEqualTo(new Balance(-200));
 
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      try (SnapshotSource source = accounts.capture()) {
-        source.writeTo(out);
-      }
-      copy.restore(new ByteArrayInputStream(out.toByteArray()), accounts.version());
+      copy.restore(new ByteArrayInputStream(toBytes(accounts.capture())), accounts.version());
       assertThat(copy.queryTyped("ben")).isEqualTo(new Balance(200));
       assertThat(copy.digest()).isEqualTo(accounts.digest()).isEqualTo(one.digest());
       assertThat(two.get("ann".getBytes(UTF_8))).isNotNull();

@@ -2,17 +2,16 @@
 
 package io.quorate.rocksdb;
 
+import static io.quorate.rocksdb.RocksStateTest.toBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.sim.machine.TestContext;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -80,7 +79,7 @@ final class RollbackTest {
       reject(machine, (byte) 9);
 
       // This may use a checkpoint, which must not contain the rejected writes either.
-      writer.restore(new ByteArrayInputStream(snapshot(writer)), 1);
+      writer.restore(new ByteArrayInputStream(toBytes(writer.capture())), 1);
       assertSame(writer, expected);
     }
   }
@@ -89,13 +88,13 @@ final class RollbackTest {
   void commandMayChangeMoreThanTheUndoLogKeepsInMemory() throws IOException {
     try (var writer = open("a", (int) UndoLog.MEMORY_BYTES_MAX / 20)) {
       context.apply(writer, new byte[] {1, ACCEPT});
-      byte[] before = snapshot(writer);
+      byte[] before = toBytes(writer.capture());
       byte[] digest = writer.digest();
 
       reject(writer, (byte) 2);
 
       assertThat(writer.digest()).isEqualTo(digest);
-      assertThat(Arrays.mismatch(snapshot(writer), before)).isEqualTo(-1);
+      assertThat(Arrays.mismatch(toBytes(writer.capture()), before)).isEqualTo(-1);
     }
   }
 
@@ -110,14 +109,6 @@ final class RollbackTest {
 
   private static void assertSame(StateMachine actual, StateMachine expected) throws IOException {
     assertThat(actual.digest()).isEqualTo(expected.digest());
-    assertThat(snapshot(actual)).isEqualTo(snapshot(expected));
-  }
-
-  private static byte[] snapshot(StateMachine machine) throws IOException {
-    var out = new ByteArrayOutputStream();
-    try (SnapshotSource source = machine.capture()) {
-      source.writeTo(out);
-    }
-    return out.toByteArray();
+    assertThat(toBytes(actual.capture())).isEqualTo(toBytes(expected.capture()));
   }
 }

@@ -8,9 +8,11 @@ import io.quorate.disk.segments.SegmentIndex.Location;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -38,7 +40,10 @@ public final class SegmentCorruptor {
       throws IOException {
     Location from = locate(log, markerSequence, other, false);
     Location to = locate(log, markerSequence, slot, false);
-    overwrite(to.segment().path(), to.offset(), bytes(from));
+    overwrite(
+        to.segment().path(),
+        to.offset(),
+        read(from.segment().path(), from.offset(), from.length()));
   }
 
   /** Flips a bit of the hard state in both metadata blocks, keeping the blocks' checksums valid. */
@@ -56,20 +61,12 @@ public final class SegmentCorruptor {
   /** Corrupts one or both metadata blocks of the write group that contains the slot. */
   public static void corruptBlocks(Path log, long slot, boolean leading, boolean trailing)
       throws IOException {
-    for (Group group : groups(log)) {
-      long first = group.block.firstSlot;
-      if (slot >= first && slot < first + group.block.frameBytes.length) {
-        corrupt(group, leading, trailing);
-        return;
-      }
-    }
-    throw new AssertionError("no write group contains slot " + slot);
+    corrupt(groupOf(log, slot), leading, trailing);
   }
 
-  /** Corrupts one or both metadata blocks of the last write group. */
-  public static void corruptLastBlocks(Path log, boolean leading, boolean trailing)
-      throws IOException {
-    corrupt(groups(log).getLast(), leading, trailing);
+  /** Corrupts both metadata blocks of the last write group. */
+  public static void corruptLastBlocks(Path log) throws IOException {
+    corrupt(groups(log).getLast(), true, true);
   }
 
   private static void corrupt(Group group, boolean leading, boolean trailing) throws IOException {
@@ -83,10 +80,14 @@ public final class SegmentCorruptor {
 
   /** Returns the end offset of the write group that contains the slot. */
   public static long endOf(Path log, long slot) throws IOException {
+    return groupOf(log, slot).block.end();
+  }
+
+  private static Group groupOf(Path log, long slot) throws IOException {
     for (Group group : groups(log)) {
       if (slot >= group.block.firstSlot
           && slot < group.block.firstSlot + group.block.frameBytes.length) {
-        return group.block.end();
+        return group;
       }
     }
     throw new AssertionError("no write group contains slot " + slot);
@@ -194,27 +195,16 @@ public final class SegmentCorruptor {
     }
   }
 
-  private static byte[] bytes(Location location) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(location.length());
-    try (FileChannel file = FileChannel.open(location.segment().path())) {
-      file.read(bytes, location.offset());
-    }
-    return bytes.array();
-  }
-
   private static void flip(Location location, int offset) throws IOException {
     flip(location.segment().path(), location.offset() + offset);
   }
 
   private static void flip(Path file, long at) throws IOException {
-    ByteBuffer one = ByteBuffer.allocate(1);
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      channel.read(one, at);
-      one.flip();
-      one.put(0, (byte) (one.get(0) ^ 4));
-      channel.write(one, at);
-    }
+    overwrite(file, at, new byte[] {(byte) (read(file, at, 1)[0] ^ 4)});
+  }
+
+  private static byte[] read(Path file, long at, int length) throws IOException {
+    return Arrays.copyOfRange(Files.readAllBytes(file), (int) at, (int) at + length);
   }
 
   private static void overwrite(Path file, long at, byte[] bytes) throws IOException {
