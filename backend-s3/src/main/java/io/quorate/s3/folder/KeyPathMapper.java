@@ -47,7 +47,7 @@ public final class KeyPathMapper {
         .collect(Collectors.joining("/"));
   }
 
-  static String decode(String name) {
+  private static String decode(String name) {
     return name.equals("%") ? "" : URLDecoder.decode(name, StandardCharsets.UTF_8);
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.request.BlockingObjectStoreClient;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,44 +29,24 @@ final class AwsObjectStoreTest {
   private static final ObjectRequest CREATE = new ObjectRequest.Create("log/1", new byte[] {7, 8});
 
   @Test
-  void timeoutYieldsUnknownOutcome() throws Exception {
-    CountDownLatch over = new CountDownLatch(1);
-    try (ScriptedServer server =
-            new ScriptedServer(exchange -> {
-              try {
-                over.await();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
-      ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.MILLISECONDS.toNanos(1500));
+  void timeoutYieldsUnknownOutcome() throws IOException {
+    try (ScriptedServer server = new ScriptedServer(ScriptedServer::hang)) {
+      ObjectResult result = send(server.store(), CREATE, 1500).join();
+
       assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 1500 ms"));
-      assertThat(store.counters()).containsEntry("create.unclear", 1L);
-      over.countDown();
+      assertThat(server.store().counters()).containsEntry("create.unclear", 1L);
     }
   }
 
   @Test
-  void closeCompletesInFlightRequestsWithUnknownOutcome() throws Exception {
-    CountDownLatch over = new CountDownLatch(1);
-    CountDownLatch came = new CountDownLatch(1);
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    try (ScriptedServer server =
-        new ScriptedServer(exchange -> {
-          came.countDown();
-          try {
-            over.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        })) {
-      try (AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
-        store.submit(CREATE, TimeUnit.MINUTES.toNanos(1), result::complete);
-        assertThat(came.await(30, TimeUnit.SECONDS)).isTrue();
-      }
+  void closeCompletesInFlightRequestsWithUnknownOutcome() throws IOException {
+    try (ScriptedServer server = new ScriptedServer(ScriptedServer::hang)) {
+      var result = send(server.store(), CREATE, 60_000);
+      Await.until("the request arrives", () -> !server.requests().isEmpty());
+
+      server.store().close();
+
       assertThat(result.join()).isInstanceOf(ObjectResult.Unclear.class);
-      over.countDown();
     }
   }
 
@@ -85,17 +66,16 @@ final class AwsObjectStoreTest {
   void lostPooledConnectionIsNotRetried() throws IOException {
     List<String> keys = new ArrayList<>();
     try (ScriptedServer server =
-            new ScriptedServer(exchange -> {
-              keys.add(exchange.getRequestURI().getPath());
-              if (keys.size() == 1) {
-                exchange.getResponseHeaders().set("ETag", "\"abc\"");
-                exchange.sendResponseHeaders(200, -1);
-              }
-            });
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
-      assertThat(ScriptedServer.call(store, new ObjectRequest.Put("one", new byte[1])))
+        new ScriptedServer(exchange -> {
+          keys.add(exchange.getRequestURI().getPath());
+          if (keys.size() == 1) {
+            exchange.getResponseHeaders().set("ETag", "\"abc\"");
+            exchange.sendResponseHeaders(200, -1);
+          }
+        })) {
+      assertThat(server.call(new ObjectRequest.Put("one", new byte[1])))
           .isEqualTo(new ObjectResult.Stored("\"abc\""));
-      assertThat(ScriptedServer.call(store, CREATE)).isInstanceOf(ObjectResult.Unclear.class);
+      assertThat(server.call(CREATE)).isInstanceOf(ObjectResult.Unclear.class);
       assertThat(keys).containsExactly("/orders/one", "/orders/log/1");
     }
   }
@@ -120,7 +100,7 @@ final class AwsObjectStoreTest {
             BucketConfig.forEndpoint(endpoint, "orders").withKeys(ScriptedServer.KEYS))) {
       List<String> errors = new ArrayList<>();
       while (errors.size() < 5 && errors.stream().noneMatch(each -> each.contains("refused"))) {
-        ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.SECONDS.toNanos(3));
+        ObjectResult result = send(store, CREATE, 3_000).join();
         assertThat(result).isInstanceOf(ObjectResult.Unclear.class);
         errors.add(((ObjectResult.Unclear) result).what());
       }
@@ -167,7 +147,7 @@ final class AwsObjectStoreTest {
   void checksumsCanBeDisabled() throws IOException {
     try (ScriptedServer server = ScriptedServer.storing();
         AwsObjectStore store = AwsObjectStore.open(config(server, false, false))) {
-      ScriptedServer.call(store, CREATE);
+      Await.call(store, CREATE);
       assertThat(server.requests().get(0).headers().keySet())
           .noneMatch(name -> name.toLowerCase(Locale.ROOT).contains("checksum"));
     }
@@ -179,8 +159,8 @@ final class AwsObjectStoreTest {
     try (ScriptedServer server = ScriptedServer.storing();
         AwsObjectStore bare = AwsObjectStore.open(server.bucketConfig());
         AwsObjectStore quoted = AwsObjectStore.open(config(server, true, true))) {
-      ScriptedServer.call(bare, replace);
-      ScriptedServer.call(quoted, replace);
+      Await.call(bare, replace);
+      Await.call(quoted, replace);
       assertThat(server.requests())
           .extracting(seen -> seen.headers().getFirst("If-Match"))
           .containsExactly("0a1b", "\"0a1b\"");
@@ -220,7 +200,7 @@ final class AwsObjectStoreTest {
     public static void main(String[] arguments) {
       BucketConfig access = BucketConfig.forEndpoint(URI.create("http://127.0.0.1:9"), "orders");
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
-        System.out.println(ScriptedServer.call(store, CREATE));
+        System.out.println(Await.call(store, CREATE));
       }
       System.exit(0);
     }
@@ -230,24 +210,19 @@ final class AwsObjectStoreTest {
   void reportsProgressOfBothBodies() throws IOException {
     byte[] body = new byte[64 << 10];
     try (ScriptedServer server =
-            new ScriptedServer(exchange -> {
-              if (exchange.getRequestMethod().equals("GET")) {
-                exchange.sendResponseHeaders(200, 2L * body.length);
-                exchange.getResponseBody().write(body);
-                exchange.getResponseBody().flush();
-              }
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException closed) {
-                Thread.currentThread().interrupt();
-              }
-            });
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
+        new ScriptedServer(exchange -> {
+          if (exchange.getRequestMethod().equals("GET")) {
+            exchange.sendResponseHeaders(200, 2L * body.length);
+            exchange.getResponseBody().write(body);
+            exchange.getResponseBody().flush();
+          }
+          ScriptedServer.hang(exchange);
+        })) {
       for (var request :
           List.of(new ObjectRequest.Put("a", body), new ObjectRequest.Get("a", null))) {
         ObjectResult result;
         do { // On a busy machine, an attempt may time out before the transfer begins.
-          result = ScriptedServer.call(store, request, TimeUnit.SECONDS.toNanos(1));
+          result = send(server.store(), request, 1_000).join();
         } while (result.equals(new ObjectResult.Unclear("request timed out after 1000 ms"))
             && server.requests().size() < 20);
         assertThat(result).isEqualTo(new ObjectResult.Unclear("request timed out after 2000 ms"));
@@ -259,5 +234,11 @@ final class AwsObjectStoreTest {
       ScriptedServer server, boolean checksums, boolean quotedEtags) {
     return new BucketConfig(
         "orders", null, server.uri(), true, ScriptedServer.KEYS, checksums, quotedEtags);
+  }
+
+  private static CompletableFuture<ObjectResult> send(
+      AwsObjectStore store, ObjectRequest request, long timeoutMillis) {
+    return BlockingObjectStoreClient.sendOnce(
+        store, request, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
   }
 }

@@ -69,16 +69,14 @@ final class LifecycleRuleValidatorTest {
   }
 
   private static List<String> warnings(ScriptedServer server) {
-    try (server;
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
-      return store.lifecycleWarnings("prod/probe/");
+    try (server) {
+      return server.store().lifecycleWarnings("prod/probe/");
     }
   }
 
   private static Optional<String> refusal(ScriptedServer server) {
-    try (server;
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
-      return store.lifecycleRefusal(KEYS);
+    try (server) {
+      return server.store().lifecycleRefusal(KEYS);
     }
   }
 

@@ -10,6 +10,7 @@ import io.quorate.core.protocol.ObjectResult;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,14 +124,9 @@ final class S3ErrorMapperTest {
   })
   void rejectionSuggestsAFix(int status, String code, String advice) throws IOException {
     try (ScriptedServer server = ScriptedServer.failing(status, code, Map.of())) {
-      ObjectResult result = server.call(request("create"));
-      assertThat(result)
-          .isInstanceOfSatisfying(
-              ObjectResult.Refused.class,
-              refused ->
-                  assertThat(refused.what())
-                      .startsWith("bucket orders at " + server.uri())
-                      .contains(advice));
+      assertThat(refusal(server, "create"))
+          .startsWith("bucket orders at " + server.uri())
+          .contains(advice);
     }
   }
 
@@ -143,10 +139,7 @@ final class S3ErrorMapperTest {
     String words = "User u is not authorized to perform: " + missing;
     String body = "<Error><Code>AccessDenied</Code><Message>" + words + "</Message></Error>";
     try (ScriptedServer server = ScriptedServer.responding(403, "application/xml", body)) {
-      assertThat(server.call(request("create")))
-          .isInstanceOfSatisfying(
-              ObjectResult.Refused.class,
-              refused -> assertThat(refused.what()).contains(words).contains(advice));
+      assertThat(refusal(server, "create")).contains(words).contains(advice);
     }
   }
 
@@ -167,16 +160,14 @@ final class S3ErrorMapperTest {
   })
   void gatewayResponseYieldsUnknownOutcome(int status, String type, String body)
       throws IOException {
-    try (ScriptedServer server = ScriptedServer.responding(status, type, body);
-        AwsObjectStore store = AwsObjectStore.open(server.bucketConfig())) {
+    try (ScriptedServer server = ScriptedServer.responding(status, type, body)) {
       for (String kind : List.of("get", "create", "replace", "put", "list")) {
-        ObjectResult result = ScriptedServer.call(store, request(kind));
+        ObjectResult result = server.call(request(kind));
         assertThat(result).as(kind).isInstanceOf(ObjectResult.Unclear.class);
       }
       boolean page = type.startsWith("text/html");
       if (status != 200 || page) {
-        assertThat(ScriptedServer.call(store, request("delete")))
-            .isInstanceOf(ObjectResult.Unclear.class);
+        assertThat(server.call(request("delete"))).isInstanceOf(ObjectResult.Unclear.class);
       }
     }
   }
@@ -196,12 +187,8 @@ final class S3ErrorMapperTest {
   void redirectErrorNamesTheNewEndpoint() throws IOException {
     Map<String, String> headers = Map.of("Location", "https://store.example/orders/slot");
     try (ScriptedServer server = ScriptedServer.failing(308, "", headers)) {
-      assertThat(server.call(request("create")))
-          .isInstanceOfSatisfying(
-              ObjectResult.Refused.class,
-              refused ->
-                  assertThat(refused.what())
-                      .contains("redirects to https://store.example/orders/slot"));
+      assertThat(refusal(server, "create"))
+          .contains("redirects to https://store.example/orders/slot");
     }
   }
 
@@ -210,12 +197,14 @@ final class S3ErrorMapperTest {
     try (ScriptedServer server =
         ScriptedServer.failing(
             301, "PermanentRedirect", Map.of("x-amz-bucket-region", "eu-central-1"))) {
-      assertThat(server.call(request("get")))
-          .isInstanceOfSatisfying(
-              ObjectResult.Refused.class,
-              refused ->
-                  assertThat(refused.what())
-                      .contains("wrong region; set the region to eu-central-1"));
+      assertThat(refusal(server, "get")).contains("wrong region; set the region to eu-central-1");
     }
+  }
+
+  private static String refusal(ScriptedServer server, String kind) {
+    return assertThat(server.call(request(kind)))
+        .asInstanceOf(InstanceOfAssertFactories.type(ObjectResult.Refused.class))
+        .actual()
+        .what();
   }
 }

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -15,16 +16,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A mock HTTP server that handles every request with the same script and records the requests. */
 final class ScriptedServer implements AutoCloseable {
   static final BucketConfig.AccessKeys KEYS = new BucketConfig.AccessKeys("access", "secret");
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Produces the response to a request. */
   interface Script {
@@ -37,6 +37,7 @@ final class ScriptedServer implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
+  private @Nullable AwsObjectStore store;
 
   ScriptedServer(Script script) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -88,6 +89,15 @@ final class ScriptedServer implements AutoCloseable {
     });
   }
 
+  /** Blocks a script until the server is closed. */
+  static void hang(HttpExchange exchange) {
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Returns a server that responds with 200 and an ETag. */
   static ScriptedServer storing() throws IOException {
     return new ScriptedServer(exchange -> {
@@ -108,25 +118,23 @@ final class ScriptedServer implements AutoCloseable {
     return requests;
   }
 
-  /** Sends one request with a new client. */
-  ObjectResult call(ObjectRequest request) {
-    try (AwsObjectStore store = AwsObjectStore.open(bucketConfig())) {
-      return call(store, request);
+  /** Returns a client of this server, which is closed with it. */
+  AwsObjectStore store() {
+    if (store == null) {
+      store = AwsObjectStore.open(bucketConfig());
     }
+    return store;
   }
 
-  static ObjectResult call(AwsObjectStore store, ObjectRequest request) {
-    return call(store, request, TIMEOUT_NANOS);
-  }
-
-  static ObjectResult call(AwsObjectStore store, ObjectRequest request, long timeoutNanos) {
-    CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, timeoutNanos, result::complete);
-    return result.join();
+  ObjectResult call(ObjectRequest request) {
+    return Await.call(store(), request);
   }
 
   @Override
   public void close() {
+    if (store != null) {
+      store.close();
+    }
     server.stop(0);
     threads.shutdownNow();
   }

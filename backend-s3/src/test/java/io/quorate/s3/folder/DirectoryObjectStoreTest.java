@@ -15,11 +15,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryObjectStoreTest {
-  @TempDir Path tempDir;
+  @TempDir Path parent;
+  private Path directory;
+  @AutoClose private DirectoryObjectStore store;
+
+  @BeforeEach
+  void open() throws IOException {
+    directory = parent.resolve("store");
+    store = DirectoryObjectStore.open(directory);
+  }
 
   @Test
   void keysRoundTripThroughFileNames() {
@@ -35,66 +45,51 @@ final class DirectoryObjectStoreTest {
     for (String key : keys) {
       List<String> names = KeyPathMapper.toPathSegments(key);
       assertThat(names).allMatch(name -> name.matches("([a-z0-9_-]|%[0-9a-f]{2}|%)+(\\.object)?"));
-      StringBuilder back = new StringBuilder();
-      for (String name : names) {
-        back.append(KeyPathMapper.decode(name.replace(KeyPathMapper.SUFFIX, "")));
-        back.append(name.endsWith(KeyPathMapper.SUFFIX) ? "" : "/");
-      }
-      assertThat(back.toString()).isEqualTo(key);
+      assertThat(KeyPathMapper.toKey(names)).isEqualTo(key);
     }
   }
 
   @Test
   void keyCannotEscapeTheDirectory() throws IOException {
-    Path inner = tempDir.resolve("inner");
-    try (DirectoryObjectStore store = DirectoryObjectStore.open(inner)) {
-      assertThat(call(store, new ObjectRequest.Put("../../../outside", new byte[1])))
-          .isInstanceOf(ObjectResult.Stored.class);
-    }
-    try (Stream<Path> outside = Files.list(tempDir)) {
-      assertThat(outside).containsExactly(inner);
-    }
+
+    assertThat(call(store, new ObjectRequest.Put("../../../outside", new byte[1])))
+        .isInstanceOf(ObjectResult.Stored.class);
+    assertThat(names(parent)).containsExactly("store");
   }
 
   @Test
   void rejectsKeyTooLongForFileName() throws IOException {
-    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
-      ObjectResult result = call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));
-      assertThat(result)
-          .isInstanceOfSatisfying(
-              ObjectResult.Refused.class,
-              refused -> assertThat(refused.what()).contains("use a shorter prefix"));
-    }
+    ObjectResult result = call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            ObjectResult.Refused.class,
+            refused -> assertThat(refused.what()).contains("use a shorter prefix"));
   }
 
   @Test // Applications and other backends can obtain this store from ObjectStorage.
   void listsPrefixWithoutFinalSlash() throws IOException {
-    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
-      for (String key : List.of("log/1/1", "log/10", "log/2")) {
-        call(store, new ObjectRequest.Put(key, new byte[1]));
-      }
-      assertThat(call(store, new ObjectRequest.List("log/1", null)))
-          .isInstanceOfSatisfying(
-              ObjectResult.Listed.class,
-              listed ->
-                  assertThat(listed.items())
-                      .extracting(ObjectResult.Item::key)
-                      .containsExactlyInAnyOrder("log/1/1", "log/10"));
+    for (String key : List.of("log/1/1", "log/10", "log/2")) {
+      call(store, new ObjectRequest.Put(key, new byte[1]));
     }
+    assertThat(call(store, new ObjectRequest.List("log/1", null)))
+        .isInstanceOfSatisfying(
+            ObjectResult.Listed.class,
+            listed ->
+                assertThat(listed.items())
+                    .extracting(ObjectResult.Item::key)
+                    .containsExactlyInAnyOrder("log/1/1", "log/10"));
   }
 
   @Test
   void deletingLastObjectRemovesItsDirectory() throws IOException {
-    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
-      call(store, new ObjectRequest.Put("snap/1/manifest", new byte[1]));
-      call(store, new ObjectRequest.Put("snap/1/part", new byte[1]));
-      call(store, new ObjectRequest.Put("snap/2/part", new byte[1]));
-      call(store, new ObjectRequest.Delete("snap/1/manifest"));
-      call(store, new ObjectRequest.Delete("snap/1/part"));
-      assertThat(names(tempDir.resolve("objects/snap"))).containsExactly("2");
-      call(store, new ObjectRequest.Delete("snap/2/part"));
-      assertThat(names(tempDir.resolve("objects"))).isEmpty();
-    }
+    call(store, new ObjectRequest.Put("snap/1/manifest", new byte[1]));
+    call(store, new ObjectRequest.Put("snap/1/part", new byte[1]));
+    call(store, new ObjectRequest.Put("snap/2/part", new byte[1]));
+    call(store, new ObjectRequest.Delete("snap/1/manifest"));
+    call(store, new ObjectRequest.Delete("snap/1/part"));
+    assertThat(names(directory.resolve("objects/snap"))).containsExactly("2");
+    call(store, new ObjectRequest.Delete("snap/2/part"));
+    assertThat(names(directory.resolve("objects"))).isEmpty();
   }
 
   private static List<String> names(Path directory) throws IOException {
@@ -109,18 +104,16 @@ final class DirectoryObjectStoreTest {
    */
   @Test
   void doubleCloseKeepsSharedLocksOpen() throws IOException {
-    try (DirectoryObjectStore neighbour = DirectoryObjectStore.open(tempDir)) {
-      DirectoryObjectStore store = DirectoryObjectStore.open(tempDir);
-      store.close();
-      store.close();
-      assertThat(call(neighbour, new ObjectRequest.Put("key", new byte[1])))
-          .isInstanceOf(ObjectResult.Stored.class);
-    }
+    DirectoryObjectStore other = DirectoryObjectStore.open(directory);
+    other.close();
+    other.close();
+    assertThat(call(store, new ObjectRequest.Put("key", new byte[1])))
+        .isInstanceOf(ObjectResult.Stored.class);
   }
 
   @Test
   void reportsUnusableDirectory() throws IOException {
-    Path file = Files.writeString(tempDir.resolve("file"), "not a directory");
+    Path file = Files.writeString(directory.resolve("file"), "not a directory");
     assertThatThrownBy(() -> DirectoryObjectStore.open(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString())

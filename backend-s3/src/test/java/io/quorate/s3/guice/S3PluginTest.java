@@ -32,8 +32,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ServiceLoader;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,10 +209,8 @@ final class S3PluginTest {
   void opensDirectoryStore() throws Exception {
     Path directory = tempDir.resolve("bucket");
     try (ObjectStore store = open(injector("store = folder, folder = \"" + directory + "\""))) {
-      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-      store.submit(
-          new ObjectRequest.Get("absent", null), TimeUnit.SECONDS.toNanos(10), response::complete);
-      assertThat(Await.value(response)).isEqualTo(new ObjectResult.Absent());
+      assertThat(Await.call(store, new ObjectRequest.Get("absent", null)))
+          .isEqualTo(new ObjectResult.Absent());
     }
   }
 
