@@ -117,8 +117,7 @@ final class ListOperations {
           && name.startsWith(request.parameter("prefix"))
           && name.compareTo(after) > 0) {
         if (count++ == max) {
-          return S3Response.document(
-              200, xml.close().text("ContinuationToken", encodeToken(last)).bytes());
+          return xml.close().text("ContinuationToken", encodeToken(last)).toResponse();
         }
         xml.open("Bucket")
             .text("Name", name)
@@ -127,7 +126,7 @@ final class ListOperations {
         last = name;
       }
     }
-    return S3Response.document(200, xml.close().bytes());
+    return xml.close().toResponse();
   }
 
   private static void requireDirectoryListing(S3Request request) throws S3ErrorException {
@@ -234,7 +233,7 @@ final class ListOperations {
     for (String prefix : page.commonPrefixes) {
       xml.open("CommonPrefixes").text("Prefix", encodeKey(request, prefix)).close();
     }
-    return S3Response.document(200, xml.bytes());
+    return xml.toResponse();
   }
 
   /** URL-encodes a key if the client requests it, because XML cannot represent every character. */

@@ -68,13 +68,11 @@ final class MultipartUploadManager {
   S3Response createUpload(S3Request request) {
     String id = UUID.randomUUID().toString();
     uploads.put(id, new Upload(request));
-    return S3Response.document(
-        200,
-        XmlDocument.document("InitiateMultipartUploadResult")
-            .text("Bucket", request.bucket())
-            .text("Key", request.key())
-            .text("UploadId", id)
-            .bytes());
+    return XmlDocument.document("InitiateMultipartUploadResult")
+        .text("Bucket", request.bucket())
+        .text("Key", request.key())
+        .text("UploadId", id)
+        .toResponse();
   }
 
   S3Response uploadPart(S3Request request) throws S3ErrorException {
@@ -91,12 +89,10 @@ final class MultipartUploadManager {
     UploadedContent copy = CopySource.copy(request, objects).copy();
     try {
       Part part = add(upload, number, copy);
-      return S3Response.document(
-          200,
-          XmlDocument.document("CopyPartResult")
-              .text("LastModified", ListOperations.formatTimestamp(part.modified))
-              .text("ETag", part.body.etag())
-              .bytes());
+      return XmlDocument.document("CopyPartResult")
+          .text("LastModified", ListOperations.formatTimestamp(part.modified))
+          .text("ETag", part.body.etag())
+          .toResponse();
     } finally {
       copy.content().discard();
     }
@@ -121,14 +117,12 @@ final class MultipartUploadManager {
     if (etag == null) {
       etag = complete(id, find(request), request);
     }
-    return S3Response.document(
-        200,
-        XmlDocument.document("CompleteMultipartUploadResult")
-            .text("Location", "/" + request.storedKey())
-            .text("Bucket", request.bucket())
-            .text("Key", request.key())
-            .text("ETag", etag)
-            .bytes());
+    return XmlDocument.document("CompleteMultipartUploadResult")
+        .text("Location", "/" + request.storedKey())
+        .text("Bucket", request.bucket())
+        .text("Key", request.key())
+        .text("ETag", etag)
+        .toResponse();
   }
 
   private String complete(String id, Upload upload, S3Request request) throws S3ErrorException {
@@ -235,8 +229,7 @@ final class MultipartUploadManager {
       int last = after;
       for (Map.Entry<Integer, Part> entry : upload.parts.tailMap(after, false).entrySet()) {
         if (count++ == Math.min(max, PARTS_LISTED_MAX)) {
-          return S3Response.document(
-              200, xml.text("NextPartNumberMarker", last).text("IsTruncated", true).bytes());
+          return xml.text("NextPartNumberMarker", last).text("IsTruncated", true).toResponse();
         }
         last = entry.getKey();
         Part part = entry.getValue();
@@ -247,7 +240,7 @@ final class MultipartUploadManager {
             .text("Size", part.body.content().size())
             .close();
       }
-      return S3Response.document(200, xml.text("IsTruncated", false).bytes());
+      return xml.text("IsTruncated", false).toResponse();
     }
   }
 
@@ -271,7 +264,7 @@ final class MultipartUploadManager {
             .close();
       }
     });
-    return S3Response.document(200, xml.bytes());
+    return xml.toResponse();
   }
 
   private Upload find(S3Request request) throws S3ErrorException {

@@ -105,12 +105,10 @@ final class ObjectOperations {
       }
       SortedMap<String, String> headers = replace ? StoredHeaders.of(request) : source.headers();
       StoredObject stored = objects.put(request.storedKey(), source.copy(), headers, condition);
-      return S3Response.document(
-          200,
-          XmlDocument.document("CopyObjectResult")
-              .text("LastModified", ListOperations.formatTimestamp(stored.modified()))
-              .text("ETag", String.valueOf(stored.etag()))
-              .bytes());
+      return XmlDocument.document("CopyObjectResult")
+          .text("LastModified", ListOperations.formatTimestamp(stored.modified()))
+          .text("ETag", String.valueOf(stored.etag()))
+          .toResponse();
     } finally {
       source.copy().content().discard();
     }
@@ -154,6 +152,6 @@ final class ObjectOperations {
             .close();
       }
     }
-    return S3Response.document(200, xml.bytes());
+    return xml.toResponse();
   }
 }

@@ -68,11 +68,11 @@ final class RequestHandler implements HttpHandler {
       } catch (IOException e) {
         respond(
             exchange,
-            errorResponse(S3ErrorException.of(e), exchange.getRequestURI().getPath(), id),
+            XmlDocument.error(S3ErrorException.of(e), exchange.getRequestURI().getPath(), id),
             id);
         return;
       } catch (S3ErrorException e) {
-        respond(exchange, errorResponse(e, exchange.getRequestURI().getPath(), id), id);
+        respond(exchange, XmlDocument.error(e, exchange.getRequestURI().getPath(), id), id);
         return;
       }
       add("bytes.up", request.body().content().size());
@@ -115,7 +115,7 @@ final class RequestHandler implements HttpHandler {
       case ERROR_NOT_EXECUTED -> reject(request, internalError(), id);
       case ERROR_EXECUTED -> {
         execute(request, id).body().close();
-        yield errorResponse(internalError(), request.path(), id);
+        yield XmlDocument.error(internalError(), request.path(), id);
       }
       case LOST -> {
         execute(request, id).body().close();
@@ -134,7 +134,7 @@ final class RequestHandler implements HttpHandler {
     try {
       return router.execute(request);
     } catch (S3ErrorException e) {
-      return errorResponse(e, request.path(), id);
+      return XmlDocument.error(e, request.path(), id);
     } finally {
       request.body().content().discard();
     }
@@ -143,15 +143,11 @@ final class RequestHandler implements HttpHandler {
   /** Returns an error response without executing the request. */
   private static S3Response reject(S3Request request, S3ErrorException error, String id) {
     request.body().content().discard();
-    return errorResponse(error, request.path(), id);
+    return XmlDocument.error(error, request.path(), id);
   }
 
   private static S3ErrorException internalError() {
     return S3ErrorException.internal("We encountered an internal error. Please try again.");
-  }
-
-  private static S3Response errorResponse(S3ErrorException error, String path, String id) {
-    return S3Response.document(error.status(), XmlDocument.error(error, path, id));
   }
 
   private void respond(HttpExchange exchange, S3Response response, String id) throws IOException {

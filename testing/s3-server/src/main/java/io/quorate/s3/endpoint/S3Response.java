@@ -2,7 +2,6 @@
 
 package io.quorate.s3.endpoint;
 
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,11 +25,6 @@ record S3Response(int status, Map<String, String> headers, InputStream body, lon
 
   static S3Response empty(int status) {
     return new S3Response(status, new TreeMap<>(), InputStream.nullInputStream(), 0);
-  }
-
-  static S3Response document(int status, byte[] xml) {
-    return new S3Response(status, new TreeMap<>(), new ByteArrayInputStream(xml), xml.length)
-        .with("Content-Type", "application/xml");
   }
 
   S3Response with(String header, String value) {

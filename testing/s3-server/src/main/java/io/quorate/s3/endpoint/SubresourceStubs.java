@@ -42,7 +42,7 @@ final class SubresourceStubs {
       }
       String empty = EMPTY.get(parameter);
       if (empty != null) {
-        return S3Response.document(200, XmlDocument.document(empty).bytes());
+        return XmlDocument.document(empty).toResponse();
       }
     }
     return request.has("acl") ? publicAcl() : null;
@@ -56,24 +56,22 @@ final class SubresourceStubs {
     }
     return request.has("acl")
         ? publicAcl()
-        : S3Response.document(200, XmlDocument.document("Tagging").text("TagSet", "").bytes());
+        : XmlDocument.document("Tagging").text("TagSet", "").toResponse();
   }
 
   /** Returns an ACL that grants everyone full control, since credentials are not checked. */
   private static S3Response publicAcl() {
-    return S3Response.document(
-        200,
-        XmlDocument.document("AccessControlPolicy")
-            .owner("Owner")
-            .open("AccessControlList")
-            .open("Grant")
-            .open("Grantee")
-            .type("Group")
-            .text("URI", "http://acs.amazonaws.com/groups/global/AllUsers")
-            .close()
-            .text("Permission", "FULL_CONTROL")
-            .close()
-            .close()
-            .bytes());
+    return XmlDocument.document("AccessControlPolicy")
+        .owner("Owner")
+        .open("AccessControlList")
+        .open("Grant")
+        .open("Grantee")
+        .type("Group")
+        .text("URI", "http://acs.amazonaws.com/groups/global/AllUsers")
+        .close()
+        .text("Permission", "FULL_CONTROL")
+        .close()
+        .close()
+        .toResponse();
   }
 }

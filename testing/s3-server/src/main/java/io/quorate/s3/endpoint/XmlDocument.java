@@ -66,13 +66,13 @@ final class XmlDocument {
     return new XmlDocument(element, NAMESPACE);
   }
 
-  static byte[] error(S3ErrorException error, String resource, String requestId) {
+  static S3Response error(S3ErrorException error, String resource, String requestId) {
     return new XmlDocument("Error", "")
         .text("Code", error.code())
         .text("Message", String.valueOf(error.getMessage()))
         .text("Resource", resource)
         .text("RequestId", requestId)
-        .bytes();
+        .toResponse(error.status());
   }
 
   XmlDocument open(String element) {
@@ -101,10 +101,16 @@ final class XmlDocument {
     return open(element).text("ID", "quorate").text("DisplayName", "quorate").close();
   }
 
-  /** Ends the document and returns its bytes. */
-  byte[] bytes() {
+  /** Ends the document and returns it as a successful response. */
+  S3Response toResponse() {
+    return toResponse(200);
+  }
+
+  private S3Response toResponse(int status) {
     write(out::writeEndDocument).write(out::close);
-    return bytes.toByteArray();
+    var body = new ByteArrayInputStream(bytes.toByteArray());
+    return new S3Response(status, new TreeMap<>(), body, bytes.size())
+        .with("Content-Type", "application/xml");
   }
 
   /**
