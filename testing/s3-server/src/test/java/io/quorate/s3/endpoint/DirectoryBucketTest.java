@@ -16,15 +16,12 @@ final class DirectoryBucketTest extends ServerTestBase {
   void rulesApplyOnlyIfEnabled(boolean enabled) throws IOException {
     var options = enabled ? S3Endpoint.Options.DIRECTORY_BUCKETS : S3Endpoint.Options.DEFAULT;
     start(options);
-    client.send("PUT", "/orders/log/1", "same");
-    client.send("PUT", "/orders/log/2", "same");
+    send("PUT", "/orders/log/1", "same");
+    send("PUT", "/orders/log/2", "same");
 
-    String listing = client.send("GET", "/orders?list-type=2&prefix=log/", "").body();
-    assertThat(PlainHttpClient.elementTexts(listing, "Key"))
-        .hasSize(2)
-        .startsWith(enabled ? "log/2" : "log/1");
-    assertThat(PlainHttpClient.elementTexts(listing, "ETag").stream().distinct())
-        .hasSize(enabled ? 2 : 1);
+    String listing = send("GET", "/orders?list-type=2&prefix=log/", "").body();
+    assertThat(elementTexts(listing, "Key")).hasSize(2).startsWith(enabled ? "log/2" : "log/1");
+    assertThat(elementTexts(listing, "ETag").stream().distinct()).hasSize(enabled ? 2 : 1);
     for (String query :
         List.of(
             "list-type=2&prefix=log",
@@ -32,7 +29,7 @@ final class DirectoryBucketTest extends ServerTestBase {
             "list-type=2&start-after=log/1",
             "prefix=log/",
             "versions")) {
-      assertThat(client.send("GET", "/orders?" + query, "").statusCode())
+      assertThat(send("GET", "/orders?" + query, "").statusCode())
           .as(query)
           .isEqualTo(enabled ? 400 : 200);
     }

@@ -8,119 +8,78 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
-final class FaultInjectionTest {
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+final class FaultInjectionTest extends ServerTestBase {
 
-  /** Creates objects under the given faults, then records which of them exist. */
-  private static List<ObjectResult> createAndCheck(String faults, int count, List<Boolean> existing)
-      throws IOException {
-    List<ObjectResult> results = new ArrayList<>();
-    try (S3Endpoint endpoint =
-            S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(FaultConfig.parse(faults)));
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      for (int i = 0; i < count; i++) {
-        results.add(call(store, new ObjectRequest.Create("slot-" + i, new byte[] {1})));
-      }
-      for (int i = 0; i < count; i++) {
-        existing.add(exists(store, "slot-" + i));
-      }
-    }
-    return results;
-  }
+  private record Outcome(ObjectResult result, boolean executed) {}
 
-  /** Returns true if the object exists, retrying until a read succeeds. */
-  private static boolean exists(AwsObjectStore store, String key) {
-    while (true) {
-      ObjectResult result = call(store, new ObjectRequest.Get(key, null));
-      if (result instanceof ObjectResult.Found) {
-        return true;
-      }
-      if (result instanceof ObjectResult.Absent) {
-        return false;
-      }
+  /** Starts a server with the given faults, and creates objects on it. */
+  private List<Outcome> create(String faults, int count) throws IOException {
+    startWithFaults(faults);
+    List<Outcome> outcomes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      ObjectResult result = call(store(), new ObjectRequest.Create("slot-" + i, new byte[] {1}));
+      outcomes.add(new Outcome(result, endpoint.objectKeys().contains("orders/slot-" + i)));
     }
+    return outcomes;
   }
 
   @Test
   void throttledIsNotExecuted() throws IOException {
-    List<Boolean> existing = new ArrayList<>();
-    List<ObjectResult> results = createAndCheck("throttled=0.5", 20, existing);
-    assertThat(results).contains(new ObjectResult.Throttled());
-    for (int i = 0; i < results.size(); i++) {
-      assertThat(existing.get(i)).isEqualTo(results.get(i) instanceof ObjectResult.Stored);
-    }
+    assertThat(create("throttled=0.5", 20))
+        .contains(new Outcome(new ObjectResult.Throttled(), false))
+        .allMatch(each -> each.executed == (each.result instanceof ObjectResult.Stored));
   }
 
   @Test
   void conflictIsNotExecuted() throws IOException {
-    List<Boolean> existing = new ArrayList<>();
-    List<ObjectResult> results = createAndCheck("conflicts=1", 5, existing);
-    assertThat(results).containsOnly(new ObjectResult.Conflict());
-    assertThat(existing).containsOnly(false);
+    assertThat(create("conflicts=1", 5))
+        .containsOnly(new Outcome(new ObjectResult.Conflict(), false));
   }
 
   @Test
   void internalErrorMayOrMayNotExecute() throws IOException {
-    List<Boolean> existing = new ArrayList<>();
-    List<ObjectResult> results = createAndCheck("errors=0.7,seed=5", 30, existing);
-    List<Boolean> unclear = new ArrayList<>();
-    for (int i = 0; i < results.size(); i++) {
-      if (results.get(i) instanceof ObjectResult.Unclear) {
-        unclear.add(existing.get(i));
-      }
-    }
-    assertThat(unclear).contains(true, false);
+    assertThat(create("errors=0.7,seed=5", 30))
+        .filteredOn(each -> each.result instanceof ObjectResult.Unclear)
+        .extracting(Outcome::executed)
+        .contains(true, false);
   }
 
   @Test
   void requestWithLostResponseIsExecuted() throws IOException {
-    List<Boolean> existing = new ArrayList<>();
-    List<ObjectResult> results = createAndCheck("lost=0.5,seed=2", 20, existing);
-    assertThat(results).hasAtLeastOneElementOfType(ObjectResult.Unclear.class);
-    assertThat(existing).containsOnly(true);
+    assertThat(create("lost=0.5,seed=2", 20))
+        .anyMatch(each -> each.result instanceof ObjectResult.Unclear)
+        .allMatch(Outcome::executed);
   }
 
   @Test
   void aLateWriteIsExecutedAfterItsConnectionWasCut() throws IOException {
-    FaultConfig faults = FaultConfig.parse("late=1,late-max-ms=400");
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      ObjectResult result = call(store, new ObjectRequest.Create("slot", new byte[] {1}));
-      assertThat(result).isInstanceOf(ObjectResult.Unclear.class);
-      long start = System.nanoTime();
-      while (endpoint.objectKeys().isEmpty()) {
-        assertThat(System.nanoTime() - start).isLessThan(TIMEOUT_NANOS);
-        LockSupport.parkNanos(1_000_000);
-      }
-      assertThat(endpoint.objectKeys()).containsExactly("orders/slot");
-    }
+    assertThat(create("late=1,late-max-ms=400", 1).getFirst().result)
+        .isInstanceOf(ObjectResult.Unclear.class);
+
+    Await.until("the write is executed", () -> endpoint.objectKeys().contains("orders/slot-0"));
   }
 
   @Test
   void faultsCanBeChangedAtRuntime() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      endpoint.setFaults(FaultConfig.parse("throttled=1"));
-      assertThat(call(store, new ObjectRequest.Create("slot", new byte[] {1})))
-          .isInstanceOf(ObjectResult.Throttled.class);
+    start(S3Endpoint.Options.DEFAULT);
+    endpoint.setFaults(FaultConfig.parse("throttled=1"));
+    assertThat(call(store(), new ObjectRequest.Create("slot", new byte[] {1})))
+        .isInstanceOf(ObjectResult.Throttled.class);
 
-      endpoint.setFaults(FaultConfig.NONE);
-      assertThat(exists(store, "slot")).isFalse();
-    }
+    endpoint.setFaults(FaultConfig.NONE);
+    assertThat(call(store(), new ObjectRequest.Get("slot", null)))
+        .isEqualTo(new ObjectResult.Absent());
   }
 
   @Test
@@ -131,12 +90,8 @@ final class FaultInjectionTest {
     assertThat(outcomes(faults.replace("seed=9", "seed=10"))).isNotEqualTo(first);
   }
 
-  private static List<String> outcomes(String faults) throws IOException {
-    List<String> names = new ArrayList<>();
-    for (ObjectResult result : createAndCheck(faults, 12, new ArrayList<>())) {
-      names.add(result.getClass().getSimpleName());
-    }
-    return names;
+  private List<String> outcomes(String faults) throws IOException {
+    return create(faults, 12).stream().map(each -> each.result.getClass().getSimpleName()).toList();
   }
 
   @Test
@@ -180,16 +135,13 @@ final class FaultInjectionTest {
 
   @Test
   void requestsAreDelayedByLatencyModel() throws IOException {
-    try (S3Endpoint endpoint =
-            S3Endpoint.start(S3Endpoint.Options.DEFAULT.withLatency(LatencyModel.STANDARD));
-        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      call(store, new ObjectRequest.Put("first", new byte[1]));
-      long start = System.nanoTime();
-      for (int i = 0; i < 10; i++) {
-        call(store, new ObjectRequest.Put("slot-" + i, new byte[1]));
-      }
-      // Ten requests of about 30 ms each should take well over 100 ms.
-      assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(100));
+    start(S3Endpoint.Options.DEFAULT.withLatency(LatencyModel.STANDARD));
+    call(store(), new ObjectRequest.Put("first", new byte[1]));
+    long start = System.nanoTime();
+    for (int i = 0; i < 10; i++) {
+      call(store(), new ObjectRequest.Put("slot-" + i, new byte[1]));
     }
+    // Ten requests of about 30 ms each should take well over 100 ms.
+    assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(100));
   }
 }

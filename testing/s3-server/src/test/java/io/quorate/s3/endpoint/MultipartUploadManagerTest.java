@@ -6,32 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests multipart uploads. */
-@Timeout(120)
 final class MultipartUploadManagerTest extends ServerTestBase {
   private static final String LARGE = "0123456789abcdef".repeat(5 << 16);
 
-  @TempDir Path tempDir;
-
-  private void start(boolean onDisk) throws IOException {
-    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT;
-    start(onDisk ? options.withFolder(tempDir) : options);
-  }
-
   private String createUpload() throws IOException {
-    String response = client.send("POST", "/b/a?uploads", "", "Content-Type", "text/plain").body();
-    return "/b/a?uploadId=" + PlainHttpClient.elementTexts(response, "UploadId").get(0);
+    String response = send("POST", "/b/a?uploads", "", "Content-Type", "text/plain").body();
+    return "/b/a?uploadId=" + elementTexts(response, "UploadId").get(0);
   }
 
   private String part(String upload, int number, String text) throws IOException {
-    return part(number, client.send("PUT", upload + "&partNumber=" + number, text));
+    return part(number, send("PUT", upload + "&partNumber=" + number, text));
   }
 
   private static String part(int number, HttpResponse<String> response) {
@@ -41,7 +30,7 @@ final class MultipartUploadManagerTest extends ServerTestBase {
 
   private HttpResponse<String> complete(String upload, String parts, String... headers)
       throws IOException {
-    return client.send(
+    return send(
         "POST",
         upload,
         "<CompleteMultipartUpload>" + parts + "</CompleteMultipartUpload>",
@@ -52,44 +41,44 @@ final class MultipartUploadManagerTest extends ServerTestBase {
   @ValueSource(booleans = {false, true})
   void completionConcatenatesParts(boolean onDisk) throws IOException {
     String etag;
-    start(onDisk);
+    start(onDisk ? S3Endpoint.Options.DEFAULT.withFolder(directory) : S3Endpoint.Options.DEFAULT);
     String upload = createUpload();
     String last = part(upload, 7, "end");
     part(upload, 2, "replaced");
     String first = part(upload, 2, LARGE);
     assertThat(endpoint.objectKeys()).isEmpty();
-    assertThat(PlainHttpClient.elementTexts(client.send("GET", upload, "").body(), "Size"))
+    assertThat(elementTexts(send("GET", upload, "").body(), "Size"))
         .containsExactly("5242880", "3");
-    assertThat(client.send("GET", "/b?uploads", "").body()).contains("<Key>a</Key>");
+    assertThat(send("GET", "/b?uploads", "").body()).contains("<Key>a</Key>");
 
     HttpResponse<String> done = complete(upload, first + last);
     assertThat(done.statusCode()).isEqualTo(200);
-    etag = PlainHttpClient.elementTexts(done.body(), "ETag").get(0);
+    etag = elementTexts(done.body(), "ETag").get(0);
     assertThat(etag).matches("\"[0-9a-f]{32}-2\"");
     // A client that lost the response may retry the completion.
     assertThat(complete(upload, first + last).body()).isEqualTo(done.body());
-    assertThat(client.send("GET", "/b?uploads", "").body()).doesNotContain("<Upload>");
+    assertThat(send("GET", "/b?uploads", "").body()).doesNotContain("<Upload>");
 
-    HttpResponse<String> tail = client.send("GET", "/b/a", "", "Range", "bytes=5242878-5242880");
+    HttpResponse<String> tail = send("GET", "/b/a", "", "Range", "bytes=5242878-5242880");
     assertThat(tail.body()).isEqualTo("efe");
     assertThat(tail.headers().firstValue("Content-Type")).hasValue("text/plain");
     stop();
     if (onDisk) {
-      start(true);
-      HttpResponse<String> existing = client.send("GET", "/b/a", "");
+      startOnDisk();
+      HttpResponse<String> existing = send("GET", "/b/a", "");
       assertThat(existing.body()).isEqualTo(LARGE + "end");
       assertThat(existing.headers().firstValue("ETag")).hasValue(etag);
-      existing = client.send("GET", "/b/a?partNumber=2", "");
+      existing = send("GET", "/b/a?partNumber=2", "");
       assertThat(existing.body()).isEqualTo("end");
       assertThat(existing.headers().firstValue("x-amz-mp-parts-count")).hasValue("2");
-      assertThat(client.send("GET", "/b/a?partNumber=3", "").body()).contains("InvalidPart");
+      assertThat(send("GET", "/b/a?partNumber=3", "").body()).contains("InvalidPart");
     }
   }
 
   @Test
   void failedCompletionKeepsUploadOpen() throws IOException {
-    start(true);
-    client.send("PUT", "/b/a", "old");
+    startOnDisk();
+    send("PUT", "/b/a", "old");
     String upload = createUpload();
     String small = part(upload, 1, "small");
     String next = part(upload, 2, "next");
@@ -99,40 +88,39 @@ final class MultipartUploadManagerTest extends ServerTestBase {
     assertThat(complete(upload, small.replace(">1<", ">3<")).body()).contains("InvalidPart");
     assertThat(complete(upload, "").body()).contains("MalformedXML");
     assertThat(complete(upload, small, "If-None-Match", "*").statusCode()).isEqualTo(412);
-    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("old");
+    assertThat(send("GET", "/b/a", "").body()).isEqualTo("old");
 
     assertThat(complete(upload, small).statusCode()).isEqualTo(200);
-    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("small");
+    assertThat(send("GET", "/b/a", "").body()).isEqualTo("small");
   }
 
   @Test
   void abortDeletesUpload() throws IOException {
-    start(true);
+    startOnDisk();
     String upload = createUpload();
     String part = part(upload, 1, "part");
-    assertThat(client.send("DELETE", upload, "").statusCode()).isEqualTo(204);
+    assertThat(send("DELETE", upload, "").statusCode()).isEqualTo(204);
     assertThat(complete(upload, part).body()).contains("NoSuchUpload");
-    assertThat(client.send("PUT", upload + "&partNumber=2", "more").body())
-        .contains("NoSuchUpload");
-    assertThat(tempDir.resolve("received")).isEmptyDirectory();
+    assertThat(send("PUT", upload + "&partNumber=2", "more").body()).contains("NoSuchUpload");
+    assertThat(directory.resolve("received")).isEmptyDirectory();
   }
 
   @Test
   void aPartMayBeCopied() throws IOException {
-    start(false);
-    client.send("PUT", "/b/source", "0123456789");
+    start(S3Endpoint.Options.DEFAULT);
+    send("PUT", "/b/source", "0123456789");
     String upload = createUpload() + "&partNumber=1";
     String range = "x-amz-copy-source-range";
     String source = "x-amz-copy-source";
-    assertThat(client.send("PUT", upload, "", source, "b/source", range, "bytes=5-10").body())
+    assertThat(send("PUT", upload, "", source, "b/source", range, "bytes=5-10").body())
         .contains("InvalidRange");
-    assertThat(client.send("PUT", upload, "", source, "b/source", range, "5-6").body())
+    assertThat(send("PUT", upload, "", source, "b/source", range, "5-6").body())
         .contains("InvalidArgument");
-    String copied = client.send("PUT", upload, "", source, "b/source", range, "bytes=3-5").body();
+    String copied = send("PUT", upload, "", source, "b/source", range, "bytes=3-5").body();
     String part =
         "<Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part>"
-            .formatted(PlainHttpClient.elementTexts(copied, "ETag").get(0));
+            .formatted(elementTexts(copied, "ETag").get(0));
     assertThat(complete(upload.replace("&partNumber=1", ""), part).statusCode()).isEqualTo(200);
-    assertThat(client.send("GET", "/b/a", "").body()).isEqualTo("345");
+    assertThat(send("GET", "/b/a", "").body()).isEqualTo("345");
   }
 }

@@ -23,21 +23,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests object metadata, listing order and persistence. */
-@Timeout(120)
 final class ObjectOperationsTest extends ServerTestBase {
   private static final String ONE = "\"c4ca4238a0b923820dcc509a6f75849b\"";
-
-  @TempDir Path directory;
-
-  private void start() throws IOException {
-    start(S3Endpoint.Options.DEFAULT.withFolder(directory));
-  }
 
   private static String header(HttpResponse<String> response, String name) {
     return response.headers().firstValue(name).orElse("");
@@ -46,8 +37,8 @@ final class ObjectOperationsTest extends ServerTestBase {
   @Test
   void headersSurviveRestart() throws IOException {
     String modified;
-    start();
-    client.send(
+    startOnDisk();
+    send(
         "PUT",
         "/b/a",
         "1",
@@ -59,10 +50,10 @@ final class ObjectOperationsTest extends ServerTestBase {
         "max-age=5",
         "x-amz-meta-colour",
         "red");
-    modified = header(client.send("HEAD", "/b/a", ""), "Last-Modified");
+    modified = header(send("HEAD", "/b/a", ""), "Last-Modified");
     assertThat(modified).matches("..., \\d+ ... \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
-    start();
-    HttpResponse<String> existing = client.send("GET", "/b/a", "");
+    startOnDisk();
+    HttpResponse<String> existing = send("GET", "/b/a", "");
     assertThat(existing.body()).isEqualTo("1");
     assertThat(header(existing, "Content-Type")).isEqualTo("text/plain");
     assertThat(header(existing, "Content-Encoding")).isEqualTo("gzip");
@@ -79,12 +70,11 @@ final class ObjectOperationsTest extends ServerTestBase {
   @Test
   void directorySurvivesUpgradeAndDowngrade() throws IOException {
     put("b/old", "1");
-    start();
-    assertThat(PlainHttpClient.elementTexts(client.send("GET", "/b", "").body(), "ETag"))
-        .containsExactly(ONE);
-    assertThat(header(client.send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
-    client.send("PUT", "/b/new", "2", "Content-Type", "text/plain");
-    client.send("PUT", "/b/replaced", "3", "Content-Type", "text/plain");
+    startOnDisk();
+    assertThat(elementTexts(send("GET", "/b", "").body(), "ETag")).containsExactly(ONE);
+    assertThat(header(send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
+    send("PUT", "/b/new", "2", "Content-Type", "text/plain");
+    send("PUT", "/b/replaced", "3", "Content-Type", "text/plain");
     stop();
     try (ObjectStore store = DirectoryObjectStore.open(directory)) {
       assertThat(call(store, new ObjectRequest.Get("b/new", null)))
@@ -93,8 +83,8 @@ final class ObjectOperationsTest extends ServerTestBase {
               found -> assertThat(found.bytes()).asString().isEqualTo("2"));
     }
     put("b/replaced", "4");
-    start();
-    HttpResponse<String> replaced = client.send("GET", "/b/replaced", "");
+    startOnDisk();
+    HttpResponse<String> replaced = send("GET", "/b/replaced", "");
     assertThat(replaced.body()).isEqualTo("4");
     assertThat(header(replaced, "Content-Type")).isEqualTo("application/octet-stream");
   }
@@ -108,28 +98,28 @@ final class ObjectOperationsTest extends ServerTestBase {
 
   @Test
   void directoryCannotBeServedTwice() throws IOException {
-    start();
+    startOnDisk();
     assertThatThrownBy(() -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFolder(directory)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(directory.getFileName().toString())
         .hasMessageContaining("already in use");
-    assertThat(client.send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
-    start();
+    assertThat(send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
+    startOnDisk();
     assertThat(endpoint.objectKeys()).containsExactly("b/a");
   }
 
   /** Overwritten objects and rejected uploads must be removed from the disk. */
   @Test
   void leavesNoStaleFiles() throws IOException {
-    start();
+    startOnDisk();
     for (String type : List.of("text/plain", "text/html")) {
-      client.send("PUT", "/b/a", "1", "Content-Type", type);
+      send("PUT", "/b/a", "1", "Content-Type", type);
     }
-    client.send("PUT", "/b/a", "1", "If-None-Match", "*");
-    client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
+    send("PUT", "/b/a", "1", "If-None-Match", "*");
+    send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
     // Only the object, its metadata file and the lock file remain.
     assertThat(files()).hasSize(3);
-    client.send("DELETE", "/b/a", "");
+    send("DELETE", "/b/a", "");
     assertThat(files()).hasSize(1);
   }
 
@@ -141,14 +131,12 @@ final class ObjectOperationsTest extends ServerTestBase {
 
   @Test
   void failedWriteKeepsOldObject() throws IOException {
-    start();
-    client.send("PUT", "/b/a", "1", "x-amz-meta-colour", "red");
+    startOnDisk();
+    send("PUT", "/b/a", "1", "x-amz-meta-colour", "red");
     Files.move(directory.resolve("about"), directory.resolve("elsewhere"));
-    assertThat(client.send("PUT", "/b/a", "2", "x-amz-meta-colour", "blue").statusCode())
-        .isEqualTo(500);
-    assertThat(client.send("PUT", "/b/new", "2", "x-amz-meta-colour", "blue").statusCode())
-        .isEqualTo(500);
-    HttpResponse<String> existing = client.send("GET", "/b/a", "");
+    assertThat(send("PUT", "/b/a", "2", "x-amz-meta-colour", "blue").statusCode()).isEqualTo(500);
+    assertThat(send("PUT", "/b/new", "2", "x-amz-meta-colour", "blue").statusCode()).isEqualTo(500);
+    HttpResponse<String> existing = send("GET", "/b/a", "");
     assertThat(existing.body()).isEqualTo("1");
     assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
     assertThat(endpoint.objectKeys()).containsExactly("b/a");
@@ -183,7 +171,7 @@ final class ObjectOperationsTest extends ServerTestBase {
         List.of("A", "a", "a b&<", "a-b", "a/b/c", "a/d", "a0", "\uff5e", "\ud83d\ude00");
     start(S3Endpoint.Options.DEFAULT);
     for (String key : keys.reversed()) {
-      client.send("PUT", "/b/" + urlEncode(key), "1");
+      send("PUT", "/b/" + urlEncode(key), "1");
     }
     assertThat(listAllPages(version, "Key"))
         .isEqualTo(keys.stream().map(ObjectOperationsTest::urlEncode).toList());
@@ -203,33 +191,32 @@ final class ObjectOperationsTest extends ServerTestBase {
     String next = "";
     for (int page = 0; page < 20; page++) {
       String document =
-          client.send("GET", "/b?" + query + "encoding-type=url&max-keys=1" + next, "").body();
+          send("GET", "/b?" + query + "encoding-type=url&max-keys=1" + next, "").body();
       String items = document.replaceFirst("^.*?(?=<Contents>|<CommonPrefixes>|$)", "");
       for (String element : elements.split("\\|")) {
-        found.addAll(PlainHttpClient.elementTexts(items, element));
+        found.addAll(elementTexts(items, element));
       }
       if (!document.contains("<IsTruncated>true")) {
         return found;
       }
       next =
           query.startsWith("list-type=2")
-              ? "&continuation-token="
-                  + PlainHttpClient.elementTexts(document, "NextContinuationToken").get(0)
-              : "&marker=" + PlainHttpClient.elementTexts(document, "NextMarker").get(0);
+              ? "&continuation-token=" + elementTexts(document, "NextContinuationToken").get(0)
+              : "&marker=" + elementTexts(document, "NextMarker").get(0);
     }
     throw new AssertionError("pagination did not terminate: " + found);
   }
 
   @Test
   void copyKeepsOrReplacesHeaders() throws IOException {
-    start();
-    client.send("PUT", "/b/a%2Bb", "1", "x-amz-meta-colour", "red");
+    startOnDisk();
+    send("PUT", "/b/a%2Bb", "1", "x-amz-meta-colour", "red");
     String source = "x-amz-copy-source";
-    assertThat(client.send("PUT", "/c/copy", "", source, "/b/a%2Bb").body()).contains(ONE);
-    HttpResponse<String> copy = client.send("GET", "/c/copy", "");
+    assertThat(send("PUT", "/c/copy", "", source, "/b/a%2Bb").body()).contains(ONE);
+    HttpResponse<String> copy = send("GET", "/c/copy", "");
     assertThat(copy.body()).isEqualTo("1");
     assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("red");
-    client.send(
+    send(
         "PUT",
         "/c/copy",
         "",
@@ -239,24 +226,21 @@ final class ObjectOperationsTest extends ServerTestBase {
         "REPLACE",
         "x-amz-meta-colour",
         "blue");
-    copy = client.send("GET", "/c/copy", "");
+    copy = send("GET", "/c/copy", "");
     assertThat(copy.body()).isEqualTo("1");
     assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("blue");
     assertThat(
-            client
-                .send("PUT", "/c/no", "", source, "c/copy", source + "-if-none-match", ONE)
-                .statusCode())
+            send("PUT", "/c/no", "", source, "c/copy", source + "-if-none-match", ONE).statusCode())
         .isEqualTo(412);
   }
 
   @Test
   void batchDeleteChecksEachCondition() throws IOException {
-    start();
-    client.send("PUT", "/b/kept", "1");
-    client.send("PUT", "/b/gone", "1");
+    startOnDisk();
+    send("PUT", "/b/kept", "1");
+    send("PUT", "/b/gone", "1");
     String response =
-        client
-            .send(
+        send(
                 "POST",
                 "/b?delete",
                 """

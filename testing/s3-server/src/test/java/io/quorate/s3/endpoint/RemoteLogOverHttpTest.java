@@ -10,12 +10,10 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.RemoteLogManager;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.plugin.BackupStore;
-import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.backup.S3BackupStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.request.BlockingObjectStoreClient;
@@ -26,90 +24,89 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the bucket operations of a backend switch through the AWS SDK and the embedded server. */
-final class RemoteLogOverHttpTest {
+@Tag("full")
+final class RemoteLogOverHttpTest extends ServerTestBase {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final byte[] STATE = new byte[300_000];
+  private final GroupIdentity group = GroupIdentity.of(42);
+  private S3SharedLog shared;
+  private RemoteLogManager log;
+
+  @BeforeEach
+  void open() throws IOException {
+    start(S3Endpoint.Options.DIRECTORY_BUCKETS);
+    var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
+    shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
+    log = shared.remoteLog(GROUP).orElseThrow();
+  }
 
   @Test
-  @Tag("full")
   void reusesALocationAfterRetiringItsLog() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
-      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
-      RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
-      log.checkVacant();
-      GroupIdentity group = GroupIdentity.of(42);
-      byte[] manifest = manifestOf(group);
+    log.checkVacant();
 
-      for (long epoch = 100; epoch <= 300; epoch += 200) {
-        UUID id = new UUID(0, epoch);
-        create(log, id, epoch);
-        assertThat(log.id()).isEqualTo(id);
-        assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
+    byte[] manifest = manifestOf(group);
 
-        assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).endsWith("/backup/" + id);
-        log.retire(id, "raft", GroupIdentity.UNKNOWN);
-        assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).isNull();
-        assertThat(log.id()).isNull();
-        assertThat(shared.occupant(GROUP)).contains("switched to the raft backend");
-      }
+    for (long epoch = 100; epoch <= 300; epoch += 200) {
+      UUID id = new UUID(0, epoch);
+      create(id, epoch);
+      assertThat(log.id()).isEqualTo(id);
+      assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
 
-      try (ObjectStore store = AwsObjectStore.open(location.access())) {
-        ObjectKeys keys = new ObjectKeys("p", GROUP);
-        assertThat(BlockingObjectStoreClient.forInspection(store).list(keys.backups() + "/"))
-            .hasSize(4);
-        assertThat(store.wallNanos()).as("the time in the Date header").isPresent();
-        log.destroy(new UUID(0, 300), group);
-        assertThat(BlockingObjectStoreClient.forInspection(store).list(keys.prefix()))
-            .extracting(ObjectResult.Item::key)
-            .filteredOn(key -> !key.startsWith(keys.probes()))
-            .containsExactlyInAnyOrder(
-                keys.root(),
-                keys.retired(new UUID(0, 100)),
-                keys.retired(new UUID(0, 300)),
-                keys.slot(100, 101),
-                keys.slot(300, 301));
-      }
+      assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).endsWith("/backup/" + id);
+      log.retire(id, "raft", GroupIdentity.UNKNOWN);
+      assertThat(log.keepBackup(id, manifest, out -> out.write(STATE))).isNull();
+      assertThat(log.id()).isNull();
+      assertThat(shared.occupant(GROUP)).contains("switched to the raft backend");
     }
+
+    ObjectKeys keys = new ObjectKeys("p", GROUP);
+    assertThat(BlockingObjectStoreClient.forInspection(store()).list(keys.backups() + "/"))
+        .hasSize(4);
+    assertThat(store().wallNanos()).as("the time in the Date header").isPresent();
+    log.destroy(new UUID(0, 300), group);
+    assertThat(BlockingObjectStoreClient.forInspection(store()).list(keys.prefix()))
+        .extracting(ObjectResult.Item::key)
+        .filteredOn(key -> !key.startsWith(keys.probes()))
+        .containsExactlyInAnyOrder(
+            keys.root(),
+            keys.retired(new UUID(0, 100)),
+            keys.retired(new UUID(0, 300)),
+            keys.slot(100, 101),
+            keys.slot(300, 301));
   }
 
   @Test
-  @Tag("full")
   void destroyKeepsTheUploadOfALaterGroupAndTheBackupsOfAnOperator() throws IOException {
-    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
-      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStoreFactory(location, "p"));
-      RemoteLogManager log = shared.remoteLog(GROUP).orElseThrow();
-      GroupIdentity group = GroupIdentity.of(42);
-      UUID old = new UUID(0, 100);
-      UUID later = new UUID(0, 300);
-      create(log, old, 100);
-      log.destroy(old, group);
-      create(log, later, 300);
 
-      String prefix = new ObjectKeys("p", GROUP).backups();
-      ObjectStore store = AwsObjectStore.open(location.access());
-      try (var backups = new S3BackupStore(store, "backups", prefix)) {
-        try (BackupStore.Draft nightly = backups.create("nightly", manifestOf(group))) {
-          nightly.content().write(STATE);
-          nightly.publish();
-        }
-        for (UUID id : List.of(new UUID(0, 50), later)) {
-          BlockingObjectStoreClient.forBackups(store)
-              .put(prefix + "/" + id + "/" + id + "-000000", STATE);
-        }
+    UUID old = new UUID(0, 100);
+    UUID later = new UUID(0, 300);
+    create(old, 100);
+    log.destroy(old, group);
+    create(later, 300);
 
-        log.destroy(old, group); // As for a member that was down the first time.
-        assertThat(backups.list()).containsOnlyKeys("nightly", later.toString());
+    String prefix = new ObjectKeys("p", GROUP).backups();
+
+    try (var backups = new S3BackupStore(store(), "backups", prefix)) {
+      try (BackupStore.Draft nightly = backups.create("nightly", manifestOf(group))) {
+        nightly.content().write(STATE);
+        nightly.publish();
       }
+      for (UUID id : List.of(new UUID(0, 50), later)) {
+        BlockingObjectStoreClient.forBackups(store())
+            .put(prefix + "/" + id + "/" + id + "-000000", STATE);
+      }
+
+      log.destroy(old, group); // As for a member that was down the first time.
+      assertThat(backups.list()).containsOnlyKeys("nightly", later.toString());
     }
   }
 
-  private static void create(RemoteLogManager log, UUID id, long epoch) throws IOException {
+  private void create(UUID id, long epoch) throws IOException {
     byte[] sha256 = Checksums.sha256().digest(STATE);
     var snapshot =
         new SnapshotRef(

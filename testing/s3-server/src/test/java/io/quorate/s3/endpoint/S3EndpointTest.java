@@ -8,33 +8,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.StoreProbe;
+import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests server behavior that the object store contract does not cover, using plain HTTP. */
-@Timeout(120)
 final class S3EndpointTest extends ServerTestBase {
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
    * Options for a short run of {@code StoreProbe}. A few rounds are enough, because defect
@@ -43,40 +35,25 @@ final class S3EndpointTest extends ServerTestBase {
   private static final ProbeOptions FEW_ROUNDS =
       new ProbeOptions(8, 8, Duration.ofMillis(300), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  @TempDir Path tempDir;
-
   @BeforeEach
   void start() throws IOException {
     start(S3Endpoint.Options.DEFAULT);
   }
 
-  private static void await(BooleanSupplier condition) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(TIMEOUT_NANOS);
-      LockSupport.parkNanos(1_000_000);
-    }
-  }
-
   @Test
   void objectsSurviveRestart() throws IOException {
-    ObjectResult stored;
-    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
-    start(options);
-    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      stored = call(store, new ObjectRequest.Create("root", new byte[] {1}));
-      assertThat(stored).isInstanceOf(ObjectResult.Stored.class);
-    }
-    start(options);
-    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      assertThat(call(store, new ObjectRequest.Create("root", new byte[] {2})))
-          .isEqualTo(new ObjectResult.PreconditionFailed());
-      String etag = ((ObjectResult.Stored) stored).etag();
-      assertThat(call(store, new ObjectRequest.Get("root", etag)))
-          .isEqualTo(new ObjectResult.Unchanged());
-      assertThat(call(store, new ObjectRequest.Replace("root", new byte[] {3}, etag)))
-          .isInstanceOf(ObjectResult.Stored.class);
-    }
+
+    startOnDisk();
+    ObjectResult stored = call(store(), new ObjectRequest.Create("root", new byte[] {1}));
+    assertThat(stored).isInstanceOf(ObjectResult.Stored.class);
+    startOnDisk();
+    assertThat(call(store(), new ObjectRequest.Create("root", new byte[] {2})))
+        .isEqualTo(new ObjectResult.PreconditionFailed());
+    String etag = ((ObjectResult.Stored) stored).etag();
+    assertThat(call(store(), new ObjectRequest.Get("root", etag)))
+        .isEqualTo(new ObjectResult.Unchanged());
+    assertThat(call(store(), new ObjectRequest.Replace("root", new byte[] {3}, etag)))
+        .isInstanceOf(ObjectResult.Stored.class);
   }
 
   @Test
@@ -88,8 +65,9 @@ final class S3EndpointTest extends ServerTestBase {
               .getBytes(StandardCharsets.US_ASCII));
       out.flush();
     }
-    await(() -> endpoint.counters().getOrDefault("request.cut", 0L) == 1);
-    assertThat(client.send("GET", "/orders/slot", "").statusCode()).isEqualTo(404);
+    Await.until(
+        "the request is cut", () -> endpoint.counters().getOrDefault("request.cut", 0L) == 1);
+    assertThat(send("GET", "/orders/slot", "").statusCode()).isEqualTo(404);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -102,8 +80,8 @@ final class S3EndpointTest extends ServerTestBase {
   })
   void servesByteRanges(String range, int status, String part, String contentRange)
       throws IOException {
-    client.send("PUT", "/orders/part", "0123456789");
-    HttpResponse<String> response = client.send("GET", "/orders/part", "", "Range", range);
+    send("PUT", "/orders/part", "0123456789");
+    HttpResponse<String> response = send("GET", "/orders/part", "", "Range", range);
     assertThat(response.statusCode()).isEqualTo(status);
     assertThat(response.body()).isEqualTo(part);
     assertThat(response.headers().firstValue("Content-Range")).hasValue(contentRange);
@@ -111,27 +89,25 @@ final class S3EndpointTest extends ServerTestBase {
 
   @Test
   void headReturnsMetadata() throws IOException {
-    client.send("PUT", "/orders/part", "0123456789");
-    HttpResponse<String> existing = client.send("HEAD", "/orders/part", "");
+    send("PUT", "/orders/part", "0123456789");
+    HttpResponse<String> existing = send("HEAD", "/orders/part", "");
     assertThat(existing.statusCode()).isEqualTo(200);
     assertThat(existing.headers().firstValue("Content-Length")).hasValue("10");
     String etag = existing.headers().firstValue("ETag").orElseThrow();
     assertThat(etag).isEqualTo("\"781e5e245d69b566979b86e28d23f2c7\"");
 
-    assertThat(client.send("HEAD", "/orders/part", "", "If-None-Match", etag).statusCode())
-        .isEqualTo(304);
-    assertThat(client.send("GET", "/orders/part", "", "If-Match", "\"0\"").statusCode())
-        .isEqualTo(412);
-    assertThat(client.send("HEAD", "/orders/none", "").statusCode()).isEqualTo(404);
+    assertThat(send("HEAD", "/orders/part", "", "If-None-Match", etag).statusCode()).isEqualTo(304);
+    assertThat(send("GET", "/orders/part", "", "If-Match", "\"0\"").statusCode()).isEqualTo(412);
+    assertThat(send("HEAD", "/orders/none", "").statusCode()).isEqualTo(404);
   }
 
   @Test
   void severalObjectsAreDeletedAtOnce() throws IOException {
-    client.send("PUT", "/orders/a", "1");
-    client.send("PUT", "/orders/b", "1");
-    client.send("PUT", "/orders/c", "1");
+    send("PUT", "/orders/a", "1");
+    send("PUT", "/orders/b", "1");
+    send("PUT", "/orders/c", "1");
     HttpResponse<String> response =
-        client.send(
+        send(
             "POST",
             "/orders?delete",
             """
@@ -142,7 +118,7 @@ final class S3EndpointTest extends ServerTestBase {
             """);
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).contains("<Deleted><Key>a</Key></Deleted>");
-    String list = client.send("GET", "/orders?list-type=2", "").body();
+    String list = send("GET", "/orders?list-type=2", "").body();
     assertThat(list).contains("<Key>b</Key>").doesNotContain("<Key>a</Key>");
     assertThat(list).contains("<KeyCount>1</KeyCount>", "<MaxKeys>1000</MaxKeys>");
   }
@@ -169,14 +145,14 @@ final class S3EndpointTest extends ServerTestBase {
       "Content-Encoding",
       "aws-chunked"
     };
-    assertThat(client.send("PUT", "/orders/good", chunked, headers).statusCode()).isEqualTo(200);
-    assertThat(client.send("GET", "/orders/good", "").body()).isEqualTo("123456789");
+    assertThat(send("PUT", "/orders/good", chunked, headers).statusCode()).isEqualTo(200);
+    assertThat(send("GET", "/orders/good", "").body()).isEqualTo("123456789");
 
     HttpResponse<String> damaged =
-        client.send("PUT", "/orders/bad", chunked.replace("1234", "1243"), headers);
+        send("PUT", "/orders/bad", chunked.replace("1234", "1243"), headers);
     assertThat(damaged.statusCode()).isEqualTo(400);
     assertThat(damaged.body()).contains("<Code>BadDigest</Code>");
-    assertThat(client.send("GET", "/orders/bad", "").statusCode()).isEqualTo(404);
+    assertThat(send("GET", "/orders/bad", "").statusCode()).isEqualTo(404);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -191,10 +167,9 @@ final class S3EndpointTest extends ServerTestBase {
     "Content-MD5, JfnnlDI7RTiF9RgfG2JNCg==, 400",
   })
   void checksumsAreVerified(String header, String value, int status) throws IOException {
-    assertThat(client.send("PUT", "/orders/one", "123456789", header, value).statusCode())
+    assertThat(send("PUT", "/orders/one", "123456789", header, value).statusCode())
         .isEqualTo(status);
-    assertThat(client.send("GET", "/orders/one", "").statusCode())
-        .isEqualTo(status == 200 ? 200 : 404);
+    assertThat(send("GET", "/orders/one", "").statusCode()).isEqualTo(status == 200 ? 200 : 404);
   }
 
   @ParameterizedTest(name = "{0} {1} {2}")
@@ -226,14 +201,14 @@ final class S3EndpointTest extends ServerTestBase {
       String method, String path, String header, String value, int status, String code)
       throws IOException {
     start(S3Endpoint.Options.DEFAULT.withBucket("orders"));
-    client.send("PUT", "/orders/there", "123");
+    send("PUT", "/orders/there", "123");
     String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
-    HttpResponse<String> response = client.send(method, path, "", headers);
+    HttpResponse<String> response = send(method, path, "", headers);
     assertThat(response.statusCode()).isEqualTo(status);
     assertThat(response.body())
         .startsWith("<?xml version=\"1.0\" encoding=\"UTF-8\"?><Error>")
         .contains("<Code>" + code + "</Code>", "<RequestId>");
-    assertThat(client.send("GET", "/orders/there", "").body()).isEqualTo("123");
+    assertThat(send("GET", "/orders/there", "").body()).isEqualTo("123");
   }
 
   /** Unsupported features must fail instead of being silently ignored. */
@@ -267,12 +242,12 @@ final class S3EndpointTest extends ServerTestBase {
   })
   void unsupportedFeaturesReturn501(String method, String path, String header, String value)
       throws IOException {
-    client.send("PUT", "/orders/there", "123");
+    send("PUT", "/orders/there", "123");
     String[] headers = header.isEmpty() ? new String[0] : new String[] {header, value};
-    HttpResponse<String> response = client.send(method, path, "x", headers);
+    HttpResponse<String> response = send(method, path, "x", headers);
     assertThat(response.statusCode()).isEqualTo(501);
     assertThat(response.body()).contains("is not supported by this server</Message>");
-    assertThat(client.send("GET", "/orders/there", "").body()).isEqualTo("123");
+    assertThat(send("GET", "/orders/there", "").body()).isEqualTo("123");
   }
 
   /** S3 tools send these configuration queries before their actual requests. */
@@ -289,8 +264,8 @@ final class S3EndpointTest extends ServerTestBase {
     "/orders/none?tagging, 404, NoSuchKey",
   })
   void servesDefaultConfiguration(String path, int status, String expected) throws IOException {
-    client.send("PUT", "/orders/there", "123");
-    HttpResponse<String> response = client.send("GET", path, "");
+    send("PUT", "/orders/there", "123");
+    HttpResponse<String> response = send("GET", path, "");
     assertThat(response.statusCode()).isEqualTo(status);
     assertThat(response.body()).contains(expected);
   }
@@ -298,9 +273,9 @@ final class S3EndpointTest extends ServerTestBase {
   @Test
   void acceptsPresignedUrl() throws IOException {
     String signed = "?X-Amz-Credential=any&X-Amz-Expires=60&X-Amz-Signature=00&x-id=GetObject";
-    assertThat(client.send("PUT", "/orders/a" + signed, "123").statusCode()).isEqualTo(200);
+    assertThat(send("PUT", "/orders/a" + signed, "123").statusCode()).isEqualTo(200);
     HttpResponse<String> response =
-        client.send("GET", "/orders/a" + signed + "&response-content-type=text/plain", "");
+        send("GET", "/orders/a" + signed + "&response-content-type=text/plain", "");
     assertThat(response.body()).isEqualTo("123");
     assertThat(response.headers().firstValue("Content-Type")).hasValue("text/plain");
   }
@@ -320,24 +295,24 @@ final class S3EndpointTest extends ServerTestBase {
 
   @Test
   void listsCreatedAndNonEmptyBuckets() throws IOException {
-    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
-    start(options);
-    client.send("PUT", "/made", "");
-    client.send("PUT", "/full/a", "1");
-    client.send("PUT", "/full/b", "1");
-    client.send("PUT", "/emptied/a", "1");
-    client.send("DELETE", "/emptied/a", "");
+
+    startOnDisk();
+    send("PUT", "/made", "");
+    send("PUT", "/full/a", "1");
+    send("PUT", "/full/b", "1");
+    send("PUT", "/emptied/a", "1");
+    send("DELETE", "/emptied/a", "");
     assertThat(names("/")).containsExactly("full", "made");
-    start(options);
+    startOnDisk();
     assertThat(names("/?max-buckets=1")).containsExactly("full");
     assertThat(names("/?prefix=m")).containsExactly("made");
-    assertThat(client.send("DELETE", "/made", "").statusCode()).isEqualTo(204);
+    assertThat(send("DELETE", "/made", "").statusCode()).isEqualTo(204);
     assertThat(names("/")).containsExactly("full");
-    assertThat(client.send("HEAD", "/made", "").statusCode()).isEqualTo(200);
+    assertThat(send("HEAD", "/made", "").statusCode()).isEqualTo(200);
   }
 
   private List<String> names(String path) throws IOException {
-    return PlainHttpClient.elementTexts(client.send("GET", path, "").body(), "Name");
+    return elementTexts(send("GET", path, "").body(), "Name");
   }
 
   @Test
@@ -348,24 +323,19 @@ final class S3EndpointTest extends ServerTestBase {
   }
 
   @Test
-  void passesProbe() throws IOException {
-    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
-      assertThat(report.rejectionReason("the endpoint")).isEmpty();
-      assertThat(report.undeletedKeys()).isEmpty();
-    }
+  void passesProbe() {
+    var report = StoreProbe.run(store(), "probe/", FEW_ROUNDS);
+
+    assertThat(report.rejectionReason("the endpoint")).isEmpty();
+    assertThat(report.undeletedKeys()).isEmpty();
   }
 
   @Test
   @Tag("full")
   void passesProbeWithFaults() throws IOException {
-    FaultConfig faults =
-        FaultConfig.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
-    start(S3Endpoint.Options.DEFAULT.withFaults(faults));
-    try (AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
-      var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
-      assertThat(report.rejectionReason("the endpoint")).isEmpty();
-      assertThat(endpoint.counters()).containsKeys("fault.throttled", "fault.conflict");
-    }
+    startWithFaults("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
+    var report = StoreProbe.run(store(), "probe/", FEW_ROUNDS);
+    assertThat(report.rejectionReason("the endpoint")).isEmpty();
+    assertThat(endpoint.counters()).containsKeys("fault.throttled", "fault.conflict");
   }
 }
