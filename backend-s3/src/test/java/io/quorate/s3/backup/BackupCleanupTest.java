@@ -119,7 +119,6 @@ public final class BackupCleanupTest {
 
   @Test
   public void restoreInterruptedDuringRootWriteKeepsItsSnapshot() throws IOException {
-
     assertThatThrownBy(() -> restore(interruptingStore(ObjectRequest.Create.class)))
         .isInstanceOf(InterruptedIOException.class);
 
@@ -128,7 +127,6 @@ public final class BackupCleanupTest {
 
   @Test
   void restoreKeepsItsSnapshotIfAReplicaTakesOverBeforeTheRetry() throws IOException {
-
     ObjectStore store = bucket.open();
     StubObjectStore retrying =
         (request, timeoutNanos, listener) -> {
@@ -145,7 +143,6 @@ public final class BackupCleanupTest {
 
   @Test
   void restoreKeepsItsSnapshotIfTheRootIsBrieflyMissingAfterARetry() throws IOException {
-
     ObjectStore store = bucket.open();
     var hidesRoot = new AtomicBoolean();
     StubObjectStore retrying =

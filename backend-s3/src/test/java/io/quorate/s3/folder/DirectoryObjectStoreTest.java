@@ -51,7 +51,6 @@ final class DirectoryObjectStoreTest {
 
   @Test
   void keyCannotEscapeTheDirectory() throws IOException {
-
     assertThat(call(store, new ObjectRequest.Put("../../../outside", new byte[1])))
         .isInstanceOf(ObjectResult.Stored.class);
     assertThat(names(parent)).containsExactly("store");

@@ -231,7 +231,6 @@ final class DiskSnapshotStoreTest {
 
   @Test
   void openRemovesIncompleteSnapshots() throws IOException {
-
     Path abandoned = tempDir.resolve("snapshots").resolve("x.saving");
     Files.write(abandoned, content(100));
     reopen();

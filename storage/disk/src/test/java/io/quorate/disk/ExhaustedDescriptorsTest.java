@@ -45,7 +45,6 @@ class ExhaustedDescriptorsTest {
 
   static final class Main {
     public static void main(String[] arguments) throws Exception {
-
       // The first run loads the classes, which needs descriptors.
       useStorage(Path.of(arguments[0], "first"), Runnable::run);
       useStorage(Path.of(arguments[0], "second"), step -> runExhausted(step, () -> {}));

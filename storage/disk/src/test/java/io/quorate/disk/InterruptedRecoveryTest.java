@@ -27,7 +27,6 @@ final class InterruptedRecoveryTest implements MutantSuite {
 
   @Test
   void reportsLostTailDespiteCrashAfterRepair() throws IOException {
-
     Path path = DiskFixtures.newDirectory();
     try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path)) {
       LogFixture log = LogFixture.empty();

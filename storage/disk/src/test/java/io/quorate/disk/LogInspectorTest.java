@@ -21,7 +21,6 @@ class LogInspectorTest extends LogRecoveryTestBase {
 
   @BeforeEach
   void write() {
-
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1);
       storage

@@ -50,7 +50,6 @@ final class RocksLogTest {
 
     @Test
     void producesNoConsoleOutput() throws IOException {
-
       try (TestProcess child = writer(20, 100, 64 << 10).start()) {
         List<String> lines = child.awaitSuccess().lines().toList();
         assertThat(lines).hasSize(22).startsWith("certain true").endsWith("closed");

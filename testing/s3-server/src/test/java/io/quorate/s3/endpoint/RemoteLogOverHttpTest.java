@@ -82,7 +82,6 @@ final class RemoteLogOverHttpTest extends ServerTestBase {
 
   @Test
   void destroyKeepsTheUploadOfALaterGroupAndTheBackupsOfAnOperator() throws IOException {
-
     UUID old = new UUID(0, 100);
     UUID later = new UUID(0, 300);
     create(old, 100);

@@ -42,7 +42,6 @@ final class S3EndpointTest extends ServerTestBase {
 
   @Test
   void objectsSurviveRestart() throws IOException {
-
     startOnDisk();
     ObjectResult stored = call(store(), new ObjectRequest.Create("root", new byte[] {1}));
     assertThat(stored).isInstanceOf(ObjectResult.Stored.class);
@@ -295,7 +294,6 @@ final class S3EndpointTest extends ServerTestBase {
 
   @Test
   void listsCreatedAndNonEmptyBuckets() throws IOException {
-
     startOnDisk();
     send("PUT", "/made", "");
     send("PUT", "/full/a", "1");
