@@ -117,7 +117,7 @@ final class QuorateContender implements Contender {
                 config,
                 machine,
                 disk::wrap,
-                network -> setup.isProxied() ? new ProxiedNetwork(network) : network)
+                network -> setup.isProxied() ? ProxiedNetwork.wrap(network) : network)
             : QuorateNode.start(config, machine),
         disk,
         custom != null);

@@ -14,6 +14,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSessionCommand;
 import io.quorate.core.session.SessionLimits;
+import io.quorate.samples.counter.Counter;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Level;
@@ -133,6 +134,6 @@ public class ApplierBenchmark extends ComponentBenchmark {
   }
 
   private static Applier newApplier() {
-    return new Applier(GroupId.of("bench"), new CountingStateMachine(), SessionLimits.DEFAULT);
+    return new Applier(GroupId.of("bench"), new Counter(), SessionLimits.DEFAULT);
   }
 }

@@ -15,6 +15,7 @@ import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.BenchmarkList;
 import org.openjdk.jmh.runner.BenchmarkListEntry;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
@@ -63,7 +64,7 @@ final class BenchmarkSelection {
     Set<BenchmarkListEntry> selected =
         BenchmarkList.defaultList()
             .find(
-                JmhOutputMonitor.full(System.out, VerboseMode.SILENT),
+                OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT),
                 includes,
                 commandLine.getExcludes());
     if (selected.isEmpty() && !lists) {
@@ -100,7 +101,7 @@ final class BenchmarkSelection {
   private static void requireKnownParameters(List<String> args) throws CommandLineOptionException {
     Set<String> known = new TreeSet<>();
     BenchmarkList.defaultList()
-        .getAll(JmhOutputMonitor.full(System.out, VerboseMode.SILENT), List.of())
+        .getAll(OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT), List.of())
         .forEach(entry -> known.addAll(entry.getParams().orElse(Map.of()).keySet()));
     for (int i = 1; i < args.size(); i++) {
       String name = args.get(i).split("=", 2)[0];

@@ -22,6 +22,7 @@ import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.Defaults;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
@@ -62,9 +63,10 @@ public final class Benchmarks {
       } else if (given.shouldListResultFormats()) {
         given.listResultFormats();
       } else if (given.shouldList()) {
-        new Runner(given, JmhOutputMonitor.full(out, VerboseMode.NORMAL)).list();
+        new Runner(given, OutputFormatFactory.createFormatInstance(out, VerboseMode.NORMAL)).list();
       } else if (given.shouldListWithParams()) {
-        new Runner(given, JmhOutputMonitor.full(out, VerboseMode.NORMAL)).listWithParams(given);
+        new Runner(given, OutputFormatFactory.createFormatInstance(out, VerboseMode.NORMAL))
+            .listWithParams(given);
       } else if (given.getOutput().hasValue()) {
         try (PrintStream log = new PrintStream(given.getOutput().get(), StandardCharsets.UTF_8)) {
           measure(selection, log, out);
@@ -174,7 +176,7 @@ public final class Benchmarks {
   private static Collection<RunResult> execute(Options options, JmhOutputMonitor monitor)
       throws RunnerException {
     try {
-      return new Runner(options, monitor).run();
+      return new Runner(options, monitor.format()).run();
     } catch (RunnerException | RuntimeException e) {
       // Report the failure recorded by the monitor if there is one, because JMH's exception does
       // not name the benchmark.

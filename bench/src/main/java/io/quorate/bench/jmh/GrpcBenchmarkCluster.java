@@ -12,6 +12,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.samples.counter.Counter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -34,8 +35,7 @@ public final class GrpcBenchmarkCluster implements BenchmarkCluster {
   private final ReplicatedLog client;
 
   GrpcBenchmarkCluster(String backend) throws IOException {
-    this(
-        backend, BenchmarkBackends.settings(backend), CountingStateMachine::new, LatencyModel.NONE);
+    this(backend, BenchmarkBackends.settings(backend), Counter::new, LatencyModel.NONE);
   }
 
   private GrpcBenchmarkCluster(

@@ -28,6 +28,7 @@ import io.quorate.core.runtime.shared.ReplicaComponents;
 import io.quorate.core.runtime.shared.ReplicaStorage;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.verify.PeerMessageCodec;
+import io.quorate.samples.counter.Counter;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ final class InMemoryBenchmarkCluster implements BenchmarkCluster {
               new ReplicaComponents(
                   seat,
                   backend,
-                  new CountingStateMachine(),
+                  new Counter(),
                   new ReplicaStorage(
                       new SimDisk().openLog(),
                       new SimDisk().openSnapshots(),

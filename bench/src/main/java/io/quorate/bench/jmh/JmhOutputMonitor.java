@@ -2,18 +2,15 @@
 
 package io.quorate.bench.jmh;
 
-import java.io.IOException;
+import io.quorate.bench.Forwarding;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.infra.BenchmarkParams;
-import org.openjdk.jmh.infra.IterationParams;
 import org.openjdk.jmh.results.BenchmarkResult;
-import org.openjdk.jmh.results.IterationResult;
-import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.format.OutputFormat;
 import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.VerboseMode;
@@ -23,9 +20,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * its caller with {@code -foe false}. In compact mode, the output is reduced to one line per
  * benchmark.
  */
-final class JmhOutputMonitor implements OutputFormat {
+final class JmhOutputMonitor {
   private final PrintStream out;
-  private final OutputFormat full;
+  private final OutputFormat format;
   private final @Nullable String phase;
   private final List<String> failures = new ArrayList<>();
   private int started;
@@ -34,8 +31,38 @@ final class JmhOutputMonitor implements OutputFormat {
 
   private JmhOutputMonitor(PrintStream out, VerboseMode verbosity, @Nullable String phase) {
     this.out = out;
-    this.full = OutputFormatFactory.createFormatInstance(out, verbosity);
     this.phase = phase;
+    OutputFormat wrapped = OutputFormatFactory.createFormatInstance(out, verbosity);
+    wrapped = observe(wrapped, "startBenchmark", params -> onStart((BenchmarkParams) params));
+    wrapped = observe(wrapped, "endBenchmark", result -> onEnd((BenchmarkResult) result));
+    wrapped = observe(wrapped, "println", line -> onLine((String) line));
+    // The output stays open, because the results table is printed afterwards.
+    format =
+        Forwarding.intercept(
+            OutputFormat.class,
+            wrapped,
+            "close",
+            (_, _) -> {
+              out.flush();
+              return null;
+            });
+  }
+
+  private static OutputFormat observe(
+      OutputFormat format, String method, Consumer<Object> observer) {
+    return Forwarding.intercept(
+        OutputFormat.class,
+        format,
+        method,
+        (arguments, original) -> {
+          observer.accept(arguments[0]);
+          return original.call();
+        });
+  }
+
+  /** Returns the output to pass to JMH. */
+  OutputFormat format() {
+    return format;
   }
 
   /** Returns a monitor that prints JMH's usual output. */
@@ -75,8 +102,7 @@ final class JmhOutputMonitor implements OutputFormat {
     }
   }
 
-  @Override
-  public synchronized void startBenchmark(BenchmarkParams params) {
+  private synchronized void onStart(BenchmarkParams params) {
     StringBuilder name = new StringBuilder(JmhResultTable.methodName(params));
     params
         .getParamsKeys()
@@ -84,11 +110,9 @@ final class JmhOutputMonitor implements OutputFormat {
     current = name.toString();
     failed = false;
     started++;
-    full.startBenchmark(params);
   }
 
-  @Override
-  public synchronized void endBenchmark(@Nullable BenchmarkResult result) {
+  private synchronized void onEnd(@Nullable BenchmarkResult result) {
     if (result == null) {
       fail();
     } else if (phase != null && !failed) {
@@ -101,11 +125,9 @@ final class JmhOutputMonitor implements OutputFormat {
           JmhResultTable.formatScore(result.getPrimaryResult().getScore()),
           result.getScoreUnit());
     }
-    full.endBenchmark(result);
   }
 
-  @Override
-  public synchronized void println(String line) {
+  private synchronized void onLine(String line) {
     // JMH reports a failed benchmark only by printing one of these lines. BenchmarksTest checks
     // that it still prints them.
     if (line.startsWith("<failure")
@@ -116,58 +138,5 @@ final class JmhOutputMonitor implements OutputFormat {
     if (phase != null && failed && !line.isEmpty() && !isShuttingDown()) {
       out.println(line);
     }
-    full.println(line);
-  }
-
-  @Override
-  public void iteration(BenchmarkParams benchmark, IterationParams params, int number) {
-    full.iteration(benchmark, params, number);
-  }
-
-  @Override
-  public void iterationResult(
-      BenchmarkParams benchmark, IterationParams params, int number, IterationResult result) {
-    full.iterationResult(benchmark, params, number, result);
-  }
-
-  @Override
-  public void startRun() {
-    full.startRun();
-  }
-
-  @Override
-  public void endRun(Collection<RunResult> results) {
-    full.endRun(results);
-  }
-
-  @Override
-  public void print(String text) {
-    full.print(text);
-  }
-
-  @Override
-  public void verbosePrintln(String line) {
-    full.verbosePrintln(line);
-  }
-
-  @Override
-  public void write(int b) {
-    full.write(b);
-  }
-
-  @Override
-  public void write(byte[] bytes) throws IOException {
-    full.write(bytes);
-  }
-
-  @Override
-  public void flush() {
-    full.flush();
-  }
-
-  /** Flushes the output without closing it, because the results table is printed afterwards. */
-  @Override
-  public void close() {
-    full.flush();
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.Forwarding;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
@@ -18,7 +19,6 @@ import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -171,17 +171,14 @@ class MonitoringServerTest {
   /** Returns a key-value store whose commands block until {@code resume} completes. */
   private static StateMachine pausedStore(
       CompletableFuture<Boolean> applying, CompletableFuture<Boolean> resume) {
-    StateMachine store = new KvStateMachine();
-    return (StateMachine)
-        Proxy.newProxyInstance(
-            StateMachine.class.getClassLoader(),
-            new Class<?>[] {StateMachine.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("apply")) {
-                applying.complete(true);
-                resume.join();
-              }
-              return method.invoke(store, arguments);
-            });
+    return Forwarding.intercept(
+        StateMachine.class,
+        new KvStateMachine(),
+        "apply",
+        (_, apply) -> {
+          applying.complete(true);
+          resume.join();
+          return apply.call();
+        });
   }
 }
