@@ -204,7 +204,7 @@ final class LocalReplicaCluster implements ClusterUnderTest {
         yield "cut off the leader n" + faultTarget;
       }
       case STALL_DISK -> {
-        replica.stallDisk();
+        replica.setDiskStalled(true);
         yield "stalled the disk of the leader n" + faultTarget;
       }
       case S3_503, NONE -> "none";
@@ -225,7 +225,7 @@ final class LocalReplicaCluster implements ClusterUnderTest {
     Replica replica = replicas.get(faultTarget);
     if (replica != null) {
       replica.resume();
-      replica.resumeDisk();
+      replica.setDiskStalled(false);
     }
     return "removed the fault";
   }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.WorkerJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +95,7 @@ public final class OtherBuild implements Contender {
           loader
               .loadClass(OtherBuild.class.getName())
               .getMethod("create", Class.class, String.class, int.class)
-              .invoke(null, type, ReplicaMain.JSON.writeValueAsString(setup), node));
+              .invoke(null, type, WorkerJvm.JSON.writeValueAsString(setup), node));
     } catch (ReflectiveOperationException | IOException | LinkageError e) {
       throw new RunFailedException(
           "--build: cannot run "
@@ -111,7 +112,7 @@ public final class OtherBuild implements Contender {
 
   /** Creates an object of a shared type. This method runs in the other build's class loader. */
   public static Object create(Class<?> type, String json, int node) throws IOException {
-    var setup = ReplicaMain.JSON.readValue(json, ClusterUnderTestConfig.class);
+    var setup = WorkerJvm.JSON.readValue(json, ClusterUnderTestConfig.class);
     var contender = new QuorateContender(ContenderRegistry.systemOf(setup.contender()));
     if (type == Replica.class) {
       return contender.start(setup, node);

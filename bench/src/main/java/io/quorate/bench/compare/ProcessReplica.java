@@ -2,36 +2,32 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.sim.jvm.ChildJvm;
-import java.io.BufferedReader;
+import io.quorate.bench.WorkerJvm;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A replica that runs in a child process with the same JVM, flags and class path as the current
- * process. The child reads requests from standard input, logs to a file, and exits when its parent
- * exits.
- */
-final class ProcessReplica extends ChildProcessReplica {
+/** A replica that runs in a {@link WorkerJvm} with the same flags as the current process. */
+public final class ProcessReplica extends ChildProcessReplica {
+  private enum Request {
+    STATUS,
+    CLIENT_STATS,
+    COMPILE_TIME,
+    STALL_DISK,
+    RESUME_DISK,
+    WAIT,
+    PROCEED
+  }
+
   private static final int TIMEOUT_SECONDS = 30;
-  private static final int LAST_LINES = 8;
 
   /**
    * The timeout for a status request. If a paused or overloaded replica does not respond in time,
@@ -47,32 +43,13 @@ final class ProcessReplica extends ChildProcessReplica {
       List.of(
           "-agent", "-javaagent", "-Xrunjdwp", "-XX:StartFlightRecording", "-Dquorate.terminal");
 
-  private final String name;
-  private final Path log;
-
-  /**
-   * A future that completes when the process exits. It is created in advance, because creating it
-   * after the leader is killed would compete with the leader election for CPU time.
-   */
-  private final CompletableFuture<Void> exited;
-
-  private final PrintStream requests;
-  private final Thread reader;
-  private final AtomicLong requestIds = new AtomicLong();
-  private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
-  private volatile boolean exitExpected;
-
+  private final WorkerJvm worker;
   private volatile boolean stalled;
-  private volatile Status lastStatus = new Status(false, 0, 0, new TreeMap<>());
+  private volatile Status lastStatus = new Status(false, 0, 0);
 
-  private ProcessReplica(String name, Path log, Process process) {
-    super(process);
-    this.name = name;
-    this.log = log;
-
-    this.exited = process.onExit().thenAccept(gone -> {});
-    this.requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-    this.reader = Thread.ofPlatform().name("responses-" + name).daemon().start(this::readResponses);
+  private ProcessReplica(String name, WorkerJvm worker, Path log) {
+    super(name, worker.process(), log);
+    this.worker = worker;
   }
 
   /** Starts the process without waiting for it to be ready. */
@@ -87,160 +64,102 @@ final class ProcessReplica extends ChildProcessReplica {
     try {
       Files.createDirectories(logs);
       Path file = Path.of(setup.directory(), name + ".json");
-      ReplicaMain.JSON.writeValue(file.toFile(), setup);
+      WorkerJvm.JSON.writeValue(file.toFile(), setup);
       Path log = logs.resolve(setup.contender() + "-" + name + ".log").toAbsolutePath();
       List<String> inherited = new ArrayList<>(flags);
       inherited.removeIf(flag -> PARENT_ONLY_FLAGS.stream().anyMatch(flag::startsWith));
       inherited.add("-Dquorate.log=WARN");
-      ProcessBuilder builder =
-          ChildJvm.of(inherited, ReplicaMain.class, List.of(file.toString(), "" + node))
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-      return new ProcessReplica(setup.contender() + " " + name, log, builder.start());
+      var worker =
+          new WorkerJvm(inherited, ProcessReplica.class, List.of(file + "", node + ""), log);
+      return new ProcessReplica(setup.contender() + " " + name, worker, log);
     } catch (IOException e) {
       throw new UncheckedIOException("failed to start replica " + name, e);
     }
   }
 
-  private void readResponses() {
-    try (BufferedReader answers = process.errorReader(StandardCharsets.UTF_8)) {
-      for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-        handleLine(line);
+  /** Runs the child. The arguments are a file with its configuration, and the member's number. */
+  public static void main(String[] arguments) {
+    WorkerJvm.serve(() -> {
+      var setup = WorkerJvm.JSON.readValue(new File(arguments[0]), ClusterUnderTestConfig.class);
+      long pid = ProcessHandle.current().pid();
+      System.err.println(
+          "replica n%s of %s, process %s".formatted(arguments[1], setup.contender(), pid));
+      Contender contender = ContenderRegistry.named(setup.contender(), setup.mode());
+      Replica replica = contender.start(setup, Integer.parseInt(arguments[1]));
+      return request -> handle(contender, replica, Request.valueOf(request));
+    });
+  }
+
+  private static Object handle(Contender contender, Replica replica, Request request) {
+    replica.check();
+    return switch (request) {
+      case STATUS -> replica.status();
+      case CLIENT_STATS -> replica.clientStats();
+      case COMPILE_TIME -> JvmUtils.compileMillis();
+      case WAIT, PROCEED -> contender.setWaiting(request == Request.WAIT);
+      case STALL_DISK, RESUME_DISK -> {
+        replica.setDiskStalled(request == Request.STALL_DISK);
+        yield true;
       }
-    } catch (IOException e) {
-      // The process has exited. Pending requests are failed below.
-      exitExpected |= !process.isAlive();
-    }
-    for (CompletableFuture<String> answer : pending.values()) {
-      answer.completeExceptionally(new IOException(name + " has exited"));
-    }
+    };
   }
 
-  private void handleLine(String line) throws IOException {
-    // Other output, such as a JVM warning, is not a response to a request.
-    if (!line.startsWith(ReplicaMain.RESPONSE_PREFIX)) {
-      Files.write(log, List.of(line), StandardOpenOption.APPEND);
-      return;
-    }
-    String[] parts = line.split(" ", 3);
-    CompletableFuture<String> answer = pending.remove(Long.parseLong(parts[1]));
-    if (answer != null) {
-      answer.complete(parts[2]);
-    }
-  }
-
-  private String request(String what, int secondsMax) {
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    long number = requestIds.incrementAndGet();
-    pending.put(number, answer);
-    synchronized (requests) {
-      requests.println(number + " " + what);
-    }
+  private <T> Optional<T> tryCall(Request request, Class<T> type, int secondsMax) {
     try {
-      return answer.orTimeout(secondsMax, TimeUnit.SECONDS).join();
-    } finally {
-      pending.remove(number);
+      return Optional.of(
+          worker.call(request.name(), type).orTimeout(secondsMax, TimeUnit.SECONDS).join());
+    } catch (CompletionException e) {
+      check();
+      return Optional.empty();
     }
+  }
+
+  private <T> T call(Request request, Class<T> type) {
+    return tryCall(request, type, TIMEOUT_SECONDS)
+        .orElseThrow(() -> new RunFailedException(name + " is not responding. See " + log));
   }
 
   /** Waits until the replica is listening or the startup timeout expires. */
   void awaitStart() {
-    for (int waited = 0; waited < TIMEOUT_SECONDS; waited += STATUS_SECONDS_MAX) {
-      try {
-        var _ = request(ReplicaMain.STATUS, STATUS_SECONDS_MAX);
-        return;
-      } catch (CompletionException e) {
-        check();
-      }
-    }
+    var _ = tryCall(Request.STATUS, Status.class, TIMEOUT_SECONDS);
   }
 
   @Override
   public Status status() {
     check();
     if (process.isAlive() && !isPaused()) {
-      try {
-        lastStatus =
-            ReplicaMain.JSON.readValue(
-                request(ReplicaMain.STATUS, STATUS_SECONDS_MAX), Status.class);
-      } catch (CompletionException e) {
-        check();
-      } catch (IOException e) {
-        throw new UncheckedIOException(name + " sent a malformed status", e);
-      }
+      lastStatus = tryCall(Request.STATUS, Status.class, STATUS_SECONDS_MAX).orElse(lastStatus);
     }
     return lastStatus;
   }
 
   @Override
   public byte[] clientStats() {
-    try {
-      return Base64.getDecoder().decode(request(ReplicaMain.CLIENT_STATS, TIMEOUT_SECONDS));
-    } catch (CompletionException e) {
-      check();
-      throw new IllegalStateException(name + " did not report its state: " + e.getCause(), e);
-    }
+    return call(Request.CLIENT_STATS, byte[].class);
   }
 
-  /**
-   * Checks that the process has not exited unexpectedly.
-   *
-   * @throws RunFailedException if it has; the message includes its last lines of output
-   */
   @Override
   public void check() {
-    if (process.isAlive() || exitExpected) {
-      return;
+    if (!process.isAlive()) {
+      worker.ended().copy().completeOnTimeout(null, STATUS_SECONDS_MAX, TimeUnit.SECONDS).join();
     }
-    String lines;
-    try {
-      var _ = reader.join(Duration.ofSeconds(STATUS_SECONDS_MAX));
-      List<String> all = Files.readAllLines(log);
-      lines = String.join("\n", all.subList(Math.max(0, all.size() - LAST_LINES), all.size()));
-    } catch (IOException e) {
-      lines = "cannot read the replica's output: " + e;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      lines = "interrupted while reading the replica's output";
-    }
-    throw new RunFailedException(
-        "%s exited unexpectedly with status %s. Last lines of %s:%n%s"
-            .formatted(name, process.exitValue(), log, lines));
-  }
-
-  /** Kills the process with SIGKILL. */
-  @Override
-  public CompletableFuture<Void> abort() {
-    exitExpected = true;
-    cpuNanos();
-    process.destroyForcibly();
-    return exited;
+    super.check();
   }
 
   @Override
-  public void stallDisk() {
-    stalled = true;
-    var _ = request(ReplicaMain.STALL_DISK, TIMEOUT_SECONDS);
-  }
-
-  @Override
-  public void resumeDisk() {
-    if (stalled) {
-      var _ = request(ReplicaMain.RESUME_DISK, TIMEOUT_SECONDS);
-      stalled = false;
+  public void setDiskStalled(boolean stall) {
+    if (stall != stalled) {
+      stalled = stall;
+      var _ = call(stall ? Request.STALL_DISK : Request.RESUME_DISK, Boolean.class);
     }
   }
 
   @Override
   public long compileMillis() {
-    try {
-      return Long.parseLong(request(ReplicaMain.COMPILE_TIME, TIMEOUT_SECONDS));
-    } catch (CompletionException e) {
-      check();
-      throw new RunFailedException(name + " is not responding. See " + log, e);
-    }
+    return call(Request.COMPILE_TIME, Long.class);
   }
 
   void setWaiting(boolean waiting) {
-    var _ = request(waiting ? ReplicaMain.WAIT : ReplicaMain.PROCEED, TIMEOUT_SECONDS);
+    var _ = call(waiting ? Request.WAIT : Request.PROCEED, Boolean.class);
   }
 }

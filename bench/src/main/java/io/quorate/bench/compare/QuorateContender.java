@@ -234,13 +234,8 @@ final class QuorateContender implements Contender {
     }
 
     @Override
-    public void stallDisk() {
-      disk.stall();
-    }
-
-    @Override
-    public void resumeDisk() {
-      disk.resume();
+    public void setDiskStalled(boolean stalled) {
+      disk.setStalled(stalled);
     }
   }
 }

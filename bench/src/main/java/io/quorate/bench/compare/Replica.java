@@ -3,6 +3,7 @@
 package io.quorate.bench.compare;
 
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** One replica under test, in this process or another. Thread-safe. */
@@ -37,18 +38,13 @@ public interface Replica {
   /** Resumes the replica after it was paused. */
   default void resume() {}
 
-  /**
-   * Makes log writes hang without failing.
-   *
-   * @throws UnsupportedOperationException if the replica's disk access cannot be intercepted
-   */
-  default void stallDisk() {
-    throw new UnsupportedOperationException(
-        "disk stalls are supported only for Quorate's backends");
+  /** Makes log writes hang without failing, or releases them. Only Quorate's backends can stall. */
+  default void setDiskStalled(boolean stalled) {
+    if (stalled) {
+      throw new UnsupportedOperationException(
+          "disk stalls are supported only for Quorate's backends");
+    }
   }
-
-  /** Unblocks the replica's disk writes if they are stalled. */
-  default void resumeDisk() {}
 
   /**
    * Checks that the replica is still running.
@@ -82,5 +78,10 @@ public interface Replica {
    * @param counters its counters since startup, named as in {@code docs/operating/metrics.md}; may
    *     be empty
    */
-  record Status(boolean isLeader, long epoch, long applied, SortedMap<String, Long> counters) {}
+  record Status(boolean isLeader, long epoch, long applied, SortedMap<String, Long> counters) {
+    /** Creates the status of another library, whose metrics are not comparable with Quorate's. */
+    public Status(boolean isLeader, long epoch, long applied) {
+      this(isLeader, epoch, applied, new TreeMap<>());
+    }
+  }
 }

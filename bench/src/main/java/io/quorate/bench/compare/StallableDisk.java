@@ -16,16 +16,13 @@ final class StallableDisk {
   /** Completes when the current stall ends. */
   private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
-  /** Blocks all writes. */
-  synchronized void stall() {
-    if (resumed.isDone()) {
+  /** Blocks all writes, or releases them. */
+  synchronized void setStalled(boolean stalled) {
+    if (!stalled) {
+      resumed.complete(null);
+    } else if (resumed.isDone()) {
       resumed = new CompletableFuture<>();
     }
-  }
-
-  /** Ends the stall and releases the blocked writes. */
-  void resume() {
-    resumed.complete(null);
   }
 
   /** Wraps a storage engine so that its writes block during an injected disk stall. */

@@ -2,13 +2,14 @@
 
 package io.quorate.bench.idle;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static io.quorate.bench.WorkerJvm.JSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.WorkerJvm;
 import io.quorate.bench.compare.FreePorts;
-import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -29,11 +32,10 @@ import java.util.stream.Stream;
  */
 public final class IdleGroups implements AutoCloseable {
   private static final int IDLE_SECONDS = Integer.getInteger("quorate.idle.seconds", 60);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path directory;
   private final List<String> settings = new ArrayList<>();
-  private final Map<Integer, Process> processes = new TreeMap<>();
+  private final Map<Integer, WorkerJvm> hosts = new TreeMap<>();
   private final ObjectNode result = JSON.createObjectNode();
 
   private IdleGroups(Path directory, String backend, List<String> overrides) {
@@ -86,7 +88,7 @@ public final class IdleGroups implements AutoCloseable {
     report("idle", ask(node -> "measure " + IDLE_SECONDS, 1, 2, 3));
 
     fromNanos = System.nanoTime();
-    kill(process(1));
+    kill(host(1));
     report("writesAfterKill", ask(node -> "write 2 " + (node - 2) + " 2", 2, 3));
     report("recoverMillis", millisSince(fromNanos));
 
@@ -111,43 +113,37 @@ public final class IdleGroups implements AutoCloseable {
   private void launch(int node) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("n" + node));
     arguments.addAll(settings);
-    processes.put(
-        node,
-        ChildJvm.of(List.of("-Xmx2g"), IdleHost.class, arguments)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
-            .start());
+    Path log = directory.resolve("n" + node + ".log");
+    hosts.put(node, new WorkerJvm(List.of("-Xmx2g"), IdleHost.class, arguments, log));
   }
 
   /** Sends a request to each of the processes, and then waits for all responses. */
   private ArrayNode ask(IntFunction<String> request, int... nodes) throws IOException {
+    Map<Integer, CompletableFuture<JsonNode>> calls = new TreeMap<>();
     for (int node : nodes) {
-      process(node).outputWriter(StandardCharsets.UTF_8).append(request.apply(node) + "\n").flush();
+      calls.put(node, host(node).call(request.apply(node), JsonNode.class));
     }
     ArrayNode responses = JSON.createArrayNode();
-    for (int node : nodes) {
-      String line = process(node).inputReader(StandardCharsets.UTF_8).readLine();
-      if (line == null) {
-        throw new IOException("n" + node + " has failed. See " + log(node));
+    for (var call : calls.entrySet()) {
+      try {
+        responses.add(call.getValue().join());
+      } catch (CompletionException e) {
+        throw new IOException("n" + call.getKey() + " has failed: " + e.getCause(), e);
       }
-      responses.add(JSON.readTree(line));
     }
     return responses;
   }
 
-  private Process process(int node) {
-    return Objects.requireNonNull(processes.get(node));
+  private WorkerJvm host(int node) {
+    return Objects.requireNonNull(hosts.get(node));
   }
 
-  private Path log(int node) {
-    return directory.resolve("n" + node + ".log");
-  }
-
-  private static void kill(Process process) {
-    process.destroyForcibly().onExit().join();
+  private static void kill(WorkerJvm host) {
+    host.process().destroyForcibly().onExit().join();
   }
 
   @Override
   public void close() {
-    processes.values().forEach(IdleGroups::kill);
+    hosts.values().forEach(IdleGroups::kill);
   }
 }

@@ -2,9 +2,9 @@
 
 package io.quorate.bench.idle;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.GroupId;
 import io.quorate.api.HostedGroup;
+import io.quorate.bench.WorkerJvm;
 import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.core.runtime.ThreadPools;
 import io.quorate.node.ConfigBuilder;
@@ -12,11 +12,8 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.counter.Counter;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/**
- * One process of {@link IdleGroups}. It answers each line of standard input with one line of JSON,
- * and exits if a check fails or the input ends.
- */
+/** One process of {@link IdleGroups}. It exits if a check fails. */
 public final class IdleHost {
   private static final int STARTING_THREADS = 8;
   private static final int CALLS_MAX = 64;
@@ -61,28 +55,19 @@ public final class IdleHost {
     var _ =
         ThreadPools.timer("progress")
             .scheduleWithFixedDelay(idle::logProgress, 10, 10, TimeUnit.SECONDS);
-    var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    ObjectMapper json = new ObjectMapper();
-    try {
-      for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] words = line.split(" ", -1);
-        int number = Integer.parseInt(words[1]);
-        Object result =
-            switch (words[0]) {
-              case "start" -> idle.start(number, List.of(arguments));
-              case "write" ->
-                  idle.write(number, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
-              case "verify" -> idle.verify(number);
-              case "measure" -> idle.measure(Duration.ofSeconds(number));
-              default -> throw new IllegalArgumentException("unknown request: " + line);
-            };
-        System.out.println(json.writeValueAsString(result));
-      }
-    } catch (Exception | Error e) {
-      e.printStackTrace(System.err);
-    } finally {
-      Runtime.getRuntime().halt(1);
-    }
+    WorkerJvm.serve(() -> request -> idle.handle(request.split(" ", -1), List.of(arguments)));
+  }
+
+  private Object handle(String[] words, List<String> arguments)
+      throws InterruptedException, TimeoutException {
+    int number = Integer.parseInt(words[1]);
+    return switch (words[0]) {
+      case "start" -> start(number, arguments);
+      case "write" -> write(number, Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+      case "verify" -> verify(number);
+      case "measure" -> measure(Duration.ofSeconds(number));
+      default -> throw new IllegalArgumentException("unknown request: " + words[0]);
+    };
   }
 
   /** Starts the replicas, and returns the CPU time of the process in milliseconds. */

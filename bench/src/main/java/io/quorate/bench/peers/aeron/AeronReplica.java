@@ -8,7 +8,6 @@ import io.quorate.bench.compare.Replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ final class AeronReplica implements Replica {
 
   @Override
   public Status status() {
-    return new Status(service.isLeader(), 0, service.applied(), new TreeMap<>());
+    return new Status(service.isLeader(), 0, service.applied());
   }
 
   @Override

@@ -21,7 +21,6 @@ import io.quorate.grpc.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -101,7 +100,7 @@ public final class EchoContender implements Contender {
   private record EchoServer(Server server, boolean first) implements Replica {
     @Override
     public Status status() {
-      return new Status(first, 0, 0, new TreeMap<>());
+      return new Status(first, 0, 0);
     }
 
     @Override

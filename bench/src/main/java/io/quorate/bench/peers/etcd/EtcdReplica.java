@@ -11,15 +11,10 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.quorate.bench.compare.ChildProcessReplica;
-import io.quorate.bench.compare.RunFailedException;
 import io.quorate.bench.peers.LoopbackChannels;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A running etcd process. */
 final class EtcdReplica extends ChildProcessReplica {
@@ -27,13 +22,11 @@ final class EtcdReplica extends ChildProcessReplica {
   private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
   private final ManagedChannel channel;
-  private final Path log;
 
   EtcdReplica(Process process, int port, Path log) {
-    super(process);
+    super("etcd", process, log);
 
     this.channel = LoopbackChannels.open(port);
-    this.log = log;
   }
 
   /** Returns the status of a member, or an empty status if it does not respond in time. */
@@ -46,10 +39,9 @@ final class EtcdReplica extends ChildProcessReplica {
       return new Status(
           status.getLeader() == status.getHeader().getMemberId(),
           status.getRaftTerm(),
-          status.getHeader().getRevision(),
-          new TreeMap<>());
+          status.getHeader().getRevision());
     } catch (StatusRuntimeException e) {
-      return new Status(false, 0, 0, new TreeMap<>());
+      return new Status(false, 0, 0);
     }
   }
 
@@ -78,21 +70,8 @@ final class EtcdReplica extends ChildProcessReplica {
   }
 
   @Override
-  public void check() {
-    if (process.isAlive() || channel.isShutdown()) {
-      return;
-    }
-    String problem = "etcd exited unexpectedly with status " + process.exitValue();
-    try (Stream<String> lines = Files.lines(log)) {
-      throw new RunFailedException(problem + ". " + lines.reduce("", (earlier, later) -> later));
-    } catch (IOException e) {
-      throw new RunFailedException(problem, e);
-    }
-  }
-
-  @Override
   public CompletableFuture<Void> abort() {
     channel.shutdownNow();
-    return process.destroyForcibly().onExit().thenAccept(exited -> {});
+    return super.abort();
   }
 }

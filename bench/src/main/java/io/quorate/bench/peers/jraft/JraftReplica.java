@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.Replica;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -28,7 +27,7 @@ final class JraftReplica implements Replica {
 
   @Override
   public Status status() {
-    return new Status(node.isLeader(false), 0, machine.applied(), new TreeMap<>());
+    return new Status(node.isLeader(false), 0, machine.applied());
   }
 
   @Override

@@ -5,7 +5,6 @@ package io.quorate.bench.peers.ratis;
 import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.Replica;
 import java.io.IOException;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -33,8 +32,7 @@ final class RatisReplica implements Replica {
       return new Status(
           info.isLeader() && info.isLeaderReady(),
           info.getCurrentTerm(),
-          info.getLastAppliedIndex(),
-          new TreeMap<>());
+          info.getLastAppliedIndex());
     } catch (IOException e) {
       throw new IllegalStateException("cannot read the status of the Ratis group: " + e, e);
     }
