@@ -2,8 +2,7 @@
 
 package io.quorate.bench.compare;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.quorate.bench.ClassLoaders;
 
 /**
  * A system under test that replicates {@link BenchmarkStateMachine}. It starts replicas, connects
@@ -58,8 +57,6 @@ public interface Contender {
 
   /** Returns the version in the file name of a class's jar, or "unknown". */
   static String version(Class<?> type) {
-    String place = type.getProtectionDomain().getCodeSource().getLocation().getPath();
-    Matcher version = Pattern.compile("-(\\d[^/]*)\\.jar$").matcher(place);
-    return version.find() ? version.group(1) : "unknown";
+    return ClassLoaders.versionOf(type).orElse("unknown");
   }
 }

@@ -3,6 +3,7 @@
 package io.quorate.bench.compare;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserClasses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,13 +39,13 @@ public record CustomWorkloadSpec(
    * @throws IllegalArgumentException if a class is missing or has the wrong type
    */
   public CustomWorkloadSpec {
-    UserClassResolver.load("--machine", machineClass, StateMachine.class, jars);
-    UserClassResolver.load("--commands", commandsClass, Function.class, jars);
+    var _ = UserClasses.factory("--machine", machineClass, StateMachine.class, jars);
+    var _ = UserClasses.factory("--commands", commandsClass, Function.class, jars);
     if (!setupClass.isEmpty()) {
-      UserClassResolver.load("--setup", setupClass, Iterable.class, jars);
+      var _ = UserClasses.factory("--setup", setupClass, Iterable.class, jars);
     }
     if (!queriesClass.isEmpty()) {
-      UserClassResolver.load("--queries", queriesClass, Function.class, jars);
+      var _ = UserClasses.factory("--queries", queriesClass, Function.class, jars);
     }
   }
 
@@ -66,7 +67,7 @@ public record CustomWorkloadSpec(
     if (setupClass.isEmpty()) {
       return;
     }
-    Iterable<?> commands = UserClassResolver.create("--setup", setupClass, Iterable.class, jars);
+    Iterable<?> commands = create("--setup", setupClass, Iterable.class);
     List<CompletableFuture<?>> sent = new ArrayList<>();
     long bytes = 0;
     try {
@@ -90,7 +91,7 @@ public record CustomWorkloadSpec(
   }
 
   StateMachine newMachine() {
-    return UserClassResolver.create("--machine", machineClass, StateMachine.class, jars);
+    return create("--machine", machineClass, StateMachine.class);
   }
 
   Supplier<byte[]> commands(RandomGenerator random) {
@@ -103,8 +104,7 @@ public record CustomWorkloadSpec(
 
   private Supplier<byte[]> generator(String option, String name, RandomGenerator random) {
     @SuppressWarnings("unchecked") // A generator of the wrong type fails on its first call.
-    Function<RandomGenerator, byte[]> generator =
-        UserClassResolver.create(option, name, Function.class, jars);
+    Function<RandomGenerator, byte[]> generator = create(option, name, Function.class);
     return () -> {
       try {
         return Objects.requireNonNull(
@@ -113,5 +113,13 @@ public record CustomWorkloadSpec(
         throw new RunFailedException(option + ": " + name + " failed: " + e, e);
       }
     };
+  }
+
+  private <T> T create(String option, String name, Class<T> type) {
+    try {
+      return UserClasses.factory(option, name, type, jars).get();
+    } catch (IllegalArgumentException e) {
+      throw new RunFailedException(String.valueOf(e.getMessage()), e);
+    }
   }
 }

@@ -2,18 +2,18 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.ClassLoaders;
 import io.quorate.bench.WorkerJvm;
-import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * A backend of another build of Quorate. This build's benchmark classes are loaded a second time,
@@ -43,17 +43,11 @@ public final class OtherBuild implements Contender {
 
   private static URL[] classPath(Path directory) {
     for (String place : List.of("cli/target/quorate/lib", "lib", "")) {
-      File[] jars =
-          directory.resolve(place).toFile().listFiles((in, name) -> name.endsWith(".jar"));
-      if (jars != null
-          && Stream.of(jars).anyMatch(jar -> jar.getName().startsWith("quorate-node"))) {
-        return Stream.concat(
-                Stream.of(OtherBuild.class.getProtectionDomain().getCodeSource().getLocation()),
-                Stream.of(jars)
-                    .filter(jar -> !jar.getName().startsWith("quorate-bench"))
-                    .sorted()
-                    .map(OtherBuild::toUrl))
-            .toArray(URL[]::new);
+      List<URL> jars = new ArrayList<>(ClassLoaders.jarsIn(directory.resolve(place)));
+      if (jars.stream().anyMatch(jar -> jar.getPath().matches(".*/quorate-node[^/]*"))) {
+        jars.removeIf(jar -> jar.getPath().matches(".*/quorate-bench[^/]*"));
+        jars.addFirst(ClassLoaders.locationOf(OtherBuild.class));
+        return jars.toArray(URL[]::new);
       }
     }
     throw new IllegalArgumentException(
@@ -61,14 +55,6 @@ public final class OtherBuild implements Contender {
             + directory
             + " has no jars of Quorate. Pass a distribution, or a checkout in which './quorate"
             + " --version' has run");
-  }
-
-  private static URL toUrl(File jar) {
-    try {
-      return jar.toURI().toURL();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Override
@@ -87,15 +73,14 @@ public final class OtherBuild implements Contender {
   }
 
   private <T> T call(Class<T> type, ClusterUnderTestConfig setup, int node) {
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(loader);
     try {
-      return type.cast(
+      String json = WorkerJvm.JSON.writeValueAsString(setup);
+      Method create =
           loader
               .loadClass(OtherBuild.class.getName())
-              .getMethod("create", Class.class, String.class, int.class)
-              .invoke(null, type, WorkerJvm.JSON.writeValueAsString(setup), node));
+              .getMethod("create", Class.class, String.class, int.class);
+      return type.cast(
+          ClassLoaders.withContext(loader, () -> create.invoke(null, type, json, node)));
     } catch (ReflectiveOperationException | IOException | LinkageError e) {
       throw new RunFailedException(
           "--build: cannot run "
@@ -105,8 +90,6 @@ public final class OtherBuild implements Contender {
               + ": "
               + Objects.requireNonNullElse(e.getCause(), e),
           e);
-    } finally {
-      thread.setContextClassLoader(before);
     }
   }
 

@@ -2,10 +2,10 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.ClassLoaders;
+import io.quorate.bench.Forwarding;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.MalformedURLException;
-import java.net.URISyntaxException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 
 /**
  * Loads a third-party library and its dependencies in isolation. SOFAJRaft, for example, needs much
@@ -28,7 +28,6 @@ import java.util.stream.Stream;
  */
 final class ThirdPartyClassLoader extends URLClassLoader {
   private static final String ADAPTERS = "io.quorate.bench.peers.";
-  private static final int PARENT_LEVELS_MAX = 2;
   private static final List<String> SHARED =
       List.of("java.", "javax.", "jdk.", "sun.", "io.quorate.", "org.slf4j.", "org.rocksdb.");
 
@@ -41,30 +40,28 @@ final class ThirdPartyClassLoader extends URLClassLoader {
     if (peer.equals(ContenderRegistry.ECHO) || peer.equals(ContenderRegistry.ETCD)) {
       return newAdapter(peer, ThirdPartyClassLoader.class.getClassLoader());
     }
-    Path own = codeLocation();
-    Path directory = findJarDirectory(own, peer);
-    List<URL> urls = new ArrayList<>();
-    try (Stream<Path> files =
-        Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
-      for (Path jar : files.sorted().toList()) {
-        urls.add(jar.toUri().toURL());
-      }
-      if (urls.isEmpty()) {
-        throw new RunFailedException(
-            "the jars for "
-                + peer
-                + " are missing from "
-                + directory
-                + ". Copy them from the distribution archive, or build them with Maven");
-      }
-      urls.add(own.toUri().toURL());
-    } catch (MalformedURLException e) {
-      throw new IllegalStateException("cannot create a URL for a file in " + directory, e);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + directory, e);
+    URL own = ClassLoaders.locationOf(ThirdPartyClassLoader.class);
+    Path directory = findJarDirectory(Path.of(URI.create(own.toString())), peer);
+    List<URL> urls = new ArrayList<>(ClassLoaders.jarsIn(directory));
+    if (urls.isEmpty()) {
+      throw new RunFailedException(
+          "the jars for %s are missing from %s. Copy them from the distribution archive, or build them with Maven"
+              .formatted(peer, directory));
     }
-    ThirdPartyClassLoader loader = new ThirdPartyClassLoader(urls.toArray(new URL[0]));
-    return loader.withContextLoader(() -> loader.new IsolatedContender(newAdapter(peer, loader)));
+    urls.add(own);
+    ClassLoader loader = new ThirdPartyClassLoader(urls.toArray(URL[]::new));
+    Contender adapter = ClassLoaders.withContext(loader, () -> newAdapter(peer, loader));
+    // The library's threads must inherit its class loader.
+    for (String method : List.of("start", "connect")) {
+      adapter =
+          Forwarding.intercept(
+              Contender.class,
+              adapter,
+              method,
+              (_, original) ->
+                  ClassLoaders.withContext(loader, () -> Objects.requireNonNull(original.call())));
+    }
+    return adapter;
   }
 
   private static Contender newAdapter(String peer, ClassLoader loader) {
@@ -91,25 +88,9 @@ final class ThirdPartyClassLoader extends URLClassLoader {
    * directory.
    */
   private static Path findJarDirectory(Path own, String peer) {
-    Path first = own.resolveSibling("peers").resolve(peer);
-    Path at = own.getParent();
-    for (int above = 0; above < PARENT_LEVELS_MAX && at != null; above++) {
-      Path directory = at.resolve("peers").resolve(peer);
-      if (Files.isDirectory(directory)) {
-        return directory;
-      }
-      at = at.getParent();
-    }
-    return first;
-  }
-
-  private static Path codeLocation() {
-    try {
-      return Path.of(
-          ThirdPartyClassLoader.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException("cannot locate the benchmark classes", e);
-    }
+    Path beside = own.resolveSibling("peers").resolve(peer);
+    Path above = own.resolveSibling("../peers").resolve(peer).normalize();
+    return !Files.isDirectory(beside) && Files.isDirectory(above) ? above : beside;
   }
 
   @Override
@@ -146,58 +127,5 @@ final class ThirdPartyClassLoader extends URLClassLoader {
   @Override
   public Enumeration<URL> getResources(String name) throws IOException {
     return findResources(name);
-  }
-
-  private <T> T withContextLoader(java.util.function.Supplier<T> work) {
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(this);
-    try {
-      return work.get();
-    } finally {
-      thread.setContextClassLoader(before);
-    }
-  }
-
-  /**
-   * Sets the context class loader around calls to a third-party library, so that its threads
-   * inherit it.
-   */
-  private final class IsolatedContender implements Contender {
-    private final Contender peer;
-
-    IsolatedContender(Contender peer) {
-      this.peer = peer;
-    }
-
-    @Override
-    public boolean setWaiting(boolean waiting) {
-      return peer.setWaiting(waiting);
-    }
-
-    @Override
-    public int extraPorts() {
-      return peer.extraPorts();
-    }
-
-    @Override
-    public ContenderDescription describe(ClusterUnderTestConfig setup) {
-      return peer.describe(setup);
-    }
-
-    @Override
-    public Replica start(ClusterUnderTestConfig setup, int node) {
-      return withContextLoader(() -> peer.start(setup, node));
-    }
-
-    @Override
-    public LoadClient connect(ClusterUnderTestConfig setup) {
-      return withContextLoader(() -> peer.connect(setup));
-    }
-
-    @Override
-    public void cleanUp(ClusterUnderTestConfig setup) {
-      peer.cleanUp(setup);
-    }
   }
 }

@@ -2,14 +2,13 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.ClassLoaders;
 import io.quorate.bench.report.ResultsJson.OmitEmpty;
 import io.quorate.bench.report.ResultsJson.OmitNull;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -29,7 +28,6 @@ record HostInfo(
     String java) {
   private static final Path CPUS = Path.of("/proc/cpuinfo");
   private static final Pattern MODEL = Pattern.compile("(?m)^model name\\s*:\\s*(.+)$");
-  private static final Pattern JAR = Pattern.compile(".*?-(\\d[^/]*)\\.jar$");
 
   /**
    * The libraries whose versions are reported. Each is mapped to one of its classes, which is used
@@ -78,28 +76,13 @@ record HostInfo(
   static Map<String, String> versions() {
     Map<String, String> versions = new TreeMap<>();
     LIBRARIES.forEach((name, type) -> {
-      String version = version(type);
-      if (version != null) {
-        versions.put(name, version);
+      try {
+        Class<?> found = Class.forName(type, false, HostInfo.class.getClassLoader());
+        versions.put(name, ClassLoaders.versionOf(found).orElse("(development)"));
+      } catch (ClassNotFoundException e) {
+        // The library is not on the class path.
       }
     });
     return versions;
-  }
-
-  private static @Nullable String version(String type) {
-    try {
-      CodeSource source =
-          Class.forName(type, false, HostInfo.class.getClassLoader())
-              .getProtectionDomain()
-              .getCodeSource();
-      URL place = source == null ? null : source.getLocation();
-      if (place == null) {
-        return null;
-      }
-      Matcher version = JAR.matcher(place.getPath());
-      return version.matches() ? version.group(1) : "(development)";
-    } catch (ClassNotFoundException e) {
-      return null;
-    }
   }
 }

@@ -3,7 +3,10 @@
 package io.quorate.cli.serve;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.bench.UserClasses;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
+import io.quorate.coordination.CoordinationStateMachine;
 import io.quorate.samples.kv.KvStateMachine;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
@@ -44,6 +47,17 @@ public final class MachineOptions {
       throw CommandException.usageError(
           "--jars requires --machine with your state machine's class");
     }
-    return StateMachineLoader.factory(machine, jars);
+    return factory(machine, jars);
+  }
+
+  /**
+   * Loads a state machine by its fully qualified class name, or by the name {@code coordination}.
+   */
+  static Supplier<StateMachine> factory(String name, String jars) {
+    String type = name.equals("coordination") ? CoordinationStateMachine.class.getName() : name;
+    Supplier<StateMachine> factory =
+        ArgumentUtils.parse(
+            "", () -> UserClasses.factory("--machine", type, StateMachine.class, jars));
+    return () -> ArgumentUtils.parse("", factory);
   }
 }

@@ -86,9 +86,10 @@ public final class ReplayCommand extends Subcommand {
 
   private StateMachine loadOldCode() {
     try {
-      return StateMachineLoader.load(
-          oldMachine == null ? machine.machine() : oldMachine,
-          oldJars == null ? machine.jars() : oldJars);
+      return MachineOptions.factory(
+              oldMachine == null ? machine.machine() : oldMachine,
+              oldJars == null ? machine.jars() : oldJars)
+          .get();
     } catch (CommandException e) {
       throw CommandException.usageError(
           String.valueOf(e.getMessage()).replaceAll("--(jars|machine)", "--old-$1"));

@@ -2,6 +2,7 @@
 
 package io.quorate.cli.sim;
 
+import io.quorate.bench.ClassLoaders;
 import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.sim.rule.Rule;
 import java.io.IOException;
@@ -87,17 +88,16 @@ final class MutantClassLoader extends ClassLoader {
 
   private static int execute(CommandLine root, String[] args) {
     MutantClassLoader loader = new MutantClassLoader(MutantClassLoader.class.getClassLoader());
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(loader);
     try {
-      String main = root.getCommand().getClass().getName();
-      Object command = loader.loadClass(main).getMethod("commandLine").invoke(null);
-      return ((CommandLine) command).setOut(root.getOut()).setErr(root.getErr()).execute(args);
+      Class<?> main = loader.loadClass(root.getCommand().getClass().getName());
+      return ClassLoaders.withContext(
+          loader,
+          () -> {
+            var command = (CommandLine) main.getMethod("commandLine").invoke(null);
+            return command.setOut(root.getOut()).setErr(root.getErr()).execute(args);
+          });
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("cannot load the protocol classes for --without", e);
-    } finally {
-      thread.setContextClassLoader(before);
     }
   }
 

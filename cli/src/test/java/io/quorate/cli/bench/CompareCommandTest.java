@@ -189,7 +189,7 @@ public final class CompareCommandTest {
     assertThat(output).containsPattern("rejected by the state machine +0\n");
 
     compare(2, shop, "--setup", Puts.class.getName());
-    assertThat(output).contains("must implement java.lang.Iterable");
+    assertThat(output).contains("does not implement java.lang.Iterable");
   }
 
   @ParameterizedTest
@@ -436,9 +436,9 @@ public final class CompareCommandTest {
         "--data-dir a --set quorate.data-dir=b | cannot be combined with --data-dir",
         "--config a.conf --rtt 2ms | --rtt cannot be combined with --config",
         "--machine a.B | needs both --machine CLASS and --commands CLASS",
-        "--machine a.B --commands a.C | class a.B was not found",
-        "--machine a.B --commands a.C --jars no.jar | no.jar does not exist",
-        "--machine java.lang.Object --commands a.C | must implement",
+        "--machine a.B --commands a.C | cannot find class a.B",
+        "--machine a.B --commands a.C --jars no.jar | cannot find no.jar",
+        "--machine java.lang.Object --commands a.C | does not implement",
         "--callers idle | must be callback, blocking or direct"
       })
   void rejectsInvalidOptions(String options, String message) {
