@@ -77,6 +77,11 @@ class UsageErrorsTest {
           compare --fault pause-leader ¦ --fault pause-leader requires each replica to run in its own process. Pass '--layout process'
           compare --fault stall-disk ¦ --fault stall-disk does not apply to the s3 backend, which has no local log. Pass '--backends raft,vsr,paxos' or '--fault s3-503'
           compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
+          compare --backends raft --peers jraft --fault partition-leader ¦ --fault partition-leader is not supported for jraft, whose connections cannot be proxied. Use network namespaces or a firewall
+          compare --backends raft,s3 --fault s3-503 ¦ --fault s3-503 requires --backends s3 and the embedded object store, and cannot be combined with --peers
+          compare --peers ratis --consistency bounded:10 ¦ --consistency bounded:10 is not supported for ratis. Use linearizable reads, or remove --peers
+          compare --durability os ¦ --durability os does not apply to the s3 backend, which has no local log. Remove s3 from --backends
+          compare --consistency bounded:soon ¦ --consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local, was "bounded:soon"
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
           compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a valid rate. Specify the number of calls per second, such as 200/s
           compare --rate -1 ¦ --rate must be between 1 and 10000000 calls per second, was -1

@@ -37,8 +37,6 @@ final class BenchmarkRun {
   private @Nullable Measurement measurement;
 
   private record Measurement(
-      long nanos,
-      ThroughputTimeline timeline,
       String fault,
       SortedMap<String, Long> counts,
       OptionalLong leaderChanges,
@@ -56,14 +54,14 @@ final class BenchmarkRun {
     this.options = options;
     this.group = group;
     this.progress = progress;
-    this.meter = new ResourceUsage.Meter(group, options.deployment().dataDirectory());
+    this.meter = new ResourceUsage.Meter(group, options.dataDirectory());
   }
 
   /** Waits for a leader, and prepares the load. */
   void start() {
     progress.onPhase(contender, "the leader is " + group.awaitLeader());
     workload = new LoadGenerator(options, group.target(), group.driver(options));
-    workload().open();
+
     CustomWorkloadSpec custom = options.customMachine();
     if (custom != null) {
       custom.setUp(group.target());
@@ -109,7 +107,7 @@ final class BenchmarkRun {
     epochBefore = group.epoch();
     countsBefore = group.counters();
     meter.reset();
-    workload().setMeasuring(true);
+    workload().startMeasuring();
   }
 
   /** Measures the fault, if any, while no other group has load, and then stops the load. */
@@ -124,14 +122,11 @@ final class BenchmarkRun {
     double compilerShare = meter.compilerShare();
     String fault =
         options.fault() == CompareOptions.Fault.NONE ? RunResult.NO_FAULT : runWithFault(duration);
-    load.setMeasuring(false);
-    long nanos = load.measuredNanos();
-    ThroughputTimeline timeline = load.timeline();
+    load.stopMeasuring();
+
     meter.stop();
     measurement =
         new Measurement(
-            nanos,
-            timeline,
             fault,
             countsSince(countsBefore),
             epochsSince(epochBefore),
@@ -154,13 +149,14 @@ final class BenchmarkRun {
     progress.onPhase(contender, "checking the history");
     group.setWaiting(false);
     HistoryValidationResult verdict = workload().verify(group);
-    CallStatistics calls = workload().statistics(measured.nanos, measured.timeline);
+    CallStatistics calls = workload().statistics();
     List<BurstResult> bursts =
         overload.multiples().isEmpty() || !verdict.passed()
             ? List.of()
             : new OverloadRun(options, group, calls.perSecond())
                 .run(overload, phase -> progress.onPhase(contender, phase));
     return new RunResult(
+        options,
         contender,
         group.describe(),
         calls,
@@ -170,7 +166,6 @@ final class BenchmarkRun {
         measured.perSecondBeforeFault,
         measured.batchesPerSecond,
         measured.putsPerBatch,
-        options.store().prices(),
         verdict,
         measured.usage,
         warmedUp,

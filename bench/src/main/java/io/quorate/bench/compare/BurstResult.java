@@ -2,25 +2,27 @@
 
 package io.quorate.bench.compare;
 
-import java.util.OptionalDouble;
-import org.HdrHistogram.Histogram;
+import io.quorate.bench.StoredValues.OmitNull;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The result of offering commands at a fixed rate, regardless of responses.
+ * The result of offering commands at a fixed rate, regardless of responses. Rates are multiples of
+ * the capacity.
  *
- * @param multiple the intended rate as a multiple of the capacity
- * @param offeredPerSecond the rate that the load generator reached
- * @param successfulPerSecond the rate of successful responses while the burst lasted
+ * @param multiple the intended rate
+ * @param offered the rate that the load generator reached
+ * @param successful the rate of successful responses while the burst lasted
  * @param refused commands of the burst that failed and were not applied
  * @param unknown commands of the burst whose outcome is unknown
- * @param latencies nanoseconds from the scheduled time to the response, of successful commands
- * @param recoverySeconds time after the burst until latency was normal; empty if it stayed high
+ * @param p50Millis time from the scheduled time to the response, of successful commands
+ * @param recoverySeconds time after the burst until latency was normal; null if it stayed high
  */
 public record BurstResult(
     double multiple,
-    double offeredPerSecond,
-    double successfulPerSecond,
+    double offered,
+    double successful,
     long refused,
     long unknown,
-    Histogram latencies,
-    OptionalDouble recoverySeconds) {}
+    @OmitNull @Nullable Double p50Millis,
+    @OmitNull @Nullable Double p99Millis,
+    @OmitNull @Nullable Double recoverySeconds) {}

@@ -35,21 +35,7 @@ public record CallStatistics(
     return answered * 1e9 / measuredNanos;
   }
 
-  /** Returns the latency in milliseconds at a percentile from 0 to 100. */
-  public double millisAt(double percentile) {
-    return latencies.getValueAtPercentile(percentile) / 1e6;
-  }
-
-  /** Returns the highest latency in milliseconds. */
-  public double maxMillis() {
-    return latencies.getMaxValue() / 1e6;
-  }
-
-  public double rejectedPercent() {
-    return perCall(100.0 * rejected);
-  }
-
-  double perCall(double total) {
+  public double perCall(double total) {
     return answered == 0 ? 0 : total / answered;
   }
 }

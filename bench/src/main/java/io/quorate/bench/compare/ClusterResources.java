@@ -18,11 +18,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The temporary directory, ports, proxies and object store of one group. */
-final class ClusterResources implements AutoCloseable {
+public final class ClusterResources implements AutoCloseable {
   private static final FaultConfig ALL_THROTTLED = new FaultConfig(1, 1, 0, 0, 0, 0, 1, 0);
-
-  /** The default burst allowance would outlast a round. This one only absorbs slow requests. */
-  private static final String SUSTAINED_PUT_BURST = "4";
 
   private final CompareOptions options;
   private final Path directory;
@@ -30,17 +27,16 @@ final class ClusterResources implements AutoCloseable {
   private @Nullable S3Endpoint endpoint;
   private @Nullable ExternalBucket bucket;
 
-  ClusterResources(CompareOptions options) throws IOException {
+  public ClusterResources(CompareOptions options) throws IOException {
     this.options = options;
     directory =
-        Files.createTempDirectory(
-            options.deployment().dataDirectory().toAbsolutePath(), "quorate-compare-");
+        Files.createTempDirectory(options.dataDirectory().toAbsolutePath(), "quorate-compare-");
   }
 
   /** Allocates the resources for the group. This method must be called only once. */
-  ClusterUnderTestConfig allocate(String contender, int extraPorts) throws IOException {
-    ClusterUnderTestConfig.Store store =
-        ContenderRegistry.usesBucket(contender) ? openStore() : null;
+  public ClusterUnderTestConfig allocate(String contender, int extraPorts, boolean usesBucket)
+      throws IOException {
+    ClusterUnderTestConfig.Store store = usesBucket ? openStore() : null;
     List<Integer> free = FreePorts.find(options.replicas() * (1 + extraPorts));
     List<Integer> ports = free.subList(0, options.replicas());
     List<List<Integer>> extra = new ArrayList<>();
@@ -51,9 +47,6 @@ final class ClusterResources implements AutoCloseable {
     // Remove the data-dir override, because the group's temporary directory was already created
     // under it.
     settings.remove("quorate.data-dir");
-    if (store != null && options.ratePerSecond() == 0) {
-      settings.putIfAbsent("quorate.s3.put-burst", SUSTAINED_PUT_BURST);
-    }
     if (bucket != null) {
       // Remove the prefix override, because the group's unique key prefix already starts with it.
       settings.remove("quorate.s3.prefix");
@@ -102,7 +95,7 @@ final class ClusterResources implements AutoCloseable {
   }
 
   private List<List<Integer>> dialPorts(List<Integer> ports) throws IOException {
-    Duration roundTrip = options.deployment().roundTrip();
+    Duration roundTrip = options.roundTrip();
     boolean proxied = injectsPartition() || !roundTrip.isZero();
     List<List<Integer>> dialPorts = new ArrayList<>();
     for (int from = 1; from <= ports.size(); from++) {

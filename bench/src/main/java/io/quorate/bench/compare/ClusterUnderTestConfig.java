@@ -2,8 +2,14 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.node.QuorateConfig;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +44,12 @@ public record ClusterUnderTestConfig(
     BenchmarkRunConfig mode,
     SortedMap<String, String> settings,
     @Nullable CustomWorkloadSpec customMachine) {
+
+  /**
+   * The duration of the S3 leader lease. The lease expires before a new leader could take over, so
+   * it does not delay failover.
+   */
+  private static final String S3_LEASE = "2 s";
 
   /**
    * The location of a group's log in an object store.
@@ -77,5 +89,36 @@ public record ClusterUnderTestConfig(
   /** Creates a state machine for one replica. */
   public BenchmarkStateMachine machine() {
     return new BenchmarkStateMachine(keys, clients, mode.applyNanos());
+  }
+
+  /**
+   * Returns the configuration of a replica of Quorate, which reaches the members at these ports.
+   */
+  public QuorateConfig replicaConfig(int node, List<Integer> memberPorts) {
+    Map<String, String> all = new TreeMap<>();
+    BiConsumer<String, Object> set = (key, value) -> all.put("quorate." + key, value.toString());
+    String backend = ContenderRegistry.systemOf(contender);
+    set.accept("group", group);
+    set.accept("backend", backend);
+    set.accept("data-dir", directory);
+    for (int i = 0; i < memberPorts.size(); i++) {
+      set.accept("members.n" + (i + 1), "127.0.0.1:" + memberPorts.get(i));
+    }
+    if (store != null) {
+      set.accept("s3.bucket", store.bucket);
+      set.accept("s3.prefix", store.prefix);
+      set.accept("s3.endpoint", store.urls.get(node - 1));
+      set.accept("s3.credentials", store.embedded ? "none" : "chain");
+      // The startup check takes several seconds per replica, and the embedded server passes it.
+      set.accept("s3.probe", !store.embedded);
+    } else if (!synced()) {
+      set.accept("disk.durability", "os");
+    }
+    if (mode.consistency() instanceof ReadConsistency.Lease) {
+      set.accept(
+          store == null ? backend + ".lease-reads" : "s3.lease", store == null ? true : S3_LEASE);
+    }
+    all.putAll(settings);
+    return QuorateConfig.parse("", NodeId.of("n" + node), all);
   }
 }

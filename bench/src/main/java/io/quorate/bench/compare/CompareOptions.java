@@ -2,6 +2,9 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.TempDirectories;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.config.Quantities;
 import io.quorate.s3.endpoint.LatencyModel;
 import java.net.URI;
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a comparison, which apply to every contender (system under test).
  *
+ * @param point the value of the swept option as the user wrote it, or empty if there is no sweep
  * @param backends names of the contenders
  * @param replicas size of each group
  * @param warmup duration of the load before each measurement
@@ -34,9 +38,13 @@ import org.jspecify.annotations.Nullable;
  * @param store object store for the contenders that need one
  * @param settings overrides of the default settings, by full key
  * @param mode layout, durability and read consistency
+ * @param dataDirectory the directory in which each run creates a temporary subdirectory
+ * @param roundTrip the round-trip time that is added between replicas
+ * @param runningGroup an existing group to measure, or null to start groups on this machine
  * @param customMachine the user's state machine, or null for the built-in one
  */
 public record CompareOptions(
+    String point,
     List<String> backends,
     int replicas,
     Duration warmup,
@@ -48,13 +56,16 @@ public record CompareOptions(
     int readPercent,
     int keys,
     Fault fault,
+    OverloadPlan overload,
     int repeat,
     long seed,
     Path report,
     ObjectStoreOptions store,
     SortedMap<String, String> settings,
     BenchmarkRunConfig mode,
-    DeploymentOptions deployment,
+    Path dataDirectory,
+    Duration roundTrip,
+    @Nullable GroupConfig runningGroup,
     @Nullable CustomWorkloadSpec customMachine) {
 
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
@@ -75,7 +86,11 @@ public record CompareOptions(
    * @param prices the request prices
    */
   public record ObjectStoreOptions(
-      @Nullable URI url, String bucket, LatencyModel latency, PriceList prices) {}
+      @Nullable URI url, String bucket, LatencyModel latency, PriceList prices) {
+    public static ObjectStoreOptions embedded(LatencyModel latency) {
+      return new ObjectStoreOptions(null, "compare", latency, PriceList.builtIn("standard"));
+    }
+  }
 
   /** The fault that is injected at the end of a round. */
   public enum Fault {
@@ -107,7 +122,7 @@ public record CompareOptions(
   public CompareOptions {
     require(!backends.isEmpty(), "--backends must name at least one backend");
     require(
-        (replicas >= 1 && replicas <= 7) || deployment.runningGroup() != null,
+        (replicas >= 1 && replicas <= 7) || runningGroup != null,
         "--replicas must be between 1 and 7, was " + replicas);
     require(
         replicas >= 3 || fault == Fault.NONE || fault == Fault.S3_503,
@@ -130,6 +145,9 @@ public record CompareOptions(
         mode.connections() <= clients,
         "--connections must not exceed --clients (%s), was %s"
             .formatted(clients, mode.connections()));
+    require(
+        !roundTrip.isNegative() && roundTrip.compareTo(Duration.ofMillis(500)) <= 0,
+        "--rtt must be between 0 and 500 ms, was " + Quantities.format(roundTrip));
     require(!warmup.isNegative(), "--warmup must not be negative");
     require(repeat >= 1, "--repeat must be at least 1, was " + repeat);
     validateCombination(
@@ -140,7 +158,7 @@ public record CompareOptions(
         "--fault " + fault.optionValue() + " is not supported for another build. Remove --build");
     boolean noPeers = Collections.disjoint(backends, ContenderRegistry.PEERS);
     require(
-        noPeers || deployment.roundTrip().isZero(),
+        noPeers || roundTrip.isZero(),
         "--rtt is not supported for third-party libraries. Remove --peers");
     require(
         noPeers || customMachine == null,
@@ -148,7 +166,7 @@ public record CompareOptions(
     require(
         customMachine == null || readPercent == 0 || !customMachine.queriesClass().isEmpty(),
         "--reads requires a query generator when --machine is set. Pass --queries CLASS");
-    if (deployment.runningGroup() != null) {
+    if (runningGroup != null) {
       require(
           fault == Fault.NONE,
           "faults cannot be injected into a running group (--config). Remove --fault");
@@ -173,32 +191,43 @@ public record CompareOptions(
    * options are unchanged when benchmarking a group that is already running.
    */
   CompareOptions forWarmUpRound() {
-    if (!autoWarmup || deployment.runningGroup() != null) {
+    if (!autoWarmup || runningGroup != null) {
       return this;
     }
+    Builder fast = toBuilder();
+    fast.ratePerSecond = 0;
     // Use a minimal nonzero delay, so that traffic still passes through the proxies and their code
     // is also JIT-compiled.
-    Duration roundTrip = deployment.roundTrip().isZero() ? Duration.ZERO : Duration.ofNanos(2);
-    return new CompareOptions(
-        backends,
-        replicas,
-        warmup,
-        autoWarmup,
-        duration,
-        clients,
-        /* ratePerSecond= */ 0,
-        payloadBytes,
-        readPercent,
-        keys,
-        fault,
-        repeat,
-        seed,
-        report,
-        store,
-        settings,
-        mode,
-        new DeploymentOptions(deployment.dataDirectory(), roundTrip, null),
-        customMachine);
+    fast.roundTrip = roundTrip.isZero() ? Duration.ZERO : Duration.ofNanos(2);
+    return fast.build();
+  }
+
+  Builder toBuilder() {
+    Builder copy = new Builder();
+    copy.point = point;
+    copy.backends = backends;
+    copy.replicas = replicas;
+    copy.warmup = warmup;
+    copy.autoWarmup = autoWarmup;
+    copy.duration = duration;
+    copy.clients = clients;
+    copy.ratePerSecond = ratePerSecond;
+    copy.payloadBytes = payloadBytes;
+    copy.readPercent = readPercent;
+    copy.keys = keys;
+    copy.fault = fault;
+    copy.overload = overload;
+    copy.repeat = repeat;
+    copy.seed = seed;
+    copy.report = report;
+    copy.store = store;
+    copy.settings.putAll(settings);
+    copy.mode = mode;
+    copy.dataDirectory = dataDirectory;
+    copy.roundTrip = roundTrip;
+    copy.runningGroup = runningGroup;
+    copy.customMachine = customMachine;
+    return copy;
   }
 
   /** Returns a copy of the settings in which every key has the optional {@code quorate.} prefix. */
@@ -268,6 +297,64 @@ public record CompareOptions(
   private static void require(boolean condition, String message) {
     if (!condition) {
       throw new IllegalArgumentException(message);
+    }
+  }
+
+  /** Options that are not validated yet. The defaults describe one short round without a fault. */
+  public static final class Builder {
+    public String point = "";
+    public List<String> backends;
+    public int replicas = 3;
+    public Duration warmup = Duration.ZERO;
+    public boolean autoWarmup;
+    public Duration duration = Duration.ofSeconds(1);
+    public int clients = 16;
+    public int ratePerSecond;
+    public int payloadBytes = 256;
+    public int readPercent;
+    public int keys = 1024;
+    public Fault fault = Fault.NONE;
+    public OverloadPlan overload = OverloadPlan.NONE;
+    public int repeat = 1;
+    public long seed = 1;
+    public Path report = Path.of("report");
+    public ObjectStoreOptions store = ObjectStoreOptions.embedded(LatencyModel.NONE);
+    public final SortedMap<String, String> settings = new TreeMap<>();
+    public BenchmarkRunConfig mode = BenchmarkRunConfig.DEFAULT;
+    public Path dataDirectory = TempDirectories.parent();
+    public Duration roundTrip = Duration.ZERO;
+    public @Nullable GroupConfig runningGroup;
+    public @Nullable CustomWorkloadSpec customMachine;
+
+    public Builder(String... backends) {
+      this.backends = List.of(backends);
+    }
+
+    public CompareOptions build() {
+      return new CompareOptions(
+          point,
+          backends,
+          replicas,
+          warmup,
+          autoWarmup,
+          duration,
+          clients,
+          ratePerSecond,
+          payloadBytes,
+          readPercent,
+          keys,
+          fault,
+          overload,
+          repeat,
+          seed,
+          report,
+          store,
+          new TreeMap<>(settings),
+          mode,
+          dataDirectory,
+          roundTrip,
+          runningGroup,
+          customMachine);
     }
   }
 }

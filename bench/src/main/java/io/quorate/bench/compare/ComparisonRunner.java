@@ -31,10 +31,11 @@ public final class ComparisonRunner {
     default void run(List<String> contenders, int round, int rounds) {}
 
     /** Called when a run enters a new phase. */
-    void onPhase(String contender, String what);
+    default void onPhase(String contender, String what) {}
 
     /** Called after each turn, and at least once per second of load. */
-    void onSecond(String contender, String phase, long remainingSeconds, long callsPerSecond);
+    default void onSecond(
+        String contender, String phase, long remainingSeconds, long callsPerSecond) {}
   }
 
   /** Starts a replica group for the system under test with the given name. */
@@ -79,19 +80,15 @@ public final class ComparisonRunner {
 
   /** Runs all contenders and returns their results round by round. */
   public List<RunResult> run() throws InterruptedException {
-    return run(OverloadPlan.NONE);
-  }
-
-  List<RunResult> run(OverloadPlan overload) throws InterruptedException {
     List<RunResult> results = new ArrayList<>();
-    List<List<String>> cohorts = cohorts(overload);
+    List<List<String>> cohorts = cohorts();
     for (int round = options.hasWarmUpRound() ? 0 : 1; round <= options.repeat(); round++) {
       List<RunResult> ofRound = new ArrayList<>();
       for (List<String> cohort : round % 2 == 0 ? cohorts.reversed() : cohorts) {
         progress.run(cohort, round, options.repeat());
         List<String> order = new ArrayList<>(cohort);
         Collections.rotate(order, 1 - round);
-        ofRound.addAll(runTogether(order, round, overload));
+        ofRound.addAll(runTogether(order, round));
       }
       ofRound.sort(
           Comparator.comparingInt(result -> options.backends().indexOf(result.contender())));
@@ -108,8 +105,8 @@ public final class ComparisonRunner {
    * Returns the contenders that take turns with each other. Pauses would distort a load that
    * follows a schedule, and would refill the PUT limit of S3.
    */
-  private List<List<String>> cohorts(OverloadPlan overload) {
-    boolean scheduled = options.ratePerSecond() > 0 || !overload.multiples().isEmpty();
+  private List<List<String>> cohorts() {
+    boolean scheduled = options.ratePerSecond() > 0 || !options.overload().multiples().isEmpty();
     Map<String, List<String>> cohorts = new LinkedHashMap<>();
     for (String name : options.backends()) {
       boolean alone = scheduled || ContenderRegistry.systemOf(name).equals("s3");
@@ -118,8 +115,7 @@ public final class ComparisonRunner {
     return List.copyOf(cohorts.values());
   }
 
-  private List<RunResult> runTogether(List<String> cohort, int round, OverloadPlan overload)
-      throws InterruptedException {
+  private List<RunResult> runTogether(List<String> cohort, int round) throws InterruptedException {
     // Collect the garbage from the previous history check now. Collecting it during the
     // measurement could pause the JVM for longer than a failover takes.
     JvmUtils.collectGarbage();
@@ -151,7 +147,9 @@ public final class ComparisonRunner {
       List<RunResult> results = new ArrayList<>();
       for (BenchmarkRun run : runs) {
         results.add(
-            run.verify(!cold.contains(run.contender()), discarded ? OverloadPlan.NONE : overload));
+            run.verify(
+                !cold.contains(run.contender()),
+                discarded ? OverloadPlan.NONE : options.overload()));
       }
       return results;
     } finally {

@@ -82,8 +82,8 @@ public final class ContenderRegistry {
    */
   public static void check(CompareOptions options) {
     for (String name : options.backends()) {
-      if (BACKENDS.contains(name) && options.deployment().runningGroup() == null) {
-        new QuorateContender(name).check(options);
+      if (BACKENDS.contains(name) && options.runningGroup() == null) {
+        QuorateContender.check(name, options);
       } else if (name.equals(ETCD) || name.endsWith(OTHER_BUILD)) {
         named(name, options.mode()).checkInstalled();
       }
@@ -106,13 +106,12 @@ public final class ContenderRegistry {
     }
     return LOADED.computeIfAbsent(
         systemOf(name),
-        each ->
-            PEERS.contains(each) ? ThirdPartyClassLoader.load(each) : new QuorateContender(each));
+        each -> PEERS.contains(each) ? ThirdPartyClassLoader.load(each) : new QuorateContender());
   }
 
   /** Starts a new group, or connects to the existing group if one was specified. */
   static ClusterUnderTest start(String name, CompareOptions options) {
-    GroupConfig running = options.deployment().runningGroup();
+    GroupConfig running = options.runningGroup();
     if (running != null) {
       return new ExternalClusterClient(running, options);
     }

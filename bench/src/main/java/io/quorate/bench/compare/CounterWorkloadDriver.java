@@ -32,8 +32,7 @@ class CounterWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(
-      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
+  public HistoryValidationResult verify(List<ClientCallRecorder> clients, ClusterUnderTest group) {
     byte[] clientStats;
     try {
       clientStats = readClientStats(group);

@@ -47,10 +47,8 @@ final class CustomWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(
-      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
-    return validateHistory(
-        clients.stream().map(LoadGenerator.Client::calls).toList(), group.statesAgree());
+  public HistoryValidationResult verify(List<ClientCallRecorder> clients, ClusterUnderTest group) {
+    return validateHistory(clients, group.statesAgree());
   }
 
   static HistoryValidationResult validateHistory(

@@ -2,6 +2,8 @@
 
 package io.quorate.bench.compare;
 
+import static io.quorate.bench.StoredValues.millisAt;
+
 import io.quorate.bench.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +12,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
@@ -18,11 +21,17 @@ import org.HdrHistogram.Histogram;
  * The file system of a directory, and its measured sync latency.
  *
  * @param fileSystem the type, such as {@code ext4}
- * @param syncNanos the median time of an fdatasync after overwriting one block
- * @param syncP99Nanos the 99th percentile of that time
+ * @param inMemory whether the file system is in memory, where a sync has no effect
+ * @param syncMillis the median time of an fdatasync after overwriting one block
+ * @param syncP99Millis the 99th percentile of that time
  */
 public record DiskProfile(
-    Path directory, String fileSystem, String device, long syncNanos, long syncP99Nanos) {
+    String directory,
+    String fileSystem,
+    String device,
+    boolean inMemory,
+    double syncMillis,
+    double syncP99Millis) {
   private static final int BLOCK_BYTES = 4096;
   private static final int SAMPLES_MAX = 1024;
   private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -39,11 +48,12 @@ public record DiskProfile(
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
         Histogram syncs = timeSyncs(channel);
         return new DiskProfile(
-            directory.toAbsolutePath().normalize(),
+            directory.toAbsolutePath().normalize().toString(),
             store.type(),
             store.name(),
-            syncs.getValueAtPercentile(50),
-            syncs.getValueAtPercentile(99));
+            List.of("tmpfs", "ramfs").contains(store.type()),
+            millisAt(syncs, 50),
+            millisAt(syncs, 99));
       } finally {
         Files.delete(file);
       }
@@ -77,10 +87,5 @@ public record DiskProfile(
       syncs.recordValue(System.nanoTime() - before);
     } while (syncs.getTotalCount() < SAMPLES_MAX && System.nanoTime() - start < PROBE_NANOS_MAX);
     return syncs;
-  }
-
-  /** Returns true if the file system is in memory, where a sync has no effect. */
-  public boolean inMemory() {
-    return fileSystem.equals("tmpfs") || fileSystem.equals("ramfs");
   }
 }

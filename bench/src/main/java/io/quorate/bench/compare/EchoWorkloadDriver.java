@@ -16,8 +16,7 @@ final class EchoWorkloadDriver extends CounterWorkloadDriver {
   }
 
   @Override
-  public HistoryValidationResult verify(
-      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
+  public HistoryValidationResult verify(List<ClientCallRecorder> clients, ClusterUnderTest group) {
     return new HistoryValidationResult(
         0,
         true,

@@ -2,10 +2,8 @@
 
 package io.quorate.bench.compare;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
+import io.quorate.bench.StoredValues.OmitEmpty;
 import java.util.List;
 
 /**
@@ -26,8 +24,7 @@ public record HistoryValidationResult(
     long duplicates,
     boolean statesAgree,
     List<String> problems,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<String> skipped) {
+    @OmitEmpty List<String> skipped) {
 
   /** Creates the result for a run in which no check was skipped. */
   public HistoryValidationResult(

@@ -7,24 +7,21 @@ import io.quorate.samples.kv.KvQuery;
 import io.quorate.samples.kv.KvResult;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /** Increments counters under a unique prefix in the key-value store of {@code quorate serve}. */
-final class KvWorkloadDriver implements WorkloadDriver {
+final class KvWorkloadDriver extends IncrementDriver {
 
   private final String prefix = "quorate-compare/" + UUID.randomUUID() + "/";
   private final List<String> keys;
-  private final IncrementTally tally;
 
   KvWorkloadDriver(CompareOptions options) {
 
+    super(options);
     keys =
         IntStream.range(0, options.keys())
             .mapToObj(key -> padKey(prefix + key, options.payloadBytes()))
             .toList();
-    tally = new IncrementTally(options);
   }
 
   /**
@@ -45,12 +42,11 @@ final class KvWorkloadDriver implements WorkloadDriver {
 
   /** Returns the keys that may have been written. */
   List<String> usedKeys() {
-    return IntStream.range(0, keys.size()).filter(tally::wasSent).mapToObj(keys::get).toList();
+    return IntStream.range(0, keys.size()).filter(this::wasSent).mapToObj(keys::get).toList();
   }
 
   @Override
-  public byte[] command(int client, int key, long number) {
-    tally.onSent(key);
+  byte[] increment(int client, int key, long number) {
     return encodeIncrement(keys.get(key));
   }
 
@@ -60,14 +56,7 @@ final class KvWorkloadDriver implements WorkloadDriver {
   }
 
   @Override
-  public long onResult(int key, boolean read, byte[] result) {
-    if (!read) {
-      tally.onAcknowledged(key);
-    }
-    return decodeCounter(result);
-  }
-
-  private static long decodeCounter(byte[] result) {
+  long decodeCounter(byte[] result) {
     return switch (KvResult.decode(result)) {
       case KvResult.Sum sum -> sum.value();
       case KvResult.Found found ->
@@ -75,20 +64,5 @@ final class KvWorkloadDriver implements WorkloadDriver {
       case KvResult other ->
           throw new RunFailedException("unexpected result from the key-value store: " + other);
     };
-  }
-
-  @Override
-  public HistoryValidationResult verify(
-      List<LoadGenerator.Client> clients, ClusterUnderTest group) {
-    List<CompletableFuture<byte[]>> reads =
-        IntStream.range(0, keys.size())
-            .mapToObj(key -> group.target().readLinearizable(query(0, key)))
-            .toList();
-    return validateHistory(clients, key -> decodeCounter(reads.get(key).join()));
-  }
-
-  HistoryValidationResult validateHistory(
-      List<LoadGenerator.Client> clients, IntToLongFunction finalValue) {
-    return tally.validate(clients, finalValue, true, List.of("statesAgree"));
   }
 }

@@ -78,10 +78,6 @@ final class LoadGenerator {
             ? null
             : Executors.newSingleThreadScheduledExecutor(
                 task -> Thread.ofPlatform().name("load-timer").daemon().unstarted(task));
-  }
-
-  /** Creates the callers. */
-  void open() {
     SplittableRandom random = new SplittableRandom(options.seed());
     for (int i = 0; i < options.clients(); i++) {
       clients.add(new Client(i, random.split()));
@@ -139,12 +135,15 @@ final class LoadGenerator {
     }
   }
 
-  /** Starts or stops recording latencies. */
-  void setMeasuring(boolean on) {
-    if (on) {
-      throughput.start(System.nanoTime());
-    }
-    measuring = on;
+  void startMeasuring() {
+    throughput.start(System.nanoTime());
+    measuring = true;
+  }
+
+  /** Stops recording latencies and time. */
+  void stopMeasuring() {
+    measuring = false;
+    throughput.pause(System.nanoTime());
   }
 
   /** Starts tracking the longest time without a response. */
@@ -195,7 +194,7 @@ final class LoadGenerator {
     if (answered() == 0 && !firstError().isEmpty()) {
       throw new RunFailedException("all calls failed. The first error was: " + firstError());
     }
-    return driver.verify(clients, group);
+    return driver.verify(calls(), group);
   }
 
   /** Rethrows an exception that stopped a client, such as one from a user's generator. */
@@ -206,8 +205,9 @@ final class LoadGenerator {
     }
   }
 
-  List<Client> clients() {
-    return clients;
+  /** Returns the recorded calls of each client. */
+  List<ClientCallRecorder> calls() {
+    return clients.stream().map(client -> client.calls).toList();
   }
 
   private String firstError() {
@@ -222,17 +222,12 @@ final class LoadGenerator {
     return measured.sum();
   }
 
-  /** Returns the number of responses received in each time interval so far. */
-  ThroughputTimeline timeline() {
-    return throughput.timelineUntil(System.nanoTime());
-  }
-
   /** Returns the statistics for the measurement period. Must be called after {@link #stop}. */
-  CallStatistics statistics(long measuredNanos, ThroughputTimeline timeline) {
+  CallStatistics statistics() {
     long total = clients.stream().mapToLong(client -> client.total).sum();
     long indeterminate = total - answered.sum() - refused.sum();
     return new CallStatistics(
-        measuredNanos,
+        measuredNanos(),
         measured.sum(),
         latencies.copy(),
         latenciesBeforeFault,
@@ -240,7 +235,7 @@ final class LoadGenerator {
         refused.sum(),
         rejected.sum(),
         longestGapNanos.get(),
-        timeline,
+        throughput.timelineUntil(System.nanoTime()),
         total,
         firstError());
   }
@@ -265,7 +260,7 @@ final class LoadGenerator {
   }
 
   /** A benchmark client that sends one call at a time and records its calls. */
-  final class Client {
+  private final class Client {
     private final int id;
     private final SplittableRandom random;
     private final ClientCallRecorder calls;
@@ -280,14 +275,6 @@ final class LoadGenerator {
       this.id = id;
       this.random = random;
       this.calls = RunHistoryValidator.newRecorder(options);
-    }
-
-    int id() {
-      return id;
-    }
-
-    ClientCallRecorder calls() {
-      return calls;
     }
 
     void scheduleNextCall() {

@@ -30,6 +30,11 @@ final class LocalReplicaCluster implements ClusterUnderTest {
    */
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
 
+  private static final String PUT_BURST = "quorate.s3.put-burst";
+
+  /** The default burst allowance would outlast a round. This one only absorbs slow requests. */
+  private static final String SUSTAINED_BURST = "4";
+
   private final ClusterResources resources;
   private final ClusterUnderTestConfig setup;
   private final Contender contender;
@@ -81,11 +86,17 @@ final class LocalReplicaCluster implements ClusterUnderTest {
   static ClusterUnderTest start(String name, CompareOptions options) {
     try {
       Contender contender = ContenderRegistry.named(name, options.mode());
-      ClusterResources resources = new ClusterResources(options);
+      boolean usesBucket = ContenderRegistry.usesBucket(name);
+      CompareOptions.Builder sustained = options.toBuilder();
+      if (usesBucket && options.ratePerSecond() == 0) {
+        sustained.settings.put(
+            PUT_BURST, options.qualifiedSettings().getOrDefault(PUT_BURST, SUSTAINED_BURST));
+      }
+      ClusterResources resources = new ClusterResources(sustained.build());
       try {
         return new LocalReplicaCluster(
             resources,
-            resources.allocate(name, contender.extraPorts()),
+            resources.allocate(name, contender.extraPorts(), usesBucket),
             contender,
             options.report().resolve("replicas"));
       } catch (IOException | RuntimeException e) {

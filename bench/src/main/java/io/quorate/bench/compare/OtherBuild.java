@@ -96,7 +96,7 @@ public final class OtherBuild implements Contender {
   /** Creates an object of a shared type. This method runs in the other build's class loader. */
   public static Object create(Class<?> type, String json, int node) throws IOException {
     var setup = WorkerJvm.JSON.readValue(json, ClusterUnderTestConfig.class);
-    var contender = new QuorateContender(ContenderRegistry.systemOf(setup.contender()));
+    var contender = new QuorateContender();
     if (type == Replica.class) {
       return contender.start(setup, node);
     }

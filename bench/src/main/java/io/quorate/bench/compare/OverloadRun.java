@@ -2,13 +2,17 @@
 
 package io.quorate.bench.compare;
 
+import static io.quorate.bench.StoredValues.millisAt;
+import static io.quorate.bench.StoredValues.round;
+
 import io.quorate.bench.compare.OpenLoop.Calls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Offers a group multiples of its capacity, and measures how it recovers. Before and after each
@@ -28,6 +32,7 @@ final class OverloadRun {
   private final ClusterUnderTest group;
   private final double capacity;
   private final OpenLoop load;
+  private final List<BurstResult> results = new ArrayList<>();
 
   OverloadRun(CompareOptions options, ClusterUnderTest group, double capacity) {
     if (capacity == 0) {
@@ -44,13 +49,12 @@ final class OverloadRun {
   List<BurstResult> run(OverloadPlan plan, Consumer<String> progress) throws InterruptedException {
     boolean counted = options.customMachine() == null;
     long before = counted ? appliedCommands() : 0;
-    List<BurstResult> results = new ArrayList<>();
     progress.accept("offering half the capacity");
-    results.add(burst(NORMAL_LOAD, options.duration(), 0));
-    long limit = 2 * results.getFirst().latencies().getValueAtPercentile(90) + TOLERANCE_NANOS;
+    Histogram normal = burst(NORMAL_LOAD, options.duration(), 0);
+    long limit = 2 * normal.getValueAtPercentile(90) + TOLERANCE_NANOS;
     for (double multiple : plan.multiples()) {
       progress.accept("offering " + multiple + " times the capacity");
-      results.add(burst(multiple, plan.burst(), limit));
+      var _ = burst(multiple, plan.burst(), limit);
     }
     if (counted) {
       checkApplied(appliedCommands() - before);
@@ -61,29 +65,34 @@ final class OverloadRun {
     return results;
   }
 
-  private BurstResult burst(double multiple, Duration length, long limitNanos)
+  /** Adds the result of one load, and returns its latencies. */
+  private Histogram burst(double multiple, Duration length, long limitNanos)
       throws InterruptedException {
     long start = System.nanoTime();
     Calls calls = load.offer(multiple * capacity, length);
     long successful = calls.successful();
-    double seconds = (System.nanoTime() - start) / 1e9;
-    OptionalDouble recovery =
-        multiple > NORMAL_LOAD ? awaitRecovery(limitNanos) : OptionalDouble.of(0);
+    double possible = capacity * (System.nanoTime() - start) / 1e9;
+    Double recovery = multiple > NORMAL_LOAD ? awaitRecovery(limitNanos) : Double.valueOf(0);
     for (long i = 0; i < WAIT_MAX.dividedBy(STEP) && load.total().pending() > 0; i++) {
       Thread.sleep(STEP);
     }
-    return new BurstResult(
-        multiple,
-        calls.sent() / seconds,
-        successful / seconds,
-        calls.refused(),
-        calls.unknown(),
-        calls.latencies(),
-        recovery);
+    Histogram latencies = calls.latencies();
+    boolean none = latencies.getTotalCount() == 0;
+    results.add(
+        new BurstResult(
+            round(multiple),
+            round(calls.sent() / possible),
+            round(successful / possible),
+            calls.refused(),
+            calls.unknown(),
+            none ? null : millisAt(latencies, 50),
+            none ? null : millisAt(latencies, 99),
+            recovery));
+    return latencies;
   }
 
   /** Returns the seconds until the first of two consecutive steps with normal latency. */
-  private OptionalDouble awaitRecovery(long limitNanos) throws InterruptedException {
+  private @Nullable Double awaitRecovery(long limitNanos) throws InterruptedException {
     List<Calls> steps = new ArrayList<>();
     while (steps.size() < WAIT_MAX.dividedBy(STEP)) {
       group.check();
@@ -91,11 +100,11 @@ final class OverloadRun {
       // Earlier steps are checked again, because their calls may have been pending.
       for (int i = 0; i + 1 < steps.size(); i++) {
         if (isNormal(steps.get(i), limitNanos) && isNormal(steps.get(i + 1), limitNanos)) {
-          return OptionalDouble.of(i * STEP.toMillis() / 1e3);
+          return i * STEP.toMillis() / 1e3;
         }
       }
     }
-    return OptionalDouble.empty();
+    return null;
   }
 
   private static boolean isNormal(Calls calls, long limitNanos) {

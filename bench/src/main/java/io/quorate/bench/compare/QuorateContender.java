@@ -3,9 +3,7 @@
 package io.quorate.bench.compare;
 
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Role;
@@ -28,11 +26,6 @@ import java.util.stream.IntStream;
 
 /** A Quorate backend, configured and accessed through the public API. */
 final class QuorateContender implements Contender {
-  /**
-   * The duration of the S3 leader lease. The lease expires before a new leader could take over, so
-   * it does not delay failover.
-   */
-  private static final String S3_LEASE = "2 s";
 
   /** The keys of the settings whose values differ from run to run. */
   private static final List<String> PER_RUN_KEYS =
@@ -43,18 +36,12 @@ final class QuorateContender implements Contender {
           "quorate.s3.endpoint",
           "quorate.s3.prefix");
 
-  private final String backend;
-
-  QuorateContender(String backend) {
-    this.backend = backend;
-  }
-
   /**
    * Validates the configuration that the replicas would use.
    *
    * @throws io.quorate.node.config.ConfigurationException if it is invalid
    */
-  void check(CompareOptions options) {
+  static void check(String backend, CompareOptions options) {
     List<Integer> ports = IntStream.rangeClosed(1, options.replicas()).boxed().toList();
     List<String> urls = Collections.nCopies(options.replicas(), "http://127.0.0.1:1");
     ClusterUnderTestConfig setup =
@@ -71,9 +58,9 @@ final class QuorateContender implements Contender {
                 ? new ClusterUnderTestConfig.Store(urls, options.store().bucket(), "prefix", true)
                 : null,
             options.mode(),
-            options.settings(),
+            options.qualifiedSettings(),
             options.customMachine());
-    var _ = config(setup, 1, ports);
+    var _ = setup.replicaConfig(1, ports);
   }
 
   @Override
@@ -95,7 +82,7 @@ final class QuorateContender implements Contender {
 
   private SortedMap<String, String> effectiveSettings(ClusterUnderTestConfig setup) {
     SortedMap<String, String> all = new TreeMap<>();
-    String text = config(setup, 1, setup.ports()).effective();
+    String text = setup.replicaConfig(1, setup.ports()).effective();
     for (Map.Entry<String, ConfigValue> each : ConfigFactory.parseString(text).entrySet()) {
       if (PER_RUN_KEYS.stream().noneMatch(each.getKey()::startsWith)) {
         all.put(each.getKey(), String.valueOf(each.getValue().unwrapped()));
@@ -108,7 +95,7 @@ final class QuorateContender implements Contender {
   public Replica start(ClusterUnderTestConfig setup, int node) {
     StallableDisk disk = new StallableDisk();
     CustomWorkloadSpec custom = setup.customMachine();
-    QuorateConfig config = config(setup, node, setup.dialPorts().get(node - 1));
+    QuorateConfig config = setup.replicaConfig(node, setup.dialPorts().get(node - 1));
     StateMachine machine = custom == null ? setup.machine() : custom.newMachine();
     // The wrappers implement interfaces that differ between builds.
     return new LocalReplica(
@@ -125,7 +112,7 @@ final class QuorateContender implements Contender {
 
   @Override
   public LoadClient connect(ClusterUnderTestConfig setup) {
-    GroupConfig group = config(setup, 1, setup.ports()).groupConfig();
+    GroupConfig group = setup.replicaConfig(1, setup.ports()).groupConfig();
     return new ConnectionPool(
         setup.connectionsOr(1),
         () ->
@@ -143,59 +130,6 @@ final class QuorateContender implements Contender {
     byte[] bytes = new byte[Long.BYTES];
     Bytes.putLong(bytes, 0, receipt.index());
     return bytes;
-  }
-
-  private QuorateConfig config(ClusterUnderTestConfig setup, int node, List<Integer> ports) {
-    StringBuilder members = new StringBuilder();
-    for (int i = 0; i < ports.size(); i++) {
-      members.append(" n").append(i + 1).append(" = \"127.0.0.1:").append(ports.get(i)).append('"');
-      members.append(i + 1 < ports.size() ? "," : "");
-    }
-    StringBuilder hocon = new StringBuilder();
-    hocon.append(
-        """
-        quorate {
-          group = %s
-          backend = %s
-          members {%s }
-          data-dir = %s
-        }
-        """
-            .formatted(setup.group(), backend, members, ConfigUtil.quoteString(setup.directory())));
-    ClusterUnderTestConfig.Store store = setup.store();
-    if (store != null) {
-      hocon.append(s3Settings(store, store.urls().get(node - 1)));
-    } else if (!setup.synced()) {
-      hocon.append("quorate.disk.durability = os\n");
-    }
-    if (setup.mode().consistency() instanceof ReadConsistency.Lease) {
-      hocon.append(
-          store == null
-              ? "quorate." + backend + ".lease-reads = true\n"
-              : "quorate.s3.lease = " + S3_LEASE + "\n");
-    }
-    return QuorateConfig.parse(hocon.toString(), NodeId.of("n" + node), setup.settings());
-  }
-
-  private static String s3Settings(ClusterUnderTestConfig.Store store, String url) {
-    // Skip the startup check of the object store for the embedded server. The check takes several
-    // seconds per replica, and that server is known to pass it.
-
-    return """
-    quorate.s3 {
-      bucket = "%s"
-      prefix = "%s"
-      endpoint = "%s"
-      credentials = %s
-      probe = %s
-    }
-    """
-        .formatted(
-            store.bucket(),
-            store.prefix(),
-            url,
-            store.embedded() ? "none" : "chain",
-            !store.embedded());
   }
 
   private record LocalReplica(QuorateNode node, StallableDisk disk, boolean customMachine)

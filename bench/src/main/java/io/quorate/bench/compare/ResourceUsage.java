@@ -2,39 +2,47 @@
 
 package io.quorate.bench.compare;
 
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
-import java.util.OptionalLong;
 
 /**
- * Resource usage during the measurement period. Disk and loopback values cover the whole machine.
- * Optional values are empty if the operating system does not report them.
+ * Resource usage during the measurement period.
  *
- * @param cpuNanos CPU time of the replicas, the load generator and the components between them
- * @param othersShare fraction of the machine's CPU capacity that other processes used, 0 to 1
- * @param diskBytes bytes written to the disk that holds the replicas' files
- * @param diskFlushes cache flushes of that disk
- * @param loopbackPackets packets sent over loopback
- * @param loopbackBytes total size of those packets
- * @param allocatedBytes heap allocation by all threads of this process; empty if the replicas run
- *     in separate processes
+ * @param totals the increase of each counter that the operating system reports
  * @param compilerShare time that the JIT compilers worked before the fault, per measured time
  */
-public record ResourceUsage(
-    long cpuNanos,
-    OptionalDouble othersShare,
-    OptionalLong diskBytes,
-    OptionalLong diskFlushes,
-    OptionalLong loopbackPackets,
-    OptionalLong loopbackBytes,
-    OptionalLong allocatedBytes,
-    double compilerShare) {
+public record ResourceUsage(Map<Counter, Long> totals, double compilerShare) {
+  /** Disk and loopback counters cover the whole machine. */
+  public enum Counter {
+    TIME_NANOS,
+    /** CPU time of the replicas, the load generator and the components between them. */
+    CPU_NANOS,
+    /** Non-idle time of all processors. */
+    BUSY_NANOS,
+    COMPILER_MILLIS,
+    /** Bytes written to the partition or volume that holds the replicas' files. */
+    DISK_BYTES,
+    /** Cache flushes of the whole disk. Requests that arrive during a flush share the next one. */
+    DISK_FLUSHES,
+    LOOPBACK_PACKETS,
+    LOOPBACK_BYTES,
+    /** Heap allocation by all threads of this process, unless the replicas run in other ones. */
+    ALLOCATED_BYTES
+  }
+
+  /** Returns a counter's increase, or NaN if it is not available. */
+  public double total(Counter counter) {
+    Long total = totals.get(counter);
+    return total == null ? Double.NaN : total;
+  }
+
+  /** Returns the fraction of the machine's CPU capacity that other processes used, or NaN. */
+  public double othersShare() {
+    double capacity = total(Counter.TIME_NANOS) * Runtime.getRuntime().availableProcessors();
+    return Math.clamp((total(Counter.BUSY_NANOS) - total(Counter.CPU_NANOS)) / capacity, 0, 1);
+  }
 
   /** Returns the CPU time that this process has used, or 0 if the JVM does not report it. */
   public static long processCpuNanos() {
@@ -46,22 +54,8 @@ public record ResourceUsage(
 
   /** Adds up the resource usage of a group's turns. Not thread-safe. */
   static final class Meter {
-    private static final long NANOS_PER_TICK = 10_000_000;
-
-    private enum Counter {
-      TIME,
-      CPU,
-      BUSY,
-      COMPILER,
-      DISK_BYTES,
-      FLUSHES,
-      PACKETS,
-      BYTES,
-      ALLOCATED
-    }
-
     private final ClusterUnderTest group;
-    private final BlockDeviceStats device;
+    private final SystemCounters system;
     private final Map<Counter, Long> totals = new EnumMap<>(Counter.class);
 
     /** The values at the start of the current turn. Empty between turns. */
@@ -70,7 +64,7 @@ public record ResourceUsage(
     /** Creates a stopped meter. {@code files} is a directory on the disk of the replicas. */
     Meter(ClusterUnderTest group, Path files) {
       this.group = group;
-      device = BlockDeviceStats.forDirectory(files);
+      system = SystemCounters.forDirectory(files);
     }
 
     void start() {
@@ -89,29 +83,13 @@ public record ResourceUsage(
 
     double compilerShare() {
       update();
-      return total(Counter.COMPILER).orElse(0) * 1e6 / total(Counter.TIME).orElse(1);
+      return totals.getOrDefault(Counter.COMPILER_MILLIS, 0L)
+          * 1e6
+          / totals.getOrDefault(Counter.TIME_NANOS, 1L);
     }
 
     ResourceUsage read(double compilerShare) {
-      long cpu = total(Counter.CPU).orElse(0);
-      double capacity =
-          (double) total(Counter.TIME).orElse(1) * Runtime.getRuntime().availableProcessors();
-      return new ResourceUsage(
-          cpu,
-          total(Counter.BUSY).stream()
-              .mapToDouble(busy -> Math.clamp((busy - cpu) / capacity, 0, 1))
-              .findAny(),
-          total(Counter.DISK_BYTES),
-          total(Counter.FLUSHES),
-          total(Counter.PACKETS),
-          total(Counter.BYTES),
-          total(Counter.ALLOCATED),
-          compilerShare);
-    }
-
-    private OptionalLong total(Counter counter) {
-      Long total = totals.get(counter);
-      return total == null ? OptionalLong.empty() : OptionalLong.of(total);
+      return new ResourceUsage(Map.copyOf(totals), compilerShare);
     }
 
     private void update() {
@@ -123,45 +101,18 @@ public record ResourceUsage(
       }
     }
 
-    /** Reads the counters that are available. */
     private Map<Counter, Long> sample() {
-      Map<Counter, Long> values = new EnumMap<>(Counter.class);
-      BlockDeviceStats.Counts disk = device.readCounts();
-      LoopbackTrafficStats loopback = LoopbackTrafficStats.now();
-      values.put(Counter.DISK_BYTES, disk.writtenBytes().orElse(-1));
-      values.put(Counter.FLUSHES, disk.flushes().orElse(-1));
-      values.put(Counter.PACKETS, loopback.packets().orElse(-1));
-      values.put(Counter.BYTES, loopback.bytes().orElse(-1));
-      values.put(Counter.COMPILER, JvmUtils.compileMillis() + group.compileMillis());
-      values.put(Counter.CPU, processCpuNanos() + group.cpuNanos());
-      values.put(Counter.BUSY, busyNanos());
-      values.put(Counter.ALLOCATED, group.isInProcess() ? allocated() : -1);
-      values.values().removeIf(value -> value < 0);
-      values.put(Counter.TIME, System.nanoTime());
-      return values;
-    }
-
-    private static long allocated() {
-      return ManagementFactory.getThreadMXBean() instanceof com.sun.management.ThreadMXBean threads
-          ? threads.getTotalThreadAllocatedBytes()
-          : -1;
-    }
-
-    /** Returns the total non-idle time of all processors, or -1 if it is unavailable. */
-    private static long busyNanos() {
-      try {
-        List<String> lines = Files.readAllLines(Path.of("/proc/stat"));
-        String[] ticks = lines.get(0).strip().split("\\s+");
-        // Columns: cpu user nice system idle iowait irq softirq steal. User time includes guest
-        // time.
-        long busy = 0;
-        for (int i = 1; i < Math.min(9, ticks.length); i++) {
-          busy += i == 4 || i == 5 ? 0 : Long.parseLong(ticks[i]);
-        }
-        return busy * NANOS_PER_TICK;
-      } catch (IOException e) {
-        return -1;
+      Map<Counter, Long> values = system.read();
+      values.put(Counter.COMPILER_MILLIS, JvmUtils.compileMillis() + group.compileMillis());
+      values.put(Counter.CPU_NANOS, processCpuNanos() + group.cpuNanos());
+      if (group.isInProcess()
+          && ManagementFactory.getThreadMXBean()
+              instanceof com.sun.management.ThreadMXBean threads) {
+        values.put(Counter.ALLOCATED_BYTES, threads.getTotalThreadAllocatedBytes());
       }
+      values.values().removeIf(value -> value < 0);
+      values.put(Counter.TIME_NANOS, System.nanoTime());
+      return values;
     }
   }
 }

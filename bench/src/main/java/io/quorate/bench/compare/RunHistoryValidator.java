@@ -46,60 +46,69 @@ final class RunHistoryValidator {
   /** Checks the given calls against the final state. */
   static HistoryValidationResult validate(
       CompareOptions options,
-      List<LoadGenerator.Client> clients,
+      List<ClientCallRecorder> clients,
       byte[] clientStats,
       boolean statesAgree) {
     List<String> problems = new ArrayList<>();
     long lost = 0;
     long duplicates = 0;
 
-    for (LoadGenerator.Client client : clients) {
-      ClientCallRecorder calls = client.calls();
+    for (int client = 0; client < clients.size(); client++) {
+      ClientCallRecorder calls = clients.get(client);
 
       long acknowledged = calls.writesAcknowledged();
       long possible = calls.writesPossible();
-      long applied = Bytes.getLong(clientStats, client.id() * 24 + 8);
-      long repeated = Bytes.getLong(clientStats, client.id() * 24 + 16);
+      long applied = Bytes.getLong(clientStats, client * 24 + 8);
+      long repeated = Bytes.getLong(clientStats, client * 24 + 16);
       lost += Math.max(0, acknowledged - (applied - repeated));
       duplicates += repeated;
       if (applied - repeated > possible) {
         problems.add(
-            "client "
-                + client.id()
-                + ": "
-                + (applied - repeated)
-                + " writes were applied, but at most "
-                + possible
-                + " were expected");
+            "client %s: %s writes were applied, but at most %s were expected"
+                .formatted(client, applied - repeated, possible));
       }
     }
+    var state = new HistoryValidationResult(0, true, lost, duplicates, statesAgree, problems);
+    return addLinearizability(state, options, clients);
+  }
+
+  /** Completes the result of checking the final state with a check of the calls. */
+  static HistoryValidationResult addLinearizability(
+      HistoryValidationResult state, CompareOptions options, List<ClientCallRecorder> clients) {
+    List<String> problems = new ArrayList<>(state.problems());
     History history = buildHistory(options, clients);
     Verdict linearizable = Linearizability.check(history, Models.counter());
     if (!linearizable.passed()) {
       problems.add(linearizable.text());
     }
-    if (!statesAgree) {
+    if (!state.statesAgree()) {
       problems.add("the replicas have different states");
     }
     return new HistoryValidationResult(
-        history.size(), linearizable.passed(), lost, duplicates, statesAgree, problems);
+        history.size(),
+        linearizable.passed(),
+        state.lost(),
+        state.duplicates(),
+        state.statesAgree(),
+        problems,
+        state.skipped());
   }
 
   /**
    * Builds a time-ordered history from the keys for which no client has discarded any calls. Reads
    * are omitted if the consistency level allows stale results.
    */
-  static History buildHistory(CompareOptions options, List<LoadGenerator.Client> clients) {
-    int keys = clients.stream().mapToInt(client -> client.calls().keysKept()).min().orElse(0);
+  private static History buildHistory(CompareOptions options, List<ClientCallRecorder> clients) {
+    int keys = clients.stream().mapToInt(ClientCallRecorder::keysKept).min().orElse(0);
     boolean reads = options.mode().readsAreLinearizable();
     List<CallEvent> events = new ArrayList<>();
-    for (LoadGenerator.Client client : clients) {
-      ClientCallRecorder calls = client.calls();
+    for (int client = 0; client < clients.size(); client++) {
+      ClientCallRecorder calls = clients.get(client);
       for (int call = 0; call < calls.size(); call++) {
         if (calls.key(call) < keys && (reads || !calls.isRead(call))) {
-          events.add(new CallEvent(calls.startNanos(call), false, calls, call, client.id()));
+          events.add(new CallEvent(calls.startNanos(call), false, calls, call, client));
           if (calls.outcome(call) != ClientCallRecorder.CallOutcome.OPEN) {
-            events.add(new CallEvent(calls.endNanos(call), true, calls, call, client.id()));
+            events.add(new CallEvent(calls.endNanos(call), true, calls, call, client));
           }
         }
       }
@@ -108,8 +117,7 @@ final class RunHistoryValidator {
     // concurrent.
     events.sort(Comparator.comparingLong(CallEvent::nanos).thenComparing(CallEvent::end));
     History history = new History();
-    int[][] ids = new int[clients.size()][];
-    clients.forEach(client -> ids[client.id()] = new int[client.calls().size()]);
+    int[][] ids = clients.stream().map(calls -> new int[calls.size()]).toArray(int[][]::new);
     for (CallEvent event : events) {
       int[] own = ids[event.client];
       if (!event.end) {

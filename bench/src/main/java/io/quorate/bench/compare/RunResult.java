@@ -5,7 +5,6 @@ package io.quorate.bench.compare;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.function.Function;
 
 /**
  * The results of one run of one contender.
@@ -19,13 +18,13 @@ import java.util.function.Function;
  * @param batchesPerSecond the rate of batches before the fault, after which the new leader has a
  *     full burst allowance
  * @param putsPerBatch objects written per proposed batch before the fault
- * @param prices the object store's request prices
  * @param verdict the result of the history check
  * @param costs resource usage over the measurement period
  * @param warmedUp false if the automatic warm-up did not reach a steady state
  * @param bursts the results of the overload that followed the measurement, if any
  */
 public record RunResult(
+    CompareOptions options,
     String contender,
     ContenderDescription description,
     CallStatistics calls,
@@ -35,18 +34,12 @@ public record RunResult(
     double perSecondBeforeFault,
     double batchesPerSecond,
     double putsPerBatch,
-    PriceList prices,
     HistoryValidationResult verdict,
     ResourceUsage costs,
     boolean warmedUp,
     List<BurstResult> bursts) {
   /** The value of {@code fault} if none was injected. */
   public static final String NO_FAULT = "none";
-
-  /** Returns a counter's value per thousand completed calls. */
-  public double perThousand(String counter) {
-    return calls.perCall(counts.getOrDefault(counter, 0L) * 1000.0);
-  }
 
   /** Returns true if the contender keeps its log in an object store. */
   public boolean usesObjectStore() {
@@ -60,20 +53,12 @@ public record RunResult(
 
   /** Returns the request cost per million completed calls at this load. */
   public double dollarsPerMillion() {
-    return calls.perCall(prices.costInDollars(counts) * 1e6);
+    return calls.perCall(options.store().prices().costInDollars(counts) * 1e6);
   }
 
-  /** Returns one of the costs per completed call, or NaN if it is not available. */
-  public double perCommand(Function<ResourceUsage, OptionalLong> cost) {
-    OptionalLong total = cost.apply(costs);
-    return total.isEmpty() || calls.answered() == 0
-        ? Double.NaN
-        : calls.perCall((double) total.getAsLong());
-  }
-
-  /** Returns the CPU seconds of all replicas and the load generator per million completed calls. */
-  public double cpuSecondsPerMillion() {
-    return calls.perCall(costs.cpuNanos() / 1e9 * 1e6);
+  /** Returns the usage of a resource per completed call, or NaN if it is not available. */
+  public double perCommand(ResourceUsage.Counter counter) {
+    return calls.answered() == 0 ? Double.NaN : calls.perCall(costs.total(counter));
   }
 
   /** Returns the calls completed per second while there was no fault. */

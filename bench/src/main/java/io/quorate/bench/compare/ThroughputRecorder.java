@@ -2,6 +2,8 @@
 
 package io.quorate.bench.compare;
 
+import static io.quorate.bench.StoredValues.round;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,7 @@ final class ThroughputRecorder {
     for (int i = 0; i < whole; i++) {
       counts.add(responses.get(i));
     }
-    return new ThroughputTimeline(INTERVAL_NANOS, counts, hasFault ? faultNanos - startNanos : -1);
+    return new ThroughputTimeline(
+        INTERVAL_NANOS / 1e6, hasFault ? round((faultNanos - startNanos) / 1e6) : null, counts);
   }
 }

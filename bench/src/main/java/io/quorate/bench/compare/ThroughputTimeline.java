@@ -2,22 +2,15 @@
 
 package io.quorate.bench.compare;
 
+import io.quorate.bench.StoredValues.OmitNull;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The throughput of a run in equal intervals. A final partial interval is omitted.
  *
- * @param intervalNanos length of an interval
+ * @param faultMillis time of the fault since the start, or null if there was none
  * @param answers number of calls completed in each interval
- * @param faultNanos time of the fault since the start, or -1 if there was none
  */
-public record ThroughputTimeline(long intervalNanos, List<Long> answers, long faultNanos) {
-  /** An empty timeline. */
-  public static final ThroughputTimeline NONE =
-      new ThroughputTimeline(ThroughputRecorder.INTERVAL_NANOS, List.of(), -1);
-
-  /** Makes an immutable copy of the list. */
-  public ThroughputTimeline {
-    answers = List.copyOf(answers);
-  }
-}
+public record ThroughputTimeline(
+    double intervalMillis, @OmitNull @Nullable Double faultMillis, List<Long> answers) {}

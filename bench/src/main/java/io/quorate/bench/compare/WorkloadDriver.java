@@ -18,5 +18,5 @@ interface WorkloadDriver {
   long onResult(int key, boolean read, byte[] result);
 
   /** Checks the history and the final state after the load has stopped. */
-  HistoryValidationResult verify(List<LoadGenerator.Client> clients, ClusterUnderTest group);
+  HistoryValidationResult verify(List<ClientCallRecorder> clients, ClusterUnderTest group);
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.faults;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.bench.Launcher;
 import io.quorate.bench.compare.RunFailedException;
 import io.quorate.sim.Backends;
@@ -18,21 +19,22 @@ import java.util.stream.LongStream;
  *
  * @param counts the work per command of each backend, without a fault
  */
-public record FaultMatrix(List<String> backends, int seeds, List<Row> rows, List<Counts> counts) {
+public record FaultMatrix(int seeds, List<String> backends, List<Row> rows, List<Counts> counts) {
   public static final int DEFAULT_SEEDS = 10;
 
   /** The results for one fault, in the order of the backends. */
-  public record Row(FaultScenario fault, List<Cell> cells) {}
+  public record Row(String fault, String description, String explanation, List<Cell> cells) {}
 
   /**
    * The results of all seeds for one fault and backend.
    *
    * @param replay the command that replays the worst seed
    */
-  public record Cell(long medianNanos, long worstNanos, String replay) {}
+  public record Cell(long medianMillis, long worstMillis, String replay) {}
 
   /** The work per command, summed over three replicas. */
-  public record Counts(double messages, double bytes, double fsyncs, double puts) {}
+  public record Counts(
+      double messages, long bytes, double fsyncs, @JsonProperty("PUTs") double puts) {}
 
   /**
    * Runs the simulations on all processors.
@@ -46,11 +48,14 @@ public record FaultMatrix(List<String> backends, int seeds, List<Row> rows, List
     for (FaultScenario fault : faults) {
       rows.add(
           new Row(
-              fault, simulated.stream().map(each -> cell(each, fault, firstSeed, seeds)).toList()));
+              fault.optionValue(),
+              fault.description,
+              fault.explanation,
+              simulated.stream().map(each -> cell(each, fault, firstSeed, seeds)).toList()));
     }
     return new FaultMatrix(
-        backends,
         seeds,
+        backends,
         rows,
         simulated.stream()
             .map(each ->
@@ -70,8 +75,8 @@ public record FaultMatrix(List<String> backends, int seeds, List<Row> rows, List
     }
     Arrays.sort(nanos);
     return new Cell(
-        (nanos[(seeds - 1) / 2] + nanos[seeds / 2]) / 2,
-        nanos[seeds - 1],
+        Math.round((nanos[(seeds - 1) / 2] + nanos[seeds / 2]) / 2e6),
+        Math.round(nanos[seeds - 1] / 1e6),
         replayCommand(backend, fault, firstSeed + worst));
   }
 

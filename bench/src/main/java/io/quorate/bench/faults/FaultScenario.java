@@ -71,8 +71,10 @@ public enum FaultScenario {
 
   final int replicas;
   final Duration duration;
-  private final String description;
-  private final String explanation;
+  final String description;
+
+  /** One sentence on why the protocols differ. */
+  final String explanation;
 
   FaultScenario(int replicas, int seconds, String description, String explanation) {
     this.replicas = replicas;
@@ -84,15 +86,6 @@ public enum FaultScenario {
   /** Returns the name used on the command line. */
   public String optionValue() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  public String description() {
-    return description;
-  }
-
-  /** Returns one sentence on why the protocols differ. */
-  public String explanation() {
-    return explanation;
   }
 
   /** Returns true if the first commit after the fault shows that the failover is complete. */

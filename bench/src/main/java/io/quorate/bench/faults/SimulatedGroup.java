@@ -105,12 +105,16 @@ final class SimulatedGroup {
     }
     SortedMap<String, Long> counts = counters();
     counts.replaceAll((name, count) -> count - before.getOrDefault(name, 0L));
-    double total = COUNTED_COMMANDS;
     return new FaultMatrix.Counts(
-        messages.get() / total,
-        bytes.get() / total,
-        counts.getOrDefault("log_syncs", 0L) / total,
-        PriceList.writes(counts) / total);
+        perCommand(messages.get()),
+        Math.round((double) bytes.get() / COUNTED_COMMANDS),
+        perCommand(counts.getOrDefault("log_syncs", 0L)),
+        perCommand(PriceList.writes(counts)));
+  }
+
+  /** Rounds to one decimal place. */
+  private static double perCommand(long total) {
+    return Math.round(10.0 * total / COUNTED_COMMANDS) / 10.0;
   }
 
   private SortedMap<String, Long> counters() {

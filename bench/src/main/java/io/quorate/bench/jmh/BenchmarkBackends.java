@@ -18,25 +18,24 @@ import java.util.TreeMap;
 final class BenchmarkBackends {
   static final GroupId GROUP = GroupId.of("bench");
   static final List<NodeId> MEMBERS = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
-  static final String BUCKET = "bench";
 
   /**
-   * The object store settings of the S3 backend. They ensure that a benchmark only uses a store
-   * that it started itself.
+   * The object store settings of the S3 backend. They are placeholders, because a benchmark only
+   * uses a store that it started itself.
    */
-  static final Map<String, String> STORE =
+  private static final Map<String, String> STORE =
       Map.of(
           "quorate.s3.store", "bucket",
-          "quorate.s3.bucket", BUCKET,
+          "quorate.s3.bucket", "bench",
           "quorate.s3.region", "us-east-1",
-          "quorate.s3.endpoint", "http://127.0.0.1:1", // GrpcBenchmarkCluster sets the real port.
+          "quorate.s3.endpoint", "http://127.0.0.1:1",
           "quorate.s3.credentials", "none");
 
   private BenchmarkBackends() {}
 
   /** Creates a backend with the settings that {@link SharedBenchmark} uses. */
   static Backend named(String name) {
-    return BackendPlugins.create(name, settings(name));
+    return create(name, settings(name));
   }
 
   /**
@@ -46,12 +45,17 @@ final class BenchmarkBackends {
   static Backend withoutLinger(String name) {
     Map<String, String> settings = settings(name);
     settings.putIfAbsent("quorate.s3.linger", "0 ms");
+    return create(name, settings);
+  }
+
+  private static Backend create(String name, Map<String, String> settings) {
+    settings.putAll(STORE);
     return BackendPlugins.create(name, settings);
   }
 
   /** Returns a new, modifiable map of the settings that differ from the defaults. */
   static Map<String, String> settings(String name) {
-    Map<String, String> settings = new TreeMap<>(STORE);
+    Map<String, String> settings = new TreeMap<>();
     // Disable the PUT rate limit so that it is not the bottleneck. The default of 20 PUTs per
     // second exists only to control cost.
     settings.put("quorate.s3.max-puts-per-second", "0");

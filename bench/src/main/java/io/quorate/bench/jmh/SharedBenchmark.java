@@ -6,6 +6,8 @@ import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.s3.endpoint.LatencyModel;
+import io.quorate.samples.counter.Counter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -122,7 +124,9 @@ public class SharedBenchmark {
           case MEMORY ->
               new InMemoryBenchmarkCluster(
                   BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());
-          case GRPC -> new GrpcBenchmarkCluster(backend);
+          case GRPC ->
+              new GrpcBenchmarkCluster(
+                  backend, BenchmarkBackends.settings(backend), LatencyModel.NONE, Counter::new);
           default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
         };
     try {

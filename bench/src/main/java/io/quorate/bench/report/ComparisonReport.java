@@ -3,11 +3,9 @@
 package io.quorate.bench.report;
 
 import io.quorate.bench.TextTable;
-import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.faults.FaultMatrix;
+import io.quorate.bench.compare.RunResult;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -37,46 +35,13 @@ public record ComparisonReport(
     String table,
     String advice,
     List<String> problems) {
-  /** Makes an immutable copy of the list. */
-  public ComparisonReport {
-    problems = List.copyOf(problems);
-  }
 
   /**
-   * Builds the report from the results of the given runs.
-   *
-   * @param disk the replicas' disk, or null if it is unknown
-   * @param baseline the results to compare with, or null
-   * @param created when the comparison ended
-   */
-  public static ComparisonReport of(
-      ParameterSweep sweep,
-      List<ParameterSweepResult> runs,
-      @Nullable DiskProfile disk,
-      @Nullable SavedResults baseline,
-      Instant created) {
-    return render(Results.of(sweep, runs, disk, created), baseline);
-  }
-
-  /**
-   * Renders saved results.
+   * Renders results, and their changes since a baseline if there is one.
    *
    * @throws IllegalArgumentException if the results and the baseline have no contender in common
    */
-  public static ComparisonReport of(SavedResults results, @Nullable SavedResults baseline) {
-    return render(results.results(), baseline);
-  }
-
-  /** Returns a copy of this report that also has the command line and the fault matrix. */
-  public ComparisonReport with(
-      List<String> arguments, @Nullable FaultMatrix matrix, @Nullable SavedResults baseline)
-      throws IOException {
-    Results results = ResultsJson.MAPPER.readValue(json, Results.class);
-    return render(
-        results.with(arguments, matrix == null ? null : FaultMatrixSection.of(matrix)), baseline);
-  }
-
-  static ComparisonReport render(Results results, @Nullable SavedResults baseline) {
+  public static ComparisonReport of(Results results, @Nullable SavedResults baseline) {
     List<String> problems = new ArrayList<>();
     for (ResultRun run : results.runs()) {
       String prefix = run.contender() + ": ";
@@ -103,7 +68,7 @@ public record ComparisonReport(
   }
 
   private static String matrixText(Results results, boolean verbose) {
-    FaultMatrixSection section = results.faultMatrix();
+    FaultMatrixSection section = results.faults().orElse(null);
     if (section == null) {
       return "";
     }
@@ -138,7 +103,8 @@ public record ComparisonReport(
    * @throws IllegalArgumentException if the baseline is not comparable
    */
   public static void check(ParameterSweep sweep, SavedResults baseline) {
-    BaselineComparison.check(baseline, Results.of(sweep, List.of(), null, Instant.EPOCH));
+    BaselineComparison.check(
+        baseline, Results.of(sweep, List.of(), null, List.of(), null, Instant.EPOCH));
   }
 
   /** Returns 1 if a check failed or a metric regressed, and 0 otherwise. */
@@ -150,17 +116,17 @@ public record ComparisonReport(
    * Writes {@code report.html}, {@code summary.md}, {@code results.json} and the raw latency
    * histogram of each run, as {@code <contender>-<run>.hgrm}.
    */
-  public void write(Path directory, List<ParameterSweepResult> runs) throws IOException {
+  public void write(Path directory, List<RunResult> runs) throws IOException {
     Files.createDirectories(directory);
     Files.writeString(directory.resolve("results.json"), json);
     Files.writeString(directory.resolve("report.html"), page);
     Files.writeString(directory.resolve("summary.md"), markdown);
     for (int i = 0; i < runs.size(); i++) {
-      ParameterSweepResult run = runs.get(i);
-      Path file = directory.resolve(run.measured().contender() + "-" + (i + 1) + ".hgrm");
+      RunResult run = runs.get(i);
+      Path file = directory.resolve(run.contender() + "-" + (i + 1) + ".hgrm");
       try (PrintStream out =
           new PrintStream(Files.newOutputStream(file), false, StandardCharsets.UTF_8)) {
-        run.measured().calls().latencies().outputPercentileDistribution(out, 1e6);
+        run.calls().latencies().outputPercentileDistribution(out, 1e6);
         if (out.checkError()) {
           throw new IOException("cannot write " + file + ". Check the free space");
         }

@@ -2,7 +2,10 @@
 
 package io.quorate.bench.report;
 
-import io.quorate.bench.compare.ParameterSweepResult;
+import static io.quorate.bench.StoredValues.round;
+
+import io.quorate.bench.StoredValues;
+import io.quorate.bench.compare.RunResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,8 +45,8 @@ record CostCurves(
       return new Curve(
           contender,
           dollars.machines(),
-          Metric.round(dollars.perIdleMonth()),
-          LOADS.stream().map(load -> Metric.round(dollars.perMonth(load))).toList());
+          round(dollars.perIdleMonth()),
+          LOADS.stream().map(load -> round(dollars.perMonth(load))).toList());
     }
   }
 
@@ -51,19 +54,19 @@ record CostCurves(
    * Computes the costs of each contender from its median run. For a parameter sweep, uses the
    * parameter value with the highest throughput.
    */
-  static CostCurves of(List<ResultRow> table, List<ParameterSweepResult> runs) {
+  static CostCurves of(List<ResultRow> table, List<RunResult> runs) {
     List<String> assumptions = new ArrayList<>();
     List<Line> lines = new ArrayList<>();
     List<String> unpriced = new ArrayList<>();
     String point = WinnerSelector.peakPoint(table);
     for (ResultRow row : table) {
       if (row.point().equals(point) && !row.isReference()) {
-        ParameterSweepResult run = runs.get(row.shown());
+        RunResult run = runs.get(row.shown());
         if (CostModel.isCustomStoreBackend(run)) {
           unpriced.add(
               "The cost of %s is not estimated, because its batching at other loads is unknown."
-                  .formatted(run.measured().contender()));
-        } else if (assumptions.isEmpty() || run.measured().usesObjectStore()) {
+                  .formatted(run.contender()));
+        } else if (assumptions.isEmpty() || run.usesObjectStore()) {
           assumptions.clear();
           assumptions.addAll(CostModel.assumptions(run));
         }
@@ -87,9 +90,9 @@ record CostCurves(
    * Adds a cost curve for the measured group size. For an object store backend, also adds a curve
    * for a single machine.
    */
-  private static void addCurves(ParameterSweepResult run, List<Line> lines) {
-    String contender = run.measured().contender();
-    boolean store = run.measured().usesObjectStore();
+  private static void addCurves(RunResult run, List<Line> lines) {
+    String contender = run.contender();
+    boolean store = run.usesObjectStore();
     CostModel.of(run)
         .filter(CostModel::isComplete)
         .ifPresent(dollars -> lines.add(new Line(contender, store, dollars)));
@@ -100,7 +103,7 @@ record CostCurves(
 
   private static Crossover crossover(Line store, Line other) {
     List<Double> loads =
-        store.dollars.crossovers(other.dollars).stream().map(Metric::round).toList();
+        store.dollars.crossovers(other.dollars).stream().map(StoredValues::round).toList();
     boolean cheaperIdle = store.dollars.perIdleMonth() < other.dollars.perIdleMonth();
     return new Crossover(
         store.contender,
@@ -118,8 +121,8 @@ record CostCurves(
     String idle =
         "(idle: %s versus %s per month)"
             .formatted(
-                ReportNumberFormatter.withUnit(Metric.round(first.dollars.perIdleMonth()), "$"),
-                ReportNumberFormatter.withUnit(Metric.round(second.dollars.perIdleMonth()), "$"));
+                ReportNumberFormatter.withUnit(round(first.dollars.perIdleMonth()), "$"),
+                ReportNumberFormatter.withUnit(round(second.dollars.perIdleMonth()), "$"));
     if (loads.isEmpty()) {
       return "%s is cheaper than %s at any load %s.".formatted(first.name(), second.name(), idle);
     }

@@ -2,9 +2,10 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.StoredValues.round;
+
 import com.typesafe.config.ConfigFactory;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.PriceList.HostingPrices;
 import io.quorate.bench.compare.RunResult;
@@ -64,24 +65,23 @@ record CostModel(
    * prices, no call completed, or the contender {@linkplain #isCustomStoreBackend batches
    * differently}.
    */
-  static Optional<CostModel> of(ParameterSweepResult run) {
+  static Optional<CostModel> of(RunResult run) {
     return of(run, run.options().replicas());
   }
 
   /** Estimates the cost of a group with the given number of replicas. */
-  static Optional<CostModel> of(ParameterSweepResult run, int machines) {
-    RunResult measured = run.measured();
-    PriceList prices = measured.prices();
+  static Optional<CostModel> of(RunResult run, int machines) {
+    PriceList prices = run.options().store().prices();
     HostingPrices hosting = prices.hosting();
-    long answered = measured.calls().answered();
+    long answered = run.calls().answered();
     if (hosting == null
         || answered == 0
-        || run.options().deployment().runningGroup() != null
+        || run.options().runningGroup() != null
         || isCustomStoreBackend(run)) {
       return Optional.empty();
     }
-    boolean store = measured.usesObjectStore();
-    SortedMap<String, Long> counts = measured.counts();
+    boolean store = run.usesObjectStore();
+    SortedMap<String, Long> counts = run.counts();
     double each = hosting.machinePerHour() * HOURS_PER_MONTH;
     double disk = hosting.volumeGigabytes() * hosting.volumePerGigabyteMonth();
     double stored = hosting.storedGigabytes() * hosting.storedPerGigabyteMonth();
@@ -109,24 +109,24 @@ record CostModel(
             linger(run).toNanos() / 1e9,
             putLimit(run),
             1 - run.options().readPercent() / 100.0,
-            measured.steadyPerSecond(),
+            run.steadyPerSecond(),
             store ? SnapshotCost.of(run, hosting) : SnapshotCost.NONE));
   }
 
   /** Returns true for a backend that uses a bucket without the S3 backend's batching and limit. */
-  static boolean isCustomStoreBackend(ParameterSweepResult run) {
-    return run.measured().usesObjectStore()
-        && run.options().deployment().runningGroup() == null
-        && !run.measured().contender().matches("s3(@.*)?");
+  static boolean isCustomStoreBackend(RunResult run) {
+    return run.usesObjectStore()
+        && run.options().runningGroup() == null
+        && !run.contender().matches("s3(@.*)?");
   }
 
-  private static int putLimit(ParameterSweepResult run) {
-    String limit = run.measured().description().effectiveSettings().get(PUT_LIMIT_KEY);
+  private static int putLimit(RunResult run) {
+    String limit = run.description().effectiveSettings().get(PUT_LIMIT_KEY);
     return limit == null ? S3Config.Append.defaults().putsPerSecondMax() : Integer.parseInt(limit);
   }
 
   /** Returns the S3 backend's linger time in this run. */
-  static Duration linger(ParameterSweepResult run) {
+  static Duration linger(RunResult run) {
     String set = run.options().qualifiedSettings().get(ParameterSweep.LINGER_KEY);
     return set == null
         ? S3Config.Append.defaults().linger()
@@ -207,13 +207,13 @@ record CostModel(
   }
 
   /** Returns descriptions of the cost model's assumptions, for display in the report. */
-  static List<String> assumptions(ParameterSweepResult run) {
-    if (run.options().deployment().runningGroup() != null) {
+  static List<String> assumptions(RunResult run) {
+    if (run.options().runningGroup() != null) {
       return List.of(
           "Machine and disk costs are not included, because the hardware of an external"
               + " group is unknown.");
     }
-    PriceList prices = run.measured().prices();
+    PriceList prices = run.options().store().prices();
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Prices: %s, as of %s (%s).".formatted(prices.name(), prices.date(), prices.source()));
@@ -242,7 +242,7 @@ record CostModel(
             .formatted(
                 run.options().payloadBytes() + OVERHEAD_BYTES,
                 formatNumber(hosting.perGigabyteBetweenZones())));
-    if (run.measured().usesObjectStore()) {
+    if (run.usesObjectStore()) {
       sentences.add(
           (putLimit(run) > 0
                   ? ("The S3 backend sends one PUT per command up to its limit of %s per second,"
@@ -260,6 +260,6 @@ record CostModel(
   }
 
   private static String formatNumber(double value) {
-    return BigDecimal.valueOf(Metric.round(value)).stripTrailingZeros().toPlainString();
+    return BigDecimal.valueOf(round(value)).stripTrailingZeros().toPlainString();
   }
 }

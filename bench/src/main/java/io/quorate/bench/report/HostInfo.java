@@ -3,8 +3,8 @@
 package io.quorate.bench.report;
 
 import io.quorate.bench.ClassLoaders;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
-import io.quorate.bench.report.ResultsJson.OmitNull;
+import io.quorate.bench.StoredValues.OmitEmpty;
+import io.quorate.bench.StoredValues.OmitNull;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

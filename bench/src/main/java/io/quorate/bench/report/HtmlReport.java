@@ -71,8 +71,7 @@ final class HtmlReport {
         "against", baselineChanges == null ? "" : BaselineSectionRenderer.render(baselineChanges));
     parts.put("plots", renderPlots());
     parts.put("overload", OverloadSection.html(results));
-    FaultMatrixSection matrix = results.faultMatrix();
-    parts.put("faults", matrix == null ? "" : matrix.html());
+    parts.put("faults", results.faults().map(FaultMatrixSection::html).orElse(""));
     HtmlBuilder tables = new HtmlBuilder();
     new MetricTables(results, tables).renderAll();
     parts.put("tables", tables.toString());

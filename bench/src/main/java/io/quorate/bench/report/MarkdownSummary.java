@@ -34,7 +34,7 @@ final class MarkdownSummary {
     warnings.addAll(RunWarnings.formatAll(results));
     addList(blocks, "Warnings", warnings);
     addList(blocks, "Recommendation", RecommendationGenerator.generate(results));
-    FaultMatrixSection matrix = results.faultMatrix();
+    FaultMatrixSection matrix = results.faults().orElse(null);
     if (matrix != null) {
       blocks.add("## Faults\n");
       blocks.add(matrix.title() + ". " + FaultMatrixSection.CAVEAT + "\n");

@@ -2,6 +2,8 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.StoredValues.round;
+
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Arrays;
@@ -42,14 +44,14 @@ public record MeanEstimate(double mean, double error) {
   /** Returns the error for {@code results.json}, or null if it is unknown. */
   @Nullable Double storedError() {
     // Floating-point rounding can give identical samples a tiny margin of error.
-    return Double.isFinite(error) ? Metric.round(error < mean * 1e-9 ? 0 : error) : null;
+    return Double.isFinite(error) ? round(error < mean * 1e-9 ? 0 : error) : null;
   }
 
   /** Formats the mean with the digits that its error supports. */
   String formatMean(String unit) {
     BigDecimal rounded;
     if (error == 0) {
-      rounded = BigDecimal.valueOf(Metric.round(mean)).stripTrailingZeros();
+      rounded = BigDecimal.valueOf(round(mean)).stripTrailingZeros();
     } else if (Double.isInfinite(error)) {
       rounded = ReportNumberFormatter.round(mean);
     } else {

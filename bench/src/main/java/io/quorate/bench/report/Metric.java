@@ -2,13 +2,12 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.StoredValues.millisAt;
+
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.compare.ResourceUsage;
+import io.quorate.bench.compare.ResourceUsage.Counter;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.report.ResultRow.Statistics;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.ToDoubleFunction;
@@ -36,7 +35,7 @@ record Metric(
     String meaning,
     NoiseThreshold noise,
     boolean gatesRegression,
-    ToDoubleFunction<ParameterSweepResult> value) {
+    ToDoubleFunction<RunResult> value) {
 
   /**
    * The relative difference between two medians below which a change is treated as noise. It is
@@ -89,7 +88,6 @@ record Metric(
   static final double DRIFT = 0.05;
 
   private static final double NONE = Double.NaN;
-  private static final int DIGITS = 3;
 
   /** All metrics, in table order. */
   static final List<Metric> ALL =
@@ -103,7 +101,7 @@ record Metric(
                   + " fault.",
               NoiseThreshold.MEAN,
               true,
-              run -> run.measured().calls().perSecond()),
+              run -> run.calls().perSecond()),
           new Metric(
               "perSecondBeforeFault",
               "commands/s before the fault",
@@ -112,10 +110,7 @@ record Metric(
               "Commands and reads completed per second before the fault.",
               NoiseThreshold.MEAN,
               true,
-              run ->
-                  run.options().fault() == Fault.NONE
-                      ? NONE
-                      : run.measured().perSecondBeforeFault()),
+              run -> run.options().fault() == Fault.NONE ? NONE : run.perSecondBeforeFault()),
           latency("p50Millis", "latency p50", "Median latency.", NoiseThreshold.COUNTER, true, 50),
           latency(
               "p99Millis",
@@ -139,7 +134,7 @@ record Metric(
               "Latency of the slowest call.",
               NoiseThreshold.EXTREME,
               false,
-              run -> run.measured().calls().maxMillis()),
+              run -> run.calls().latencies().getMaxValue() / 1e6),
           latencyBeforeFault(50, NoiseThreshold.COUNTER),
           latencyBeforeFault(99, NoiseThreshold.TAIL),
           new Metric(
@@ -150,17 +145,14 @@ record Metric(
               "Longest time after the fault in which no caller received a response.",
               NoiseThreshold.TAIL,
               true,
-              run ->
-                  run.options().fault() == Fault.NONE
-                      ? NONE
-                      : run.measured().calls().gapNanos() / 1e6),
+              run -> run.options().fault() == Fault.NONE ? NONE : run.calls().gapNanos() / 1e6),
           informational(
               "leaderChanges",
               "leader changes",
               "Number of epoch changes during the measurement, including failed elections. Normally"
                   + " 0 without a fault, and 1 after a leader failure.",
               run -> {
-                OptionalLong changes = run.measured().leaderChanges();
+                OptionalLong changes = run.leaderChanges();
                 return changes.isPresent() ? changes.getAsLong() : NONE;
               }),
           counterMetric(
@@ -233,44 +225,47 @@ record Metric(
               "CPU time of all replicas and of the load generator.",
               NoiseThreshold.COUNTER,
               false,
-              run -> isExternal(run) ? NONE : run.measured().cpuSecondsPerMillion()),
+              run ->
+                  isExternal(run)
+                      ? NONE
+                      : run.calls().perCall(run.costs().total(Counter.CPU_NANOS) / 1e3)),
           machineWide(
               "diskBytesPerCommand",
               "disk bytes / command, machine-wide",
               "Bytes written to the replicas' disk by all processes.",
-              run -> run.perCommand(ResourceUsage::diskBytes)),
+              run -> run.perCommand(Counter.DISK_BYTES)),
           machineWide(
               "diskFlushesPerThousand",
               "disk flushes / 1,000 commands, machine-wide",
               "Number of cache flushes on the replicas' disk, including those of other processes."
                   + " Concurrent syncs can share a flush.",
-              run -> run.perCommand(ResourceUsage::diskFlushes) * 1000),
+              run -> run.perCommand(Counter.DISK_FLUSHES) * 1000),
           machineWide(
               "loopbackPacketsPerThousand",
               "loopback packets / 1,000 commands, machine-wide",
               "TCP and UDP loopback packets of all processes, including TCP acknowledgements. A"
                   + " packet can carry several messages.",
-              run -> run.perCommand(ResourceUsage::loopbackPackets) * 1000),
+              run -> run.perCommand(Counter.LOOPBACK_PACKETS) * 1000),
           machineWide(
               "loopbackBytesPerCommand",
               "loopback bytes / command, machine-wide",
               "Size of the loopback packets, including headers.",
-              run -> run.perCommand(ResourceUsage::loopbackBytes)),
+              run -> run.perCommand(Counter.LOOPBACK_BYTES)),
           counterMetric(
               "allocatedBytesPerCommand",
               "bytes allocated / command",
               "Bytes allocated on the heap by all replicas and the load generator.",
-              run -> run.measured().perCommand(ResourceUsage::allocatedBytes)),
+              run -> run.perCommand(Counter.ALLOCATED_BYTES)),
           informational(
               "cpuPercentOfOthers",
               "% of CPU used by other processes",
               "Share of the machine's CPU capacity that other processes used.",
-              run -> 100 * run.measured().costs().othersShare().orElse(NONE)),
+              run -> 100 * run.costs().othersShare()),
           informational(
               "compilerPercent",
               "% of the time with JIT compilation",
               "Compilation time of all JVMs before the fault, relative to the measured time.",
-              run -> 100 * run.measured().costs().compilerShare()),
+              run -> 100 * run.costs().compilerShare()),
           informational(
               "rejectedPercent",
               "% rejected by the state machine",
@@ -278,21 +273,21 @@ record Metric(
               run ->
                   run.options().customMachine() == null
                       ? NONE
-                      : run.measured().calls().rejectedPercent()),
+                      : run.calls().perCall(100.0 * run.calls().rejected())),
           informational(
               "indeterminate",
               "calls of unknown outcome",
               "Number of failed or unanswered calls that may have taken effect.",
-              run -> run.measured().calls().indeterminate()),
+              run -> run.calls().indeterminate()),
           informational(
               "refused",
               "refused calls",
               "Number of failed calls that definitely had no effect.",
-              run -> run.measured().calls().refused()));
+              run -> run.calls().refused()));
 
   /** Creates a metric that describes a run, and by which contenders are not ranked. */
   private static Metric informational(
-      String key, String title, String meaning, ToDoubleFunction<ParameterSweepResult> value) {
+      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
     return new Metric(
         key, title, "", Direction.NEITHER, meaning, NoiseThreshold.EXTREME, false, value);
   }
@@ -312,7 +307,7 @@ record Metric(
         meaning,
         noise,
         gatesRegression,
-        run -> run.measured().calls().millisAt(percentile));
+        run -> millisAt(run.calls().latencies(), percentile));
   }
 
   private static Metric latencyBeforeFault(int percentile, NoiseThreshold noise) {
@@ -325,10 +320,8 @@ record Metric(
         noise,
         false,
         run -> {
-          Histogram latencies = run.measured().calls().latenciesBeforeFault();
-          return latencies.getTotalCount() == 0
-              ? NONE
-              : latencies.getValueAtPercentile(percentile) / 1e6;
+          Histogram latencies = run.calls().latenciesBeforeFault();
+          return latencies.getTotalCount() == 0 ? NONE : millisAt(latencies, percentile);
         });
   }
 
@@ -343,14 +336,14 @@ record Metric(
         title,
         meaning,
         run ->
-            run.measured().counts().containsKey(counter)
-                ? run.measured().perThousand(counter) / divisor
+            run.counts().containsKey(counter)
+                ? run.calls().perCall(run.counts().getOrDefault(counter, 0L) * 1000 / divisor)
                 : NONE);
   }
 
   /** Creates a metric from a count that may be unavailable. */
   private static Metric counterMetric(
-      String key, String title, String meaning, ToDoubleFunction<ParameterSweepResult> value) {
+      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
     return new Metric(
         key, title, "", Direction.LESS, meaning, NoiseThreshold.COUNTER, false, value);
   }
@@ -370,7 +363,7 @@ record Metric(
         meaning,
         NoiseThreshold.COUNTER,
         false,
-        run -> run.measured().usesObjectStore() ? value.applyAsDouble(run.measured()) : NONE);
+        run -> run.usesObjectStore() ? value.applyAsDouble(run) : NONE);
   }
 
   /** Returns true if the metric is computed from prices alone and has no random variation. */
@@ -405,11 +398,11 @@ record Metric(
   private static Metric machineWide(
       String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
     return counterMetric(
-        key, title, meaning, run -> isExternal(run) ? NONE : value.applyAsDouble(run.measured()));
+        key, title, meaning, run -> isExternal(run) ? NONE : value.applyAsDouble(run));
   }
 
-  private static boolean isExternal(ParameterSweepResult run) {
-    return run.options().deployment().runningGroup() != null;
+  private static boolean isExternal(RunResult run) {
+    return run.options().runningGroup() != null;
   }
 
   /** Reads this metric's entry in a table row. Counts and computed costs keep their digits. */
@@ -462,14 +455,5 @@ record Metric(
       }
     }
     throw new IllegalArgumentException("unknown metric " + key);
-  }
-
-  /**
-   * Rounds values of 1,000 or more to an integer, and smaller values to three significant digits.
-   */
-  static double round(double value) {
-    return Math.abs(value) >= 999.5
-        ? Math.rint(value)
-        : new BigDecimal(value, new MathContext(DIGITS)).doubleValue();
   }
 }

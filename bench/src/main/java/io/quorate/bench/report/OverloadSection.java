@@ -2,54 +2,20 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.round;
 import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
 import static io.quorate.bench.report.ReportNumberFormatter.withUnit;
 
 import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.BurstResult;
-import io.quorate.bench.report.ResultsJson.OmitNull;
 import java.util.ArrayList;
 import java.util.List;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Stores and renders the results of {@code --overload}. */
+/** Renders the results of {@code --overload}. */
 final class OverloadSection {
   private static final double OFFERED_FRACTION_MIN = 0.9;
 
   private OverloadSection() {}
-
-  /** One load in {@code results.json}. Rates are multiples of the capacity. */
-  record Burst(
-      double multiple,
-      double offered,
-      double successful,
-      long refused,
-      long unknown,
-      @OmitNull @Nullable Double p50Millis,
-      @OmitNull @Nullable Double p99Millis,
-      @OmitNull @Nullable Double recoverySeconds) {
-    static Burst of(BurstResult burst, double capacity) {
-      return new Burst(
-          round(burst.multiple()),
-          round(burst.offeredPerSecond() / capacity),
-          round(burst.successfulPerSecond() / capacity),
-          burst.refused(),
-          burst.unknown(),
-          millisAt(burst.latencies(), 50),
-          millisAt(burst.latencies(), 99),
-          burst.recoverySeconds().isPresent()
-              ? round(burst.recoverySeconds().getAsDouble())
-              : null);
-    }
-  }
-
-  private static @Nullable Double millisAt(Histogram latencies, double percentile) {
-    return latencies.getTotalCount() == 0
-        ? null
-        : round(latencies.getValueAtPercentile(percentile) / 1e6);
-  }
 
   static boolean isPresent(Results results) {
     return results.runs().stream().anyMatch(run -> !run.bursts().isEmpty());
@@ -102,20 +68,19 @@ final class OverloadSection {
             "recovery"));
     for (ResultRun run : results.runs()) {
       String capacity = formatNumber(ReportNumberFormatter.round(run.figure("perSecond")));
-      for (Burst burst : run.bursts()) {
+      for (BurstResult burst : run.bursts()) {
+        Double recovery = burst.recoverySeconds();
         rows.add(
             List.of(
                 run.contender() + " " + capacity + "/s",
-                formatNumber(burst.multiple),
-                formatNumber(burst.offered),
-                formatNumber(burst.successful),
-                formatNumber(burst.refused),
-                formatNumber(burst.unknown),
-                burst.p50Millis == null ? "-" : formatNumber(burst.p50Millis),
-                burst.p99Millis == null ? "-" : formatNumber(burst.p99Millis),
-                burst.recoverySeconds == null
-                    ? "over 60 s"
-                    : withUnit(burst.recoverySeconds, "s")));
+                formatNumber(burst.multiple()),
+                formatNumber(burst.offered()),
+                formatNumber(burst.successful()),
+                formatNumber(burst.refused()),
+                formatNumber(burst.unknown()),
+                formatMillis(burst.p50Millis()),
+                formatMillis(burst.p99Millis()),
+                recovery == null ? "over 60 s" : withUnit(recovery, "s")));
       }
     }
     return rows;
@@ -125,7 +90,8 @@ final class OverloadSection {
     List<String> notes = new ArrayList<>();
     notes.add("Target, offered and successful commands are multiples of the capacity.");
     notes.add("Recovery is the time after the burst until latency is normal at half the capacity.");
-    List<Burst> bursts = results.runs().stream().flatMap(run -> run.bursts().stream()).toList();
+    List<BurstResult> bursts =
+        results.runs().stream().flatMap(run -> run.bursts().stream()).toList();
     if (bursts.stream()
         .anyMatch(burst -> burst.offered() < OFFERED_FRACTION_MIN * burst.multiple())) {
       notes.add(
@@ -137,5 +103,9 @@ final class OverloadSection {
               + " --apply-time.");
     }
     return notes;
+  }
+
+  private static String formatMillis(@Nullable Double millis) {
+    return millis == null ? "-" : formatNumber(millis);
   }
 }

@@ -40,9 +40,7 @@ final class RecommendationGenerator {
                   FailureTolerance.failureDomain(results),
                   ReportNumberFormatter.joinWithOr(ResultRow.names(quorums))));
     }
-    if (results.faultMatrix() != null) {
-      sentences.addAll(results.faultMatrix().recommend(ResultRow.names(quorums)));
-    }
+    results.faults().ifPresent(each -> sentences.addAll(each.recommend(ResultRow.names(quorums))));
     if (!buckets.isEmpty()) {
       sentences.add(
           "To run on a single machine or without persistent disks, choose "

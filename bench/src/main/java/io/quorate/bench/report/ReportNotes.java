@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.compare.DiskProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,7 @@ final class ReportNotes {
   /** Returns warnings about conditions that make the results unreliable. */
   static List<String> warnings(Results results) {
     List<String> warnings = new ArrayList<>();
-    Results.Disk disk = results.disk();
+    DiskProfile disk = results.disk();
     if (disk != null && disk.inMemory()) {
       warnings.add(
           ("The data directory is in memory (%s), so fsync has no effect. Pass"
@@ -53,7 +54,7 @@ final class ReportNotes {
   /** Describes the disk, network, object store and history check. */
   static List<String> describeSetup(Results results) {
     List<String> notes = new ArrayList<>();
-    Results.Disk disk = results.disk();
+    DiskProfile disk = results.disk();
     if (disk != null) {
       notes.add(
           "Disk: %s (%s on %s), fsync p50 %s, p99 %s."

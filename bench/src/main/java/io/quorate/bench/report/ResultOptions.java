@@ -2,13 +2,13 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.round;
+import static io.quorate.bench.StoredValues.round;
 
+import io.quorate.bench.StoredValues.OmitEmpty;
+import io.quorate.bench.StoredValues.OmitNull;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CustomWorkloadSpec;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
-import io.quorate.bench.report.ResultsJson.OmitNull;
 import io.quorate.node.GroupConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,9 +50,9 @@ record ResultOptions(
     Map<String, String> settings) {
 
   static ResultOptions of(ParameterSweep sweep) {
-    CompareOptions options = sweep.points().getFirst().options();
+    CompareOptions options = sweep.points().getFirst();
     String swept = sweep.option();
-    GroupConfig group = options.deployment().runningGroup();
+    GroupConfig group = options.runningGroup();
     CustomWorkloadSpec machine = options.customMachine();
     Map<String, String> settings = new LinkedHashMap<>(options.settings());
     if (swept.equals("linger")) {
@@ -81,7 +81,7 @@ record ResultOptions(
         options.mode().otherBuild(),
         options.autoWarmup(),
         round(options.mode().applyNanos() / 1e6),
-        round(options.deployment().roundTrip().toNanos() / 1e6),
+        round(options.roundTrip().toNanos() / 1e6),
         group == null ? null : group.group().toString(),
         machine == null ? null : machine.machineClass(),
         machine == null ? null : machine.commandsClass(),

@@ -2,13 +2,13 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.round;
+import static io.quorate.bench.StoredValues.round;
 
+import io.quorate.bench.StoredValues.OmitEmpty;
+import io.quorate.bench.StoredValues.OmitNull;
 import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.compare.HistoryValidationResult;
-import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
-import io.quorate.bench.report.ResultsJson.OmitNull;
+import io.quorate.bench.compare.RunResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ record ResultRow(
   record Ratio(double mean, @OmitNull @Nullable Double error) {}
 
   /** Returns one row for each sweep point and contender, in order of first appearance. */
-  static List<ResultRow> aggregate(List<ResultRun> all, List<ParameterSweepResult> measured) {
+  static List<ResultRow> aggregate(List<ResultRun> all, List<RunResult> measured) {
     Map<List<String>, List<Integer>> groups = new LinkedHashMap<>();
     for (int i = 0; i < all.size(); i++) {
       groups
@@ -72,7 +72,7 @@ record ResultRow(
               statisticsOf(rounds),
               RunWarnings.of(rounds),
               HistoryValidationResult.combine(rounds.stream().map(ResultRun::history).toList()),
-              measured.get(indexes.getFirst()).measured().description().effectiveSettings(),
+              measured.get(indexes.getFirst()).description().effectiveSettings(),
               throughputRatio(
                   firstContender.computeIfAbsent(first.point(), key -> rounds), rounds)));
     }

@@ -2,16 +2,17 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.round;
+import static io.quorate.bench.StoredValues.millisAt;
+import static io.quorate.bench.StoredValues.round;
 
+import io.quorate.bench.StoredValues.OmitEmpty;
+import io.quorate.bench.StoredValues.OmitNull;
+import io.quorate.bench.compare.BurstResult;
 import io.quorate.bench.compare.CallStatistics;
 import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.compare.HistoryValidationResult;
-import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.ThroughputTimeline;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
-import io.quorate.bench.report.ResultsJson.OmitNull;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,10 +35,10 @@ record ResultRun(
     @OmitEmpty boolean warmUpTimedOut,
     @OmitNull @Nullable Double ratePercent,
     @OmitEmpty String firstError,
-    @OmitEmpty List<OverloadSection.Burst> bursts,
+    @OmitEmpty List<BurstResult> bursts,
     Map<String, Double> figures,
     List<List<Double>> latencyCurve,
-    Timeline timeline,
+    ThroughputTimeline timeline,
     @OmitNull @Nullable Double growthPercent,
     Map<String, Long> counts,
     HistoryValidationResult history) {
@@ -50,46 +51,33 @@ record ResultRun(
     99.995, 99.998, 99.999, 99.9999
   };
 
-  record Timeline(
-      double intervalMillis, @OmitNull @Nullable Double faultMillis, List<Long> answers) {
-    static Timeline of(ThroughputTimeline timeline) {
-      return new Timeline(
-          round(timeline.intervalNanos() / 1e6),
-          timeline.faultNanos() < 0 ? null : round(timeline.faultNanos() / 1e6),
-          timeline.answers());
-    }
-  }
-
-  static ResultRun of(ParameterSweepResult run, boolean diskInMemory) {
-    RunResult measured = run.measured();
-    CallStatistics calls = measured.calls();
-    String durability = measured.description().durability();
+  static ResultRun of(RunResult run, boolean diskInMemory) {
+    CallStatistics calls = run.calls();
+    String durability = run.description().durability();
     // Errors are expected when a fault is injected into a run of the built-in state machine.
     boolean errorsExpected =
-        !measured.fault().equals(RunResult.NO_FAULT) && run.options().customMachine() == null;
+        !run.fault().equals(RunResult.NO_FAULT) && run.options().customMachine() == null;
     OptionalDouble growth = WarmUpTrendDetector.growthPercent(calls.timeline());
     return new ResultRun(
-        run.point(),
-        measured.contender(),
+        run.options().point(),
+        run.contender(),
         diskInMemory && durability.startsWith("fsync") ? "none (in memory)" : durability,
-        measured.description().settings(),
-        measured.fault(),
+        run.description().settings(),
+        run.fault(),
         round(calls.measuredNanos() / 1e9),
         calls.answered(),
         calls.total(),
         percentOfPutLimit(run),
-        !measured.warmedUp(),
+        !run.warmedUp(),
         percentOfRate(run),
         errorsExpected ? "" : calls.firstError(),
-        measured.bursts().stream()
-            .map(burst -> OverloadSection.Burst.of(burst, calls.perSecond()))
-            .toList(),
+        run.bursts(),
         metricsOf(run),
         curveOf(calls.latencies()),
-        Timeline.of(calls.timeline()),
+        calls.timeline(),
         growth.isPresent() ? round(growth.getAsDouble()) : null,
-        measured.counts(),
-        measured.verdict());
+        run.counts(),
+        run.verdict());
   }
 
   /** Returns the values of a metric in the given runs, skipping the runs that lack it. */
@@ -110,8 +98,8 @@ record ResultRun(
     return contender.equals(ContenderRegistry.ECHO);
   }
 
-  private static Map<String, Double> metricsOf(ParameterSweepResult run) {
-    boolean priced = !run.measured().contender().equals(ContenderRegistry.ECHO);
+  private static Map<String, Double> metricsOf(RunResult run) {
+    boolean priced = !run.contender().equals(ContenderRegistry.ECHO);
     Map<String, Double> figures = new LinkedHashMap<>();
     for (Metric metric : Metric.ALL) {
       double value = metric.value().applyAsDouble(run);
@@ -122,20 +110,19 @@ record ResultRun(
     return figures;
   }
 
-  private static double percentOfPutLimit(ParameterSweepResult run) {
-    RunResult measured = run.measured();
+  private static double percentOfPutLimit(RunResult run) {
     int limit =
         Integer.parseInt(
-            measured.description().effectiveSettings().getOrDefault(CostModel.PUT_LIMIT_KEY, "0"));
-    return limit > 0 && measured.usesObjectStore() && !CostModel.isCustomStoreBackend(run)
-        ? round(100 * measured.batchesPerSecond() / limit)
+            run.description().effectiveSettings().getOrDefault(CostModel.PUT_LIMIT_KEY, "0"));
+    return limit > 0 && run.usesObjectStore() && !CostModel.isCustomStoreBackend(run)
+        ? round(100 * run.batchesPerSecond() / limit)
         : 0;
   }
 
-  private static @Nullable Double percentOfRate(ParameterSweepResult run) {
+  private static @Nullable Double percentOfRate(RunResult run) {
     double rate = run.options().ratePerSecond();
-    return rate * (run.measured().calls().measuredNanos() / 1e9) >= RATE_CALLS_MIN
-        ? round(100 * run.measured().steadyPerSecond() / rate)
+    return rate * (run.calls().measuredNanos() / 1e9) >= RATE_CALLS_MIN
+        ? round(100 * run.steadyPerSecond() / rate)
         : null;
   }
 
@@ -145,7 +132,7 @@ record ResultRun(
     long calls = latencies.getTotalCount();
     for (double percentile : PERCENTILES) {
       if (calls * (100 - percentile) / 100 >= 1) {
-        curve.add(List.of(percentile, round(latencies.getValueAtPercentile(percentile) / 1e6)));
+        curve.add(List.of(percentile, millisAt(latencies, percentile)));
       }
     }
     if (calls > 0) {

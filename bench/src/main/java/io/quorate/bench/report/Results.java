@@ -2,26 +2,27 @@
 
 package io.quorate.bench.report;
 
-import static io.quorate.bench.report.Metric.round;
-
+import io.quorate.bench.StoredValues.OmitEmpty;
+import io.quorate.bench.StoredValues.OmitNull;
+import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
-import io.quorate.bench.report.ResultsJson.OmitNull;
+import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.faults.FaultMatrix;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code results.json}. The resource {@code results.schema.json} describes each
  * field.
  */
-record Results(
+public record Results(
     int format,
     String made,
     boolean good,
@@ -30,37 +31,19 @@ record Results(
     ResultOptions options,
     @OmitNull @Nullable Sweep sweep,
     HostInfo machine,
-    @OmitNull @Nullable Disk disk,
+    @OmitNull @Nullable DiskProfile disk,
     Map<String, String> versions,
     List<Figure> figures,
     List<ResultRow> table,
     CostCurves costs,
     List<ResultRun> runs,
     @OmitEmpty List<String> arguments,
-    @OmitNull @Nullable FaultMatrixSection faultMatrix) {
+    @OmitNull @Nullable FaultMatrix faultMatrix) {
 
   /** The format version. Increment it when a field is removed or changes its meaning. */
   static final int FORMAT = 2;
 
   record Sweep(String option, List<String> points) {}
-
-  record Disk(
-      String directory,
-      String fileSystem,
-      String device,
-      boolean inMemory,
-      double syncMillis,
-      double syncP99Millis) {
-    static Disk of(DiskProfile disk) {
-      return new Disk(
-          disk.directory().toString(),
-          disk.fileSystem(),
-          disk.device(),
-          disk.inMemory(),
-          round(disk.syncNanos() / 1e6),
-          round(disk.syncP99Nanos() / 1e6));
-    }
-  }
 
   /** The definition of a {@link Metric}, for other programs. */
   record Figure(
@@ -83,15 +66,23 @@ record Results(
     }
   }
 
-  static Results of(
+  /**
+   * Summarizes the runs of a comparison.
+   *
+   * @param disk the replicas' disk, or null if it is unknown
+   * @param arguments the command line
+   */
+  public static Results of(
       ParameterSweep sweep,
-      List<ParameterSweepResult> measured,
+      List<RunResult> measured,
       @Nullable DiskProfile disk,
+      List<String> arguments,
+      @Nullable FaultMatrix matrix,
       Instant created) {
     boolean inMemory = disk != null && disk.inMemory();
     List<ResultRun> runs = measured.stream().map(run -> ResultRun.of(run, inMemory)).toList();
     List<ResultRow> table = ResultRow.aggregate(runs, measured);
-    List<String> points = sweep.points().stream().map(ParameterSweep.Point::label).toList();
+    List<String> points = sweep.points().stream().map(CompareOptions::point).toList();
     Results results =
         new Results(
             FORMAT,
@@ -102,38 +93,18 @@ record Results(
             ResultOptions.of(sweep),
             sweep.isNone() ? null : new Sweep(sweep.option(), points),
             HostInfo.current(),
-            disk == null ? null : Disk.of(disk),
+            disk,
             HostInfo.versions(),
             Metric.ALL.stream().map(Figure::of).toList(),
             table,
             CostCurves.of(table, measured),
             runs,
-            List.of(),
-            null);
+            arguments,
+            matrix);
     // These two are derived from the other fields.
     results.findings.addAll(WinnerSelector.findings(results));
     results.notes.addAll(ReportNotes.all(results));
     return results;
-  }
-
-  Results with(List<String> commandLine, @Nullable FaultMatrixSection matrix) {
-    return new Results(
-        format,
-        made,
-        good,
-        findings,
-        notes,
-        options,
-        sweep,
-        machine,
-        disk,
-        versions,
-        figures,
-        table,
-        costs,
-        runs,
-        commandLine,
-        matrix);
   }
 
   boolean isSweep() {
@@ -170,5 +141,9 @@ record Results(
   /** Returns true if any contender has the given metric. */
   boolean has(String key) {
     return table.stream().anyMatch(row -> row.has(key));
+  }
+
+  Optional<FaultMatrixSection> faults() {
+    return Optional.ofNullable(faultMatrix).map(FaultMatrixSection::new);
   }
 }

@@ -2,8 +2,6 @@
 
 package io.quorate.bench.report;
 
-import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -20,11 +18,9 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.math.BigDecimal;
 
-/** Binds {@link Results} to JSON. A field is required unless it has one of the annotations here. */
+/** Binds {@link Results} to JSON. */
 final class ResultsJson {
   private static final long FILE_BYTES_MAX = 64 << 20;
 
@@ -46,20 +42,6 @@ final class ResultsJson {
                   .addSerializer(Double.class, new PlainNumber())
                   .addSerializer(double.class, new PlainNumber()))
           .build();
-
-  /** Marks a field that is absent from the file if it is null. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @JacksonAnnotationsInside
-  @JsonInclude(JsonInclude.Include.NON_NULL)
-  @JsonSetter(nulls = Nulls.SET)
-  @interface OmitNull {}
-
-  /** Marks a field that is absent from the file if it is empty, zero or false. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @JacksonAnnotationsInside
-  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-  @JsonSetter(nulls = Nulls.AS_EMPTY)
-  @interface OmitEmpty {}
 
   private ResultsJson() {}
 

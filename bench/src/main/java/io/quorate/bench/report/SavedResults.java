@@ -44,7 +44,7 @@ public final class SavedResults {
     Results results = parse(file);
     try {
       // Rendering follows the references between the fields, such as the indexes of runs.
-      var _ = ComparisonReport.render(results, null);
+      var _ = ComparisonReport.of(results, null);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(file + " has inconsistent fields" + HINT, e);
     }
@@ -95,7 +95,7 @@ public final class SavedResults {
     return file;
   }
 
-  Results results() {
+  public Results results() {
     return results;
   }
 

@@ -2,9 +2,9 @@
 
 package io.quorate.bench.report;
 
-import io.quorate.bench.compare.ParameterSweepResult;
 import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.PriceList.HostingPrices;
+import io.quorate.bench.compare.RunResult;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.snapshot.SnapshotInterval;
 import io.quorate.s3.S3Config;
@@ -19,8 +19,8 @@ import io.quorate.s3.S3Config;
 record SnapshotCost(double each, double everyCommands, long everyBatches) {
   static final SnapshotCost NONE = new SnapshotCost(0, 1, 1);
 
-  static SnapshotCost of(ParameterSweepResult run, HostingPrices hosting) {
-    PriceList prices = run.measured().prices();
+  static SnapshotCost of(RunResult run, HostingPrices hosting) {
+    PriceList prices = run.options().store().prices();
     S3Config.Snapshots defaults = S3Config.Snapshots.defaults();
     var interval =
         new SnapshotInterval(

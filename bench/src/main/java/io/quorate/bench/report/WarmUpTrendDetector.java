@@ -5,7 +5,6 @@ package io.quorate.bench.report;
 import io.quorate.bench.compare.ThroughputTimeline;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects whether a contender was still warming up while it was measured. Compares the throughput
@@ -24,7 +23,7 @@ final class WarmUpTrendDetector {
    * The minimum measurement period for detecting a trend. Each third of the period must last at
    * least one second, or a single pause would dominate the result.
    */
-  private static final long MEASURED_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
+  private static final long MEASURED_MILLIS_MIN = 3000;
 
   /**
    * The minimum total number of responses in the first and last thirds of the measurement period.
@@ -37,12 +36,11 @@ final class WarmUpTrendDetector {
   /** Returns the growth in percent, which may be negative, or empty if there is too little data. */
   static OptionalDouble growthPercent(ThroughputTimeline timeline) {
     List<Long> answers = timeline.answers();
-    long interval = timeline.intervalNanos();
+    double interval = timeline.intervalMillis();
+    Double fault = timeline.faultMillis();
     int intervals =
-        timeline.faultNanos() < 0
-            ? answers.size()
-            : (int) Math.min(answers.size(), timeline.faultNanos() / interval);
-    if (intervals * interval < MEASURED_NANOS_MIN) {
+        fault == null ? answers.size() : (int) Math.min(answers.size(), fault / interval);
+    if (intervals * interval < MEASURED_MILLIS_MIN) {
       return OptionalDouble.empty();
     }
     int third = intervals / 3;

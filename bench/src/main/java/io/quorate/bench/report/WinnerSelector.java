@@ -2,8 +2,8 @@
 
 package io.quorate.bench.report;
 
+import io.quorate.bench.StoredValues.OmitEmpty;
 import io.quorate.bench.compare.HistoryValidationResult;
-import io.quorate.bench.report.ResultsJson.OmitEmpty;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -4,6 +4,7 @@ package io.quorate.bench.ycsb;
 
 import io.quorate.bench.compare.ShutdownGuard;
 import io.quorate.bench.jmh.GrpcBenchmarkCluster;
+import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.jvm.ChildJvm;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public record YcsbRunner(int records, int operations, int threads, Path director
       throws IOException, InterruptedException {
     Map<YcsbWorkload, YcsbResult> results = new EnumMap<>(YcsbWorkload.class);
     try (GrpcBenchmarkCluster group =
-        GrpcBenchmarkCluster.withDefaults(backend, KvStateMachine::new)) {
+        new GrpcBenchmarkCluster(backend, Map.of(), LatencyModel.STANDARD, KvStateMachine::new)) {
       Path config = Files.writeString(directory.resolve(backend + ".conf"), group.configuration());
       Set<String> loaded = new HashSet<>();
       for (YcsbWorkload workload : new TreeSet<>(workloads)) {

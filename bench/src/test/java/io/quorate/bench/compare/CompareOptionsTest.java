@@ -10,114 +10,67 @@ import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import io.quorate.bench.compare.CompareOptions.Fault;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CompareOptionsTest {
-  private static CompareOptions options(
-      List<String> contenders, Fault fault, BenchmarkRunConfig mode) {
-    return OptionsBuilder.of(contenders.toArray(String[]::new)).fault(fault).mode(mode).options();
+  private final CompareOptions.Builder options = new CompareOptions.Builder("raft", "s3");
+
+  private <T> List<T> sweep(String text, Function<CompareOptions, T> value) {
+    return ParameterSweep.parse(text, options.build()).points().stream().map(value).toList();
   }
 
-  private static void assertRefused(
-      List<String> contenders, Fault fault, BenchmarkRunConfig mode, String... words) {
-    assertThatThrownBy(() -> options(contenders, fault, mode))
+  @Test
+  void eachSweepPointDiffersInOneOption() {
+    assertThat(sweep("clients=1,16,1024", CompareOptions::clients)).containsExactly(1, 16, 1024);
+    assertThat(sweep("clients=1,16", CompareOptions::replicas)).containsExactly(3, 3);
+    assertThat(sweep("replicas=1,3,5", CompareOptions::replicas)).containsExactly(1, 3, 5);
+    assertThat(sweep("payload=64B,4KiB", CompareOptions::payloadBytes)).containsExactly(64, 4096);
+    assertThat(sweep("linger=0ms,5ms", each -> each.settings().get("quorate.s3.linger")))
+        .containsExactly("0ms", "5ms");
+    options.repeat = 2;
+    assertThat(ParameterSweep.parse("clients=1,16,1024", options.build()).runs()).isEqualTo(12);
+    assertThat(ParameterSweep.none(options.build()).runs()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          clients       | --sweep must be
+          clients=      | --sweep must be
+          clients=1,,2  | values must be positive integers, was ""
+          clients=0     | values must be positive integers, was "0"
+          clients=16,16 | names 16 twice
+          clients=5000  | --clients must be between 1 and 4096
+          linger=soon   | values must be durations such as 0ms or 20ms, was "soon"
+          """)
+  void rejectsInvalidSweeps(String text, String message) {
+    assertThatThrownBy(() -> ParameterSweep.parse(text, options.build()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll(words);
+        .hasMessageContaining(message);
   }
 
-  @Test
-  void pauseRequiresProcessLayout() {
-    assertRefused(
-        List.of("raft"),
-        Fault.PAUSE_LEADER,
-        BenchmarkRunConfig.DEFAULT,
-        "pause-leader",
-        "--layout process");
-    assertThat(
-            options(
-                    List.of("raft"),
-                    Fault.PAUSE_LEADER,
-                    new BenchmarkRunConfig(Layout.PROCESS, Durability.FSYNC, "local"))
-                .fault())
-        .isEqualTo(Fault.PAUSE_LEADER);
-  }
-
-  @Test
-  void rejectsPartitionOfOtherLibraries() {
-    assertRefused(
-        List.of("raft", "jraft"),
-        Fault.PARTITION_LEADER,
-        BenchmarkRunConfig.DEFAULT,
-        "partition-leader",
-        "jraft",
-        "network namespaces");
-  }
-
-  @Test
-  void diskStallRequiresQuorateDiskBackend() {
-    assertRefused(
-        List.of("raft", "aeron"),
-        Fault.STALL_DISK,
-        BenchmarkRunConfig.DEFAULT,
-        "stall-disk is not supported for aeron",
-        "cannot be intercepted");
-    assertRefused(
-        List.of("vsr", "s3"),
-        Fault.STALL_DISK,
-        BenchmarkRunConfig.DEFAULT,
-        "stall-disk",
-        "--backends raft,vsr");
-  }
-
-  @Test
-  void throttlingRequiresEmbeddedStore() {
-    assertRefused(
-        List.of("raft", "s3"), Fault.S3_503, BenchmarkRunConfig.DEFAULT, "s3-503", "--backends s3");
-  }
-
-  @Test
-  void otherLibrariesRequireLinearizableReads() {
-    assertRefused(
-        List.of("ratis"),
-        Fault.NONE,
-        new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "bounded:10"),
-        "--consistency",
-        "ratis");
-  }
-
-  @Test
-  void rejectsOsDurabilityForS3() {
-    assertRefused(
-        List.of("s3"),
-        Fault.NONE,
-        new BenchmarkRunConfig(Layout.LOCAL, Durability.OS, "linearizable"),
-        "--durability os",
-        "s3");
-  }
-
-  @Test
-  void validatesReadConsistency() {
-    assertThatThrownBy(() -> new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "bounded:soon"))
-        .hasMessageContainingAll("--consistency", "bounded:100", "bounded:soon");
-    assertThat(
-            new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "lease").readsAreLinearizable())
-        .isTrue();
-    assertThat(
-            new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "local").readsAreLinearizable())
-        .isFalse();
+  @ParameterizedTest
+  @CsvSource({"lease, true", "local, false"})
+  void onlyLinearizableReadsAreChecked(String reads, boolean checked) {
+    options.mode = new BenchmarkRunConfig(Layout.PROCESS, Durability.FSYNC, reads);
+    options.fault = Fault.PAUSE_LEADER; // This layout allows it.
+    assertThat(options.build().mode().readsAreLinearizable()).isEqualTo(checked);
   }
 
   @Test
   void automaticWarmUpRoundRunsAtFullSpeed() {
-    OptionsBuilder builder =
-        OptionsBuilder.of("raft").ratePerSecond(10).roundTrip(Duration.ofMillis(60));
-    assertThat(builder.options().hasWarmUpRound()).isFalse();
-
-    CompareOptions automatic = builder.autoWarmup().options();
-    assertThat(automatic.hasWarmUpRound()).isTrue();
-    assertThat(automatic.forWarmUpRound().ratePerSecond()).isZero();
-    assertThat(automatic.forWarmUpRound().deployment().roundTrip())
-        .isPositive()
-        .isLessThan(Duration.ofMillis(1));
+    options.ratePerSecond = 10;
+    options.roundTrip = Duration.ofMillis(60);
+    assertThat(options.build().hasWarmUpRound()).isFalse();
+    options.autoWarmup = true;
+    assertThat(options.build().hasWarmUpRound()).isTrue();
+    CompareOptions round = options.build().forWarmUpRound();
+    assertThat(round.ratePerSecond()).isZero();
+    assertThat(round.roundTrip()).isPositive().isLessThan(Duration.ofMillis(1));
   }
 }

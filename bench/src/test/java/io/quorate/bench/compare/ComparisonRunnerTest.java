@@ -5,6 +5,8 @@ package io.quorate.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
+import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import io.quorate.core.log.Bytes;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -26,12 +28,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs whole comparisons against a fake group with injected bugs. */
@@ -39,18 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ComparisonRunnerTest {
   private static final int CLIENTS = 4;
   private static final int FAULTY_COMMAND = 1000;
-  private static final CompareOptions OPTIONS = builder(0).options();
-
-  private static OptionsBuilder builder(int perSecond) {
-    return OptionsBuilder.of("fake")
-        .timing(Duration.ZERO, Duration.ofMillis(400))
-        .clients(CLIENTS)
-        .ratePerSecond(perSecond)
-        .payloadBytes(16)
-        .readPercent(30)
-        .keys(16)
-        .fault(CompareOptions.Fault.KILL_LEADER);
-  }
+  private static final int KEYS = 16;
 
   private enum InjectedBug {
     NONE,
@@ -62,122 +58,123 @@ final class ComparisonRunnerTest {
     HANG
   }
 
-  private static HistoryValidationResult run(InjectedBug bug) throws InterruptedException {
-    return measure(bug).verdict();
+  private final CompareOptions.Builder options = new CompareOptions.Builder("fake");
+  private Function<String, FakeGroup> groups = name -> new FakeGroup(InjectedBug.NONE);
+  private Consumer<String> onPhase = what -> {};
+
+  /** Receives the contender and the remaining seconds. */
+  private BiConsumer<String, Long> onSecond = (contender, seconds) -> {};
+
+  private final ComparisonRunner.Progress progress =
+      new ComparisonRunner.Progress() {
+        @Override
+        public void onPhase(String contender, String what) {
+          onPhase.accept(what);
+        }
+
+        @Override
+        public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
+          onSecond.accept(contender, remainingSeconds);
+        }
+      };
+
+  ComparisonRunnerTest() {
+    options.duration = Duration.ofMillis(400);
+    options.clients = CLIENTS;
+    options.payloadBytes = 16;
+    options.readPercent = 30;
+    options.keys = KEYS;
+    options.fault = CompareOptions.Fault.KILL_LEADER;
   }
 
-  private static RunResult measure(InjectedBug bug) throws InterruptedException {
+  private List<RunResult> run() throws InterruptedException {
+    return new ComparisonRunner(options.build(), progress, (name, _) -> groups.apply(name)).run();
+  }
+
+  private RunResult measure(InjectedBug bug) throws InterruptedException {
     FakeGroup group = new FakeGroup(bug);
+    groups = name -> group;
     // Extend the measurement until enough commands have been applied, so that the test also passes
     // on a slow machine.
-    ComparisonRunner.Progress progress =
-        new SilentProgress() {
-          @Override
-          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
-            group.awaitCommands(2 * FAULTY_COMMAND);
-          }
-        };
-    List<RunResult> results =
-        new ComparisonRunner(OPTIONS, progress, (name, options) -> group).run();
-    assertThat(results).hasSize(1);
-    assertThat(results.get(0).calls().answered()).isGreaterThan(FAULTY_COMMAND);
-    return results.get(0);
+    onSecond = (_, _) -> group.awaitCommands(2 * FAULTY_COMMAND);
+    RunResult result = assertThat(run()).singleElement().actual();
+    assertThat(result.calls().answered()).isGreaterThan(FAULTY_COMMAND);
+    return result;
+  }
+
+  private void useCallers(BenchmarkRunConfig.CallerMode callers) {
+    options.mode =
+        new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "linearizable", callers, 0, 0, "");
+  }
+
+  private void useShortRoundsWithWarmUp() {
+    options.warmup = Duration.ofMillis(1);
+    options.duration = Duration.ofMillis(10);
+    options.ratePerSecond = 100;
   }
 
   @Test
   void discardsWarmUpRoundAndAlternatesOrder() throws InterruptedException {
-    List<String> started = new ArrayList<>();
-    CompareOptions options =
-        OptionsBuilder.of("a", "b")
-            .timing(Duration.ofMillis(1), Duration.ofMillis(10))
-            .clients(CLIENTS)
-            .keys(16)
-            .ratePerSecond(100)
-            .repeat(4)
-            .options();
-    List<RunResult> results =
-        new ComparisonRunner(
-                options,
-                new SilentProgress(),
-                (name, _) -> {
-                  started.add(name);
-                  return new FakeGroup(InjectedBug.NONE);
-                })
-            .run();
+    useShortRoundsWithWarmUp();
+    options.backends = List.of("a", "b");
+    options.fault = CompareOptions.Fault.NONE;
+    options.repeat = 4;
+    StringBuilder started = new StringBuilder();
+    groups =
+        groups.compose(name -> {
+          started.append(name);
+          return name;
+        });
 
-    assertThat(String.join("", started)).isEqualTo("ba" + "abbaabba");
-    assertThat(results).extracting(RunResult::contender).isEqualTo(List.of("abababab".split("")));
+    assertThat(run()).extracting(RunResult::contender).isEqualTo(List.of("abababab".split("")));
+    assertThat(started).hasToString("ba" + "abbaabba");
   }
 
   @ParameterizedTest
   @EnumSource(BenchmarkRunConfig.CallerMode.class)
   void contendersTakeTurnsExceptForS3(BenchmarkRunConfig.CallerMode callers)
       throws InterruptedException {
-
-    CompareOptions options =
-        OptionsBuilder.of("a", "s3", "b")
-            .timing(Duration.ZERO, Duration.ofMillis(500))
-            .clients(CLIENTS)
-            .keys(16)
-            .callers(callers)
-            .options();
-    Map<String, FakeGroup> groups = new HashMap<>();
-    List<String> turns = new ArrayList<>();
-    var progress =
-        new SilentProgress() {
-          @Override
-          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
-            turns.add(contender);
-            groups.forEach(
-                (name, group) -> assertThat(group.waiting).isEqualTo(!name.equals(contender)));
-          }
+    options.backends = List.of("a", "s3", "b");
+    options.duration = Duration.ofMillis(500);
+    options.fault = CompareOptions.Fault.NONE;
+    useCallers(callers);
+    Map<String, FakeGroup> running = new HashMap<>();
+    groups =
+        name -> {
+          running.values().removeIf(group -> group.thread.isShutdown());
+          return running.computeIfAbsent(name, key -> new FakeGroup(InjectedBug.NONE));
+        };
+    StringBuilder turns = new StringBuilder();
+    onSecond =
+        (contender, _) -> {
+          turns.append(contender);
+          running.forEach(
+              (name, group) -> assertThat(group.waiting).isEqualTo(!name.equals(contender)));
         };
 
-    List<RunResult> results =
-        new ComparisonRunner(
-                options,
-                progress,
-                (name, _) -> {
-                  groups.values().removeIf(group -> group.thread.isShutdown());
-                  return groups.computeIfAbsent(name, key -> new FakeGroup(InjectedBug.NONE));
-                })
-            .run();
-
-    assertThat(String.join("", turns)).matches("(ab|ba){2,}(s3)+");
-    assertThat(results).extracting(RunResult::contender).isEqualTo(options.backends());
-    assertThat(results)
-        .allMatch(result -> result.verdict().passed() && result.calls().firstError().isEmpty());
+    assertThat(run())
+        .allMatch(result -> result.verdict().passed() && result.calls().firstError().isEmpty())
+        .extracting(RunResult::contender)
+        .isEqualTo(options.backends);
+    assertThat(turns).matches("(ab|ba){2,}(s3)+");
   }
 
   @Test
   void responsesThatAreAlreadyCompleteDoNotOverflowTheStack() throws InterruptedException {
     FakeGroup group = new FakeGroup(InjectedBug.NONE);
     group.respondsAtOnce = true;
-    CompareOptions options =
-        OptionsBuilder.of("fake")
-            .timing(Duration.ZERO, Duration.ofMillis(200))
-            .clients(CLIENTS)
-            .keys(16)
-            .options();
+    groups = name -> group;
+    options.readPercent = 0;
 
-    List<RunResult> results =
-        new ComparisonRunner(options, new SilentProgress(), (name, _) -> group).run();
-
-    assertThat(results).singleElement().matches(result -> result.verdict().passed());
+    assertThat(run()).singleElement().matches(result -> result.verdict().passed());
   }
 
   @Test
   void warmUpContinuesWhileLongCompilationsEnd() throws InterruptedException {
     FakeGroup group = new FakeGroup(InjectedBug.NONE);
     AtomicInteger periods = new AtomicInteger();
-    var progress =
-        new SilentProgress() {
-          @Override
-          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
-            group.compileMillis += periods.incrementAndGet() % 3 == 0 ? 1000 : 0;
-          }
-        };
-    BenchmarkRun run = new BenchmarkRun("fake", OPTIONS, group, progress);
+    onSecond = (_, _) -> group.compileMillis += periods.incrementAndGet() % 3 == 0 ? 1000 : 0;
+    BenchmarkRun run = new BenchmarkRun("fake", options.build(), group, progress);
     try {
       run.start();
       new Rotation(List.of(run), new SplittableRandom(1))
@@ -192,24 +189,20 @@ final class ComparisonRunnerTest {
   @Test
   void reportsViolationInWarmUpRound() throws InterruptedException {
     Iterator<InjectedBug> bugs = List.of(InjectedBug.DISAGREE, InjectedBug.NONE).iterator();
-    CompareOptions options =
-        builder(100).timing(Duration.ofMillis(1), Duration.ofMillis(10)).options();
+    groups = name -> new FakeGroup(bugs.next());
+    useShortRoundsWithWarmUp();
 
-    assertThat(
-            new ComparisonRunner(
-                    options, new SilentProgress(), (name, _) -> new FakeGroup(bugs.next()))
-                .run())
-        .extracting(result -> result.verdict().passed())
-        .containsExactly(false, true);
+    assertThat(run()).extracting(result -> result.verdict().passed()).containsExactly(false, true);
   }
 
   @Test
   void blockingCallersRunOnVirtualThreads() throws InterruptedException {
     FakeGroup group = new FakeGroup(InjectedBug.NONE);
-    CompareOptions options = builder(500).callers(BenchmarkRunConfig.CallerMode.BLOCKING).options();
-    LoadGenerator workload = new LoadGenerator(options, group, new CounterWorkloadDriver(options));
+    options.ratePerSecond = 500;
+    useCallers(BenchmarkRunConfig.CallerMode.BLOCKING);
+    LoadGenerator workload =
+        new LoadGenerator(options.build(), group, group.driver(options.build()));
     try (group) {
-      workload.open();
       workload.resume();
       group.awaitCommands(20);
       workload.stop(LoadGenerator.DRAIN_TIMEOUT);
@@ -219,56 +212,25 @@ final class ComparisonRunnerTest {
   }
 
   @Test
-  void correctGroupPasses() throws InterruptedException {
-    RunResult measured = measure(InjectedBug.NONE);
-    HistoryValidationResult verdict = measured.verdict();
-
-    assertThat(measured.leaderChanges()).hasValue(1);
-    assertThat(verdict.problems()).isEmpty();
-    assertThat(verdict.passed()).isTrue();
-    assertThat(verdict.checked()).isGreaterThan(FAULTY_COMMAND);
-  }
-
-  @Test
   void fixedRateLimitsCalls() throws InterruptedException {
-    int perSecond = 2_000;
+    options.ratePerSecond = 2_000;
     long start = System.nanoTime();
-    RunResult measured =
-        new ComparisonRunner(
-                builder(perSecond).options(),
-                new SilentProgress(),
-                (name, options) -> new FakeGroup(InjectedBug.NONE))
-            .run()
-            .get(0);
+    RunResult measured = run().getFirst();
 
     assertThat(measured.verdict().passed()).isTrue();
     assertThat(measured.calls().total())
-        .isBetween(1L, 1 + perSecond * (System.nanoTime() - start) / 1_000_000_000);
+        .isBetween(1L, 1 + options.ratePerSecond * (System.nanoTime() - start) / 1_000_000_000);
   }
 
   @Test
   void remainingTimeCoversWholeMeasurement() throws InterruptedException {
-    CompareOptions options =
-        builder(500)
-            .timing(Duration.ZERO, Duration.ofSeconds(2))
-            .fault(CompareOptions.Fault.NONE)
-            .options();
+    options.ratePerSecond = 500;
+    options.duration = Duration.ofSeconds(2);
+    options.fault = CompareOptions.Fault.NONE;
     List<Long> left = new ArrayList<>();
-    ComparisonRunner.Progress progress =
-        new SilentProgress() {
+    onSecond = (_, seconds) -> left.add(seconds);
 
-          @Override
-          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
-            left.add(remainingSeconds);
-          }
-        };
-
-    RunResult measured =
-        new ComparisonRunner(options, progress, (name, same) -> new FakeGroup(InjectedBug.NONE))
-            .run()
-            .get(0);
-
-    assertThat(measured.verdict().passed()).isTrue();
+    assertThat(run().getFirst().verdict().passed()).isTrue();
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
   }
 
@@ -280,14 +242,12 @@ final class ComparisonRunnerTest {
   void collectsGarbageBeforeEachRun() throws InterruptedException {
     WeakReference<Object> garbage = new WeakReference<>(new Object());
     List<Boolean> gone = new ArrayList<>();
-    ComparisonRunner.GroupFactory groups =
-        (name, options) -> {
+    groups =
+        groups.compose(name -> {
           gone.add(garbage.refersTo(null));
-          return new FakeGroup(InjectedBug.NONE);
-        };
-
-    new ComparisonRunner(OPTIONS, new SilentProgress(), groups).run();
-
+          return name;
+        });
+    run();
     assertThat(gone).containsExactly(true);
   }
 
@@ -297,29 +257,24 @@ final class ComparisonRunnerTest {
   void clientsCanBlockTheCommonPoolOnlyDuringTheFault() throws InterruptedException {
     int parallelism = ForkJoinPool.getCommonPoolParallelism();
     List<Integer> duringMeasurement = new ArrayList<>();
-    var progress =
-        new SilentProgress() {
-          private boolean faulty;
-
-          @Override
-          public void onPhase(String contender, String what) {
-            if (what.startsWith("killed")) {
-              faulty = true;
-              blockCommonPool(parallelism + 16);
-            }
+    AtomicBoolean faulty = new AtomicBoolean();
+    onPhase =
+        what -> {
+          if (what.startsWith("killed")) {
+            faulty.set(true);
+            blockCommonPool(parallelism + 16);
           }
-
-          @Override
-          public void onSecond(String contender, String phase, long remainingSeconds, long calls) {
-            if (!faulty) {
-              duringMeasurement.add(ForkJoinPool.getCommonPoolParallelism());
-            }
+        };
+    onSecond =
+        (_, _) -> {
+          if (!faulty.get()) {
+            duringMeasurement.add(ForkJoinPool.getCommonPoolParallelism());
           }
         };
 
-    new ComparisonRunner(OPTIONS, progress, (name, _) -> new FakeGroup(InjectedBug.NONE)).run();
+    run();
 
-    assertThat(progress.faulty).isTrue();
+    assertThat(faulty).isTrue();
     assertThat(duringMeasurement).startsWith(parallelism);
     assertThat(ForkJoinPool.getCommonPoolParallelism()).isEqualTo(parallelism);
   }
@@ -346,46 +301,38 @@ final class ComparisonRunnerTest {
   }
 
   @Test
-  void checkWaitsForLeader() throws InterruptedException {
-    assertThat(run(InjectedBug.LOSE_LEADER).passed()).isTrue();
-  }
-
-  @Test
   void checkFailsIfGroupHangs() {
-    assertThatThrownBy(() -> run(InjectedBug.HANG)).hasCauseInstanceOf(TimeoutException.class);
+    assertThatThrownBy(() -> measure(InjectedBug.HANG)).hasCauseInstanceOf(TimeoutException.class);
   }
 
-  @Test
-  void detectsLostWrite() throws InterruptedException {
-    HistoryValidationResult verdict = run(InjectedBug.LOSE);
+  /** A lost or repeated write may or may not be observed by a later call. */
+  @ParameterizedTest
+  @CsvSource({
+    "NONE, 0, 0, true, true, true",
+    "LOSE_LEADER, 0, 0, true, true, true",
+    "LOSE, 1, 0, , true, false",
+    "REPEAT, 0, 1, , true, false",
+    "ANSWER_STALE, 0, 0, false, true, false",
+    "DISAGREE, 0, 0, true, false, false"
+  })
+  void checkFindsTheInjectedBug(
+      InjectedBug bug,
+      long lost,
+      long duplicates,
+      Boolean linearizable,
+      boolean agree,
+      boolean passed)
+      throws InterruptedException {
+    RunResult measured = measure(bug);
 
-    assertThat(verdict.lost()).isEqualTo(1);
-    assertThat(verdict.passed()).isFalse();
-  }
-
-  @Test
-  void detectsDuplicateWrite() throws InterruptedException {
-    HistoryValidationResult verdict = run(InjectedBug.REPEAT);
-
-    assertThat(verdict.duplicates()).isEqualTo(1);
-    assertThat(verdict.passed()).isFalse();
-  }
-
-  @Test
-  void detectsStaleResult() throws InterruptedException {
-    HistoryValidationResult verdict = run(InjectedBug.ANSWER_STALE);
-
-    assertThat(verdict.linearizable()).isFalse();
-    assertThat(verdict.lost()).isZero();
-    assertThat(verdict.passed()).isFalse();
-  }
-
-  @Test
-  void detectsDivergedReplicas() throws InterruptedException {
-    HistoryValidationResult verdict = run(InjectedBug.DISAGREE);
-
-    assertThat(verdict.statesAgree()).isFalse();
-    assertThat(verdict.passed()).isFalse();
+    assertThat(measured.leaderChanges()).hasValue(1);
+    assertThat(measured.verdict())
+        .returns(lost, HistoryValidationResult::lost)
+        .returns(duplicates, HistoryValidationResult::duplicates)
+        .returns(agree, HistoryValidationResult::statesAgree)
+        .returns(passed, HistoryValidationResult::passed)
+        .matches(verdict -> linearizable == null || linearizable == verdict.linearizable())
+        .matches(verdict -> verdict.checked() > FAULTY_COMMAND);
   }
 
   /**
@@ -394,8 +341,7 @@ final class ComparisonRunnerTest {
   private static final class FakeGroup implements ClusterUnderTest, LoadClient {
     private final InjectedBug bug;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
-    private final BenchmarkStateMachine machine =
-        new BenchmarkStateMachine(OPTIONS.keys(), CLIENTS, 0);
+    private final BenchmarkStateMachine machine = new BenchmarkStateMachine(KEYS, CLIENTS, 0);
     private long commands;
     private final Semaphore applied = new Semaphore(0);
     private boolean stale;
@@ -508,14 +454,5 @@ final class ComparisonRunnerTest {
     public void close() {
       thread.shutdown();
     }
-  }
-
-  static class SilentProgress implements ComparisonRunner.Progress {
-    @Override
-    public void onPhase(String contender, String what) {}
-
-    @Override
-    public void onSecond(
-        String contender, String phase, long remainingSeconds, long callsInTheLastSecond) {}
   }
 }

@@ -13,13 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -31,81 +31,92 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs short comparisons with real replicas. */
 final class ContenderRegistryTest {
-  private static final BenchmarkRunConfig PROCESSES =
-      new BenchmarkRunConfig(Layout.PROCESS, Durability.FSYNC, "linearizable");
 
   @TempDir private Path directory;
 
-  private ClusterUnderTestConfig setup(String contender, TreeMap<String, String> settings) {
-    List<Integer> ports = List.of(1, 2, 3);
-    return new ClusterUnderTestConfig(
-        contender,
-        "compare",
-        directory.toString(),
-        ports,
-        Collections.nCopies(3, List.of(4, 5, 6, 7)),
-        Collections.nCopies(3, ports),
-        8,
-        4,
-        null,
-        PROCESSES,
-        settings,
-        null);
+  private final CompareOptions.Builder options = new CompareOptions.Builder();
+  private final List<Replica> replicas = new ArrayList<>();
+  private ClusterUnderTestConfig setup;
+  private Contender contender;
+  @AutoClose private ClusterResources resources;
+
+  @BeforeEach
+  void configure() {
+    options.dataDirectory = directory;
+    options.report = Path.of("target", "compare-report");
+    options.payloadBytes = 64;
+    options.readPercent = 25;
+    options.keys = 64;
   }
 
-  private static RunResult run(String contender, Fault fault, BenchmarkRunConfig mode)
-      throws InterruptedException {
-    return run(
-        OptionsBuilder.of(contender)
-            .readPercent(25)
-            .fault(fault)
-            .report(Path.of("target", "compare-report"))
-            .mode(mode)
-            .options());
+  @AfterEach
+  void stopReplicas() {
+    replicas.forEach(replica -> replica.abort().join());
   }
 
-  private static RunResult run(CompareOptions options) throws InterruptedException {
+  /** Allocates a group in which each client has its own connection. */
+  private void allocate(String name, int size, int connections) throws IOException {
+    options.backends = List.of(name);
+    options.replicas = size;
+    options.clients = connections;
+    options.mode =
+        new BenchmarkRunConfig(
+            Layout.LOCAL,
+            Durability.FSYNC,
+            "linearizable",
+            BenchmarkRunConfig.CallerMode.CALLBACK,
+            connections,
+            0,
+            "");
+    contender = ContenderRegistry.named(name, options.mode);
+    resources = new ClusterResources(options.build());
+    setup = resources.allocate(name, contender.extraPorts(), false);
+  }
+
+  private ContenderDescription describe(String name) throws IOException {
+    allocate(name, 3, 4);
+    return contender.describe(setup);
+  }
+
+  private Replica start(int node) {
+    replicas.add(contender.start(setup, node));
+    return replicas.getLast();
+  }
+
+  private RunResult run(String name, Fault fault, Layout layout) throws InterruptedException {
+    options.backends = List.of(name);
+    options.fault = fault;
+    options.mode = new BenchmarkRunConfig(layout, Durability.FSYNC, "linearizable");
     RunResult measured =
-        new ComparisonRunner(options, new ComparisonRunnerTest.SilentProgress()).run().get(0);
+        new ComparisonRunner(options.build(), new ComparisonRunner.Progress() {}).run().getFirst();
     assertThat(measured.verdict()).matches(HistoryValidationResult::passed);
     assertThat(measured.calls().answered()).isPositive();
     return measured;
   }
 
   @Test
-  void loadsLibraryInIsolationAndReportsVersion() {
-    Contender jraft = ContenderRegistry.named("jraft", BenchmarkRunConfig.DEFAULT);
-
-    assertThat(jraft.describe(setup("jraft", new TreeMap<>())).settings())
-        .contains("SOFAJRaft 1.4.", "election timeout 1000 ms");
+  void loadsLibraryInIsolationAndReportsVersion() throws IOException {
+    ContenderDescription jraft = describe("jraft");
+    assertThat(jraft.settings()).contains("SOFAJRaft 1.4.", "election timeout 1000 ms");
+    assertThat(jraft.effectiveSettings()).isEmpty();
     assertThat(Thread.currentThread().getContextClassLoader())
         .isEqualTo(ContenderRegistryTest.class.getClassLoader());
   }
 
   @Test
-  void effectiveSettingsOmitPerRunValues() {
-    TreeMap<String, String> settings = new TreeMap<>();
-    settings.put("quorate.raft.heartbeat-interval", "40 ms");
-
-    assertThat(
-            ContenderRegistry.named("raft", BenchmarkRunConfig.DEFAULT)
-                .describe(setup("raft", settings))
-                .effectiveSettings())
+  void effectiveSettingsOmitPerRunValues() throws IOException {
+    options.settings.put("quorate.raft.heartbeat-interval", "40 ms");
+    assertThat(describe("raft").effectiveSettings())
         .containsEntry("quorate.raft.heartbeat-interval", "40 ms")
         .containsEntry("quorate.raft.election-timeout", "150 ms .. 300 ms")
         .containsEntry("quorate.disk.durability", "fsync")
         .doesNotContainKeys("quorate.data-dir", "quorate.group", "quorate.members.n1");
-    assertThat(
-            ContenderRegistry.named("jraft", BenchmarkRunConfig.DEFAULT)
-                .describe(setup("jraft", settings))
-                .effectiveSettings())
-        .isEmpty();
   }
 
   @Tag("full")
   @Test
   void etcdSurvivesLeaderKill() throws InterruptedException {
-    RunResult measured = run("etcd", Fault.KILL_LEADER, PROCESSES);
+    RunResult measured = run("etcd", Fault.KILL_LEADER, Layout.PROCESS);
 
     assertThat(measured.leaderChanges().orElseThrow()).isPositive();
     assertThat(measured.verdict().checked()).isPositive();
@@ -114,19 +125,16 @@ final class ContenderRegistryTest {
 
   @Tag("full")
   @Test
-  void etcdClientLeavesPausedLeader() {
-    ClusterUnderTestConfig setup = onFreePorts("etcd", 3, 1);
-    Contender etcd = ContenderRegistry.named("etcd", BenchmarkRunConfig.DEFAULT);
-    List<Replica> replicas = Stream.of(1, 2, 3).map(node -> etcd.start(setup, node)).toList();
-    try (LoadClient client = etcd.connect(setup)) {
-      await(replicas, () -> responds(client));
+  void etcdClientLeavesPausedLeader() throws IOException {
+    allocate("etcd", 3, 1);
+    List.of(1, 2, 3).forEach(this::start);
+    try (LoadClient client = contender.connect(setup)) {
+      await(() -> responds(client));
       replicas.stream().filter(each -> each.status().isLeader()).limit(1).forEach(Replica::pause);
 
       assertThat(client.probe().handle((result, failure) -> String.valueOf(failure)).join())
           .doesNotContain("DEADLINE_EXCEEDED");
-      await(replicas, () -> responds(client));
-    } finally {
-      replicas.forEach(replica -> replica.abort().join());
+      await(() -> responds(client));
     }
   }
 
@@ -137,18 +145,15 @@ final class ContenderRegistryTest {
   @ValueSource(strings = {"raft", "echo", "jraft", "ratis", "etcd"})
   void everyConnectionHasItsOwnSocket(String name) throws IOException {
     int connections = 6;
-    ClusterUnderTestConfig setup = onFreePorts(name, 1, connections);
-    Replica replica = ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).start(setup, 1);
-    try (LoadClient clients =
-        ContenderRegistry.named(name, BenchmarkRunConfig.DEFAULT).connect(setup)) {
-      await(List.of(replica), () -> responds(clients));
+    allocate(name, 1, connections);
+    start(1);
+    try (LoadClient clients = contender.connect(setup)) {
+      await(() -> responds(clients));
       for (int client = 0; client < connections; client++) {
         clients.writeAndWait(client, BenchmarkStateMachine.command(client, 0, 1, 16));
       }
 
       assertThat(socketsTo(setup.ports().getFirst())).isGreaterThanOrEqualTo(connections);
-    } finally {
-      replica.abort().join();
     }
   }
 
@@ -157,75 +162,40 @@ final class ContenderRegistryTest {
   @Test
   void ratisClientsFindLeaderWithoutWriting() throws IOException {
     int connections = 12; // More than the replicas open to each other.
-    ClusterUnderTestConfig setup = onFreePorts("ratis", 3, connections);
-    Contender ratis = ContenderRegistry.named("ratis", BenchmarkRunConfig.DEFAULT);
-    List<Replica> replicas = new ArrayList<>(List.of(ratis.start(setup, 2), ratis.start(setup, 3)));
-    try (LoadClient clients = ratis.connect(setup)) {
-      await(replicas, () -> replicas.stream().anyMatch(each -> each.status().isLeader()));
-      replicas.addFirst(ratis.start(setup, 1)); // The clients try this follower first.
-      await(replicas, () -> replicas.getFirst().status().epoch() > 0);
-      await(replicas, () -> responds(clients));
+    allocate("ratis", 3, connections);
+    List.of(2, 3).forEach(this::start);
+    try (LoadClient clients = contender.connect(setup)) {
+      await(() -> replicas.stream().anyMatch(each -> each.status().isLeader()));
+      Replica first = start(1); // The clients try this follower first.
+      await(() -> first.status().epoch() > 0);
+      await(() -> responds(clients));
 
       assertThat(socketsTo(setup.ports().get(1)) + socketsTo(setup.ports().get(2)))
           .isGreaterThanOrEqualTo(connections);
-    } finally {
-      replicas.forEach(replica -> replica.abort().join());
     }
   }
 
   @Tag("full")
   @Test
-  void probeClosesItsSession() {
-    ClusterUnderTestConfig setup = onFreePorts("raft", 1, 1);
-    Contender raft = ContenderRegistry.named("raft", BenchmarkRunConfig.DEFAULT);
-    Replica replica = raft.start(setup, 1);
-    try (LoadClient client = raft.connect(setup)) {
+  void probeClosesItsSession() throws IOException {
+    allocate("raft", 1, 1);
+    Replica replica = start(1);
+    try (LoadClient client = contender.connect(setup)) {
       client.writeAndWait(0, BenchmarkStateMachine.command(0, 0, 1, 16));
       client.readLinearizable(BenchmarkStateMachine.valueOf(0)).join();
       long afterOpenAndClose = replica.status().applied() + 2;
 
       CompletableFuture<?> probe = client.probe();
 
-      new ConditionPoller("the group", replica::check, System::nanoTime)
-          .await(
-              "the session was not closed",
-              Duration.ofSeconds(30).toNanos(),
-              () -> replica.status().applied() >= afterOpenAndClose);
+      await(() -> replica.status().applied() >= afterOpenAndClose);
       // Holding the future keeps the garbage collector from closing the session instead.
       assertThat(probe).succeedsWithin(Duration.ofSeconds(30));
-    } finally {
-      replica.abort().join();
     }
   }
 
-  private ClusterUnderTestConfig onFreePorts(String name, int replicas, int connections) {
-    List<Integer> free = FreePorts.find(2 * replicas);
-    List<Integer> ports = free.subList(0, replicas);
-    return new ClusterUnderTestConfig(
-        name,
-        "compare",
-        directory.toString(),
-        ports,
-        free.subList(replicas, 2 * replicas).stream().map(List::of).toList(),
-        Collections.nCopies(replicas, ports),
-        8,
-        connections,
-        null,
-        new BenchmarkRunConfig(
-            Layout.LOCAL,
-            Durability.FSYNC,
-            "linearizable",
-            BenchmarkRunConfig.CallerMode.CALLBACK,
-            connections,
-            0,
-            ""),
-        new TreeMap<>(),
-        null);
-  }
-
-  private static void await(List<Replica> replicas, BooleanSupplier condition) {
+  private void await(BooleanSupplier condition) {
     new ConditionPoller("the group", () -> replicas.forEach(Replica::check), System::nanoTime)
-        .await("no leader", Duration.ofMinutes(1).toNanos(), condition);
+        .await("the condition did not hold", Duration.ofMinutes(1).toNanos(), condition);
   }
 
   private static boolean responds(LoadClient client) {
@@ -245,12 +215,10 @@ final class ContenderRegistryTest {
   }
 
   @Test
-  void aeronReportsItsSyncLevel() {
-    Contender aeron = ContenderRegistry.named("aeron", BenchmarkRunConfig.DEFAULT);
-
-    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).durability())
-        .isEqualTo("fsync on a majority (file sync level 1)");
-    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).settings())
+  void aeronReportsItsSyncLevel() throws IOException {
+    ContenderDescription aeron = describe("aeron");
+    assertThat(aeron.durability()).isEqualTo("fsync on a majority (file sync level 1)");
+    assertThat(aeron.settings())
         .contains("Aeron Cluster 1.", "leader heartbeat timeout 10 s (its default)");
   }
 
@@ -258,7 +226,7 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @ValueSource(strings = {"ratis", "jraft", "aeron"})
   void otherLibrarySurvivesLeaderKill(String peer) throws InterruptedException {
-    RunResult measured = run(peer, Fault.KILL_LEADER, BenchmarkRunConfig.DEFAULT);
+    RunResult measured = run(peer, Fault.KILL_LEADER, Layout.LOCAL);
 
     assertThat(measured.calls().gapNanos()).isPositive();
     assertThat(measured.description().settings()).contains("(its default)");
@@ -267,11 +235,11 @@ final class ContenderRegistryTest {
   @Tag("slow")
   @Test
   void processLayoutSurvivesLeaderKill() throws InterruptedException {
-    RunResult measured = run("raft", Fault.KILL_LEADER, PROCESSES);
+    RunResult measured = run("raft", Fault.KILL_LEADER, Layout.PROCESS);
 
     assertThat(measured.fault()).startsWith("SIGKILL to the leader n");
-    assertThat(measured.costs().cpuNanos()).isPositive();
-    assertThat(measured.costs().allocatedBytes()).isEmpty();
+    assertThat(measured.costs().total(ResourceUsage.Counter.CPU_NANOS)).isPositive();
+    assertThat(measured.costs().total(ResourceUsage.Counter.ALLOCATED_BYTES)).isNaN();
     assertThat(measured.counts()).containsKey("log_syncs");
     assertThat(measured.leaderChanges().orElse(0)).isPositive();
   }
@@ -279,7 +247,7 @@ final class ContenderRegistryTest {
   @Tag("slow")
   @Test
   void survivesPausedLeader() throws InterruptedException {
-    RunResult measured = run("vsr", Fault.PAUSE_LEADER, PROCESSES);
+    RunResult measured = run("vsr", Fault.PAUSE_LEADER, Layout.PROCESS);
 
     assertThat(measured.fault()).startsWith("paused the leader n");
   }
@@ -292,18 +260,10 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @CsvSource({"raft, LOCAL", "vsr, LOCAL", "raft, PROCESS"})
   void stalledLeaderTransfersLeadership(String backend, Layout layout) throws InterruptedException {
-    Duration stall = Duration.ofSeconds(2);
-    Duration stallTimeout = stall.dividedBy(4);
-    RunResult measured =
-        run(
-            OptionsBuilder.of(backend)
-                .timing(Duration.ofMillis(500), stall.multipliedBy(2))
-                .readPercent(25)
-                .fault(Fault.STALL_DISK)
-                .set("quorate." + backend + ".disk-stall-timeout", stallTimeout.toMillis() + " ms")
-                .report(Path.of("target", "compare-report"))
-                .mode(new BenchmarkRunConfig(layout, Durability.FSYNC, "linearizable"))
-                .options());
+    options.warmup = Duration.ofMillis(500);
+    options.duration = Duration.ofSeconds(4); // The stall lasts half as long.
+    options.settings.put(backend + ".disk-stall-timeout", "500 ms");
+    RunResult measured = run(backend, Fault.STALL_DISK, layout);
 
     assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
     assertThat(measured.calls().gapNanos()).isPositive();
@@ -314,8 +274,8 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @CsvSource({"LOCAL", "PROCESS"})
   void survivesPartitionedLeader(Layout layout) throws InterruptedException {
-    BenchmarkRunConfig mode = new BenchmarkRunConfig(layout, Durability.FSYNC, "linearizable");
-    RunResult measured = run("raft", Fault.PARTITION_LEADER, mode);
+
+    RunResult measured = run("raft", Fault.PARTITION_LEADER, layout);
 
     assertThat(measured.fault()).startsWith("cut off the leader n");
   }
@@ -329,14 +289,11 @@ final class ContenderRegistryTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
   void replacesPartitionedLeader(String backend) throws InterruptedException {
-    RunResult measured =
-        run(
-            OptionsBuilder.of(backend)
-                .timing(Duration.ofMillis(500), Duration.ofSeconds(2))
-                .ratePerSecond(100)
-                .fault(Fault.PARTITION_LEADER)
-                .report(Path.of("target", "compare-report"))
-                .options());
+    options.warmup = Duration.ofMillis(500);
+    options.duration = Duration.ofSeconds(2);
+    options.ratePerSecond = 100;
+    options.readPercent = 0;
+    RunResult measured = run(backend, Fault.PARTITION_LEADER, Layout.LOCAL);
 
     assertThat(measured.leaderChanges().orElseThrow()).isPositive();
   }
@@ -344,7 +301,7 @@ final class ContenderRegistryTest {
   @Tag("slow")
   @Test
   void survivesStoreThrottling() throws InterruptedException {
-    RunResult measured = run("s3", Fault.S3_503, BenchmarkRunConfig.DEFAULT);
+    RunResult measured = run("s3", Fault.S3_503, Layout.LOCAL);
 
     assertThat(measured.calls().gapNanos()).isPositive();
   }
@@ -352,10 +309,9 @@ final class ContenderRegistryTest {
   @Tag("slow")
   @Test
   void unexpectedExitReportsLastOutput() throws IOException {
-    TreeMap<String, String> settings = new TreeMap<>();
-    settings.put("quorate.no-such-key", "1");
-    Path logs = Files.createDirectory(directory.resolve("logs"));
-    ProcessReplica replica = ProcessReplica.start(setup("raft", settings), 1, logs);
+    options.settings.put("quorate.no-such-key", "1");
+    allocate("raft", 3, 1);
+    ProcessReplica replica = ProcessReplica.start(setup, 1, directory);
 
     assertThatThrownBy(
             () -> {
@@ -375,15 +331,13 @@ final class ContenderRegistryTest {
   @Tag("full")
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
-    ProcessReplica replica = ProcessReplica.start(onFreePorts("raft", 1, 1), 1, directory, flags);
-    try {
-      replica.awaitStart();
-      assertThat(replica.clientStats()).isNotEmpty();
-      assertThat(replica.compileMillis()).isPositive();
-    } finally {
-      replica.abort().join();
-    }
-
+    allocate("raft", 1, 1);
+    ProcessReplica replica = ProcessReplica.start(setup, 1, directory, flags);
+    replicas.add(replica);
+    replica.awaitStart();
+    assertThat(replica.clientStats()).isNotEmpty();
+    assertThat(replica.compileMillis()).isPositive();
+    replica.abort().join();
     assertThat(directory.resolve("raft-n1.log"))
         .content()
         .contains("java.lang.Object", "[gc] Using");
@@ -395,9 +349,9 @@ final class ContenderRegistryTest {
   @ValueSource(strings = {"raft", "vsr", "paxos"})
   void everyWriteTakesAtLeastOneRoundTrip(String backend) throws InterruptedException {
     Duration roundTrip = Duration.ofMillis(20);
-    try (ClusterUnderTest group =
-        ContenderRegistry.start(
-            backend, OptionsBuilder.of(backend).roundTrip(roundTrip).options())) {
+    options.backends = List.of(backend);
+    options.roundTrip = roundTrip;
+    try (ClusterUnderTest group = ContenderRegistry.start(backend, options.build())) {
       group.awaitLeader();
       for (int number = 1; number <= 20; number++) {
         long start = System.nanoTime();

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.error.Overloaded;
 import io.quorate.bench.compare.BenchmarkRunConfig.CallerMode;
+import io.quorate.bench.compare.BenchmarkRunConfig.Durability;
+import io.quorate.bench.compare.BenchmarkRunConfig.Layout;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,6 @@ final class LoadGeneratorTest {
       throws InterruptedException {
     CompareOptions options = options(callers);
     LoadGenerator load = start(options, new CounterWorkloadDriver(options));
-    ThroughputTimeline timeline = load.timeline();
 
     load.stop(Duration.ZERO);
     byte[] finalState = machine.query(BenchmarkStateMachine.clientStats());
@@ -37,16 +37,24 @@ final class LoadGeneratorTest {
     }
     load.drain();
 
-    assertThat(RunHistoryValidator.validate(options, load.clients(), finalState, true))
+    assertThat(RunHistoryValidator.validate(options, load.calls(), finalState, true))
         .matches(HistoryValidationResult::passed);
-    assertThat(load.statistics(1, timeline).indeterminate()).isEqualTo(1);
+    assertThat(load.statistics().indeterminate()).isEqualTo(1);
   }
 
   @ParameterizedTest
   @EnumSource(CallerMode.class)
   void errorInCallerEndsTheRun(CallerMode callers) throws InterruptedException {
     Error error = new NoClassDefFoundError("com/example/Result");
-    LoadGenerator load = start(options(callers), new FailingDriver(error));
+    CompareOptions options = options(callers);
+    WorkloadDriver failing =
+        new CounterWorkloadDriver(options) {
+          @Override
+          public long onResult(int key, boolean read, byte[] result) {
+            throw error;
+          }
+        };
+    LoadGenerator load = start(options, failing);
 
     response.complete(new byte[0]);
     load.drain();
@@ -58,13 +66,17 @@ final class LoadGeneratorTest {
   }
 
   private static CompareOptions options(CallerMode callers) {
-    return OptionsBuilder.of("fake").clients(1).keys(1).callers(callers).options();
+    var options = new CompareOptions.Builder("fake");
+    options.clients = 1;
+    options.keys = 1;
+    options.mode =
+        new BenchmarkRunConfig(Layout.LOCAL, Durability.FSYNC, "linearizable", callers, 0, 0, "");
+    return options.build();
   }
 
   private LoadGenerator start(CompareOptions options, WorkloadDriver driver) {
     LoadGenerator load = new LoadGenerator(options, new HeldClient(), driver);
-    load.open();
-    load.setMeasuring(true);
+    load.startMeasuring();
     load.resume();
     request.join();
     return load;
@@ -84,28 +96,5 @@ final class LoadGeneratorTest {
 
     @Override
     public void close() {}
-  }
-
-  private record FailingDriver(Error error) implements WorkloadDriver {
-    @Override
-    public byte[] command(int client, int key, long number) {
-      return new byte[0];
-    }
-
-    @Override
-    public byte[] query(int client, int key) {
-      return new byte[0];
-    }
-
-    @Override
-    public long onResult(int key, boolean read, byte[] result) {
-      throw error;
-    }
-
-    @Override
-    public HistoryValidationResult verify(
-        List<LoadGenerator.Client> clients, ClusterUnderTest group) {
-      throw new UnsupportedOperationException();
-    }
   }
 }

@@ -4,12 +4,11 @@ package io.quorate.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.core.log.Bytes;
 import io.quorate.samples.kv.KvResult;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,188 +16,115 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RunHistoryValidatorTest {
   private static final int KEYS = 3;
   private static final int CLIENTS = 2;
-  private static final CompareOptions OPTIONS =
-      OptionsBuilder.of("raft")
-          .clients(CLIENTS)
-          .payloadBytes(16)
-          .readPercent(50)
-          .keys(KEYS)
-          .options();
-
+  private final CompareOptions options;
   private final BenchmarkStateMachine machine = new BenchmarkStateMachine(KEYS, CLIENTS, 0);
-  private final List<LoadGenerator.Client> clients = new ArrayList<>();
+  private final List<ClientCallRecorder> clients;
   private final long[] numbers = new long[CLIENTS];
   private long nanos;
 
   RunHistoryValidatorTest() {
-    LoadGenerator workload = new LoadGenerator(OPTIONS, null, null);
-    for (int i = 0; i < CLIENTS; i++) {
-      clients.add(workload.new Client(i, new SplittableRandom(i)));
-    }
+    var builder = new CompareOptions.Builder("raft");
+    builder.clients = CLIENTS;
+    builder.payloadBytes = 16;
+    builder.keys = KEYS;
+    options = builder.build();
+    clients =
+        Stream.generate(() -> RunHistoryValidator.newRecorder(options)).limit(CLIENTS).toList();
     for (int i = 0; i < 20; i++) {
       write(i % CLIENTS, i % KEYS);
-      read(i % CLIENTS, i % KEYS);
+      read(i % CLIENTS, i % KEYS, 0);
     }
-  }
-
-  private ClientCallRecorder calls(int client) {
-    return clients.get(client).calls();
   }
 
   private long apply(int client, int key, long number) {
-    byte[] command = BenchmarkStateMachine.command(client, key, number, 16);
-    return Bytes.getLong(machine.apply(command, (ApplyContext) null), 0);
+    return Bytes.getLong(machine.apply(BenchmarkStateMachine.command(client, key, number, 16)), 0);
   }
 
   private long value(int key) {
     return Bytes.getLong(machine.query(BenchmarkStateMachine.valueOf(key)), 0);
   }
 
+  private void record(int client, int key, boolean read, long result) {
+    clients.get(client).begin(key, read, ++nanos);
+    clients.get(client).end(++nanos, result);
+  }
+
   private void write(int client, int key) {
-    calls(client).begin(key, false, ++nanos);
-    calls(client).end(++nanos, apply(client, key, ++numbers[client]));
+    record(client, key, false, apply(client, key, ++numbers[client]));
   }
 
-  private void read(int client, int key) {
-    calls(client).begin(key, true, ++nanos);
-    calls(client).end(++nanos, value(key));
+  private void read(int client, int key, int error) {
+    record(client, key, true, value(key) + error);
   }
 
-  private HistoryValidationResult validate() {
-    return validate(true);
+  /** Runs one step of a history, on key 1. */
+  private void step(int client, String action) {
+    ClientCallRecorder calls = clients.get(client);
+    switch (action) {
+      case "write" -> write(client, 1);
+      case "read" -> read(client, 1, 0);
+      case "read-past" -> read(client, 1, -1);
+      case "read-future" -> read(client, 1, 1);
+      case "lost-write" -> record(client, 1, false, value(1) + 1);
+      case "stale-write" -> record(client, 1, false, apply(client, 1, ++numbers[client]) - 1);
+      case "send" -> calls.begin(1, false, ++nanos);
+      case "apply" -> apply(client, 1, ++numbers[client]);
+      case "apply-again" -> apply(client, 1, numbers[client]);
+      case "drop" -> numbers[client]++;
+      case "acknowledge" -> calls.end(++nanos, value(1));
+      case "time-out", "refuse" -> calls.fail(++nanos, action.equals("refuse"));
+      default -> throw new IllegalArgumentException(action);
+    }
   }
 
   private HistoryValidationResult validate(boolean statesAgree) {
     return RunHistoryValidator.validate(
-        OPTIONS, clients, machine.query(BenchmarkStateMachine.clientStats()), statesAgree);
+        options, clients, machine.query(BenchmarkStateMachine.clientStats()), statesAgree);
+  }
+
+  /** A digit selects the client of the steps that follow it. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # history                                            | lost | twice | linearizable | passes
+          0 send time-out drop 1 send time-out apply 0 write   | 0    | 0     | true         | true
+          0 send apply 1 send                                  | 0    | 0     | true         | true
+          0 send 1 read 0 apply acknowledge                    | 0    | 0     | true         | true
+          0 lost-write                                         | 1    | 0     | true         | false
+          0 lost-write 1 read                                  | 1    | 0     | false        | false
+          0 write apply-again                                  | 0    | 1     | true         | false
+          0 apply-again lost-write                             | 1    | 1     | false        | false
+          0 send refuse apply                                  | 0    | 0     | true         | false
+          0 write 1 read-past                                  | 0    | 0     | false        | false
+          1 read-future 0 write                                | 0    | 0     | false        | false
+          0 write 1 stale-write                                | 0    | 0     | false        | false
+          """)
+  void judgesHistory(String history, long lost, long twice, boolean linearizable, boolean passes) {
+    int client = 0;
+    for (String word : history.split(" ")) {
+      if (word.matches("\\d")) {
+        client = Integer.parseInt(word);
+      } else {
+        step(client, word);
+      }
+    }
+    HistoryValidationResult verdict = validate(true);
+
+    assertThat(List.of(verdict.lost(), verdict.duplicates())).containsExactly(lost, twice);
+    assertThat(verdict.linearizable()).isEqualTo(linearizable);
+    assertThat(verdict.passed()).isEqualTo(passes);
+    assertThat(verdict.problems().isEmpty()).isEqualTo(linearizable && !history.contains("refuse"));
   }
 
   @Test
-  void acceptsCorrectHistory() {
-    HistoryValidationResult verdict = validate();
-
-    assertThat(verdict.problems()).isEmpty();
-    assertThat(verdict).isEqualTo(new HistoryValidationResult(40, true, 0, 0, true, List.of()));
-    assertThat(verdict.passed()).isTrue();
-  }
-
-  @Test
-  void acceptsEitherOutcomeOfIndeterminateCall() {
-    calls(0).begin(1, false, ++nanos);
-    calls(0).fail(++nanos, false);
-    numbers[0]++; // This command is sent but never applied.
-    calls(1).begin(1, false, ++nanos);
-    calls(1).fail(++nanos, false);
-    var _ = apply(1, 1, ++numbers[1]);
-    write(0, 1);
-    calls(0).begin(2, false, ++nanos); // This write gets no response, but is applied.
-    var _ = apply(0, 2, ++numbers[0]);
-    calls(1).begin(2, false, ++nanos); // This write gets no response and is not applied.
-
-    assertThat(validate().problems()).isEmpty();
-    assertThat(validate().passed()).isTrue();
-  }
-
-  @Test
-  void detectsLostWrite() {
-    calls(0).begin(1, false, ++nanos);
-    calls(0).end(++nanos, value(1) + 1); // This write is acknowledged but never applied.
-
-    assertThat(validate().lost()).isEqualTo(1);
-    assertThat(validate().linearizable()).as("no client has read the key yet").isTrue();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void observedLostWriteIsNotLinearizable() {
-    calls(0).begin(1, false, ++nanos);
-    calls(0).end(++nanos, value(1) + 1);
-    read(1, 1);
-
-    assertThat(validate().lost()).isEqualTo(1);
-    assertThat(validate().linearizable()).isFalse();
-    assertThat(validate().problems()).isNotEmpty();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void detectsDuplicateWrite() {
-    write(0, 1);
-    var _ = apply(0, 1, numbers[0]);
-
-    assertThat(validate().duplicates()).isEqualTo(1);
-    assertThat(validate().lost()).as("a duplicate does not count as a lost write").isZero();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void duplicateDoesNotHideLostWrite() {
-    var _ = apply(0, 1, numbers[0]);
-    calls(0).begin(1, false, ++nanos);
-    calls(0).end(++nanos, value(1) + 1);
-
-    assertThat(validate().duplicates()).isEqualTo(1);
-    assertThat(validate().lost()).isEqualTo(1);
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void detectsRejectedWriteThatWasApplied() {
-    calls(0).begin(1, false, ++nanos);
-    calls(0).fail(++nanos, true);
-    var _ = apply(0, 1, ++numbers[0]);
-
-    assertThat(validate().problems()).anyMatch(problem -> problem.contains("client 0"));
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void detectsStaleRead() {
-    write(0, 1);
-    calls(1).begin(1, true, ++nanos);
-    calls(1).end(++nanos, value(1) - 1);
-
-    assertThat(validate().linearizable()).isFalse();
-    assertThat(validate().lost()).isZero();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void detectsReadOfFutureValue() {
-    calls(1).begin(1, true, ++nanos);
-    calls(1).end(++nanos, value(1) + 1);
-    write(0, 1);
-
-    assertThat(validate().linearizable()).isFalse();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void detectsWritesWithSameResult() {
-    write(0, 1);
-    calls(1).begin(1, false, ++nanos);
-    calls(1).end(++nanos, apply(1, 1, ++numbers[1]) - 1);
-
-    assertThat(validate().linearizable()).isFalse();
-    assertThat(validate().passed()).isFalse();
-  }
-
-  @Test
-  void overlappingCallsMayTakeEffectInEitherOrder() {
-    long before = value(1);
-    calls(0).begin(1, false, ++nanos);
-    calls(1).begin(1, true, ++nanos);
-    calls(1).end(++nanos, before);
-    calls(0).end(++nanos, apply(0, 1, ++numbers[0]));
-
-    assertThat(validate().passed()).isTrue();
-  }
-
-  @Test
-  void detectsDivergedReplicas() {
-    assertThat(validate(false).statesAgree()).isFalse();
+  void correctHistoryPassesOnlyIfTheReplicasAgree() {
+    assertThat(validate(true))
+        .isEqualTo(new HistoryValidationResult(40, true, 0, 0, true, List.of()))
+        .matches(HistoryValidationResult::passed);
+    assertThat(validate(false)).matches(verdict -> !verdict.statesAgree() && !verdict.passed());
     assertThat(validate(false).problems()).containsExactly("the replicas have different states");
-    assertThat(validate(false).passed()).isFalse();
   }
 
   @Test
@@ -206,38 +132,37 @@ final class RunHistoryValidatorTest {
     for (int i = 0; i < 180_000; i++) {
       write(0, i % KEYS);
     }
-    assertThat(validate().passed()).isTrue();
-    assertThat(validate().checked()).isBetween(60_000L, 150_000L);
+    assertThat(validate(true))
+        .matches(HistoryValidationResult::passed)
+        .extracting(HistoryValidationResult::checked)
+        .satisfies(checked -> assertThat(checked).isBetween(60_000L, 150_000L));
 
-    calls(0).begin(KEYS - 1, false, ++nanos);
-    calls(0).end(++nanos, 1); // A lost write on a key outside the sample.
+    record(0, KEYS - 1, false, 1); // A lost write on a key outside the sample.
+    assertThat(validate(true)).matches(verdict -> verdict.linearizable() && verdict.lost() == 1);
 
-    assertThat(validate().linearizable()).isTrue();
-    assertThat(validate().lost()).isEqualTo(1);
-
-    read(1, 0);
-    calls(1).begin(0, true, ++nanos);
-    calls(1).end(++nanos, value(0) - 1);
-
-    assertThat(validate().linearizable()).isFalse();
+    read(1, 0, 0);
+    read(1, 0, -1);
+    assertThat(validate(true).linearizable()).isFalse();
   }
 
   @Test
   void keyValueDriverDetectsLostAndDuplicateIncrements() {
-    KvWorkloadDriver driver = new KvWorkloadDriver(OPTIONS);
+    KvWorkloadDriver driver = new KvWorkloadDriver(options);
     driver.command(0, 1, 1);
     driver.onResult(1, false, KvResult.encode(new KvResult.Sum(1, 1)));
     driver.command(0, 1, 2); // The outcome of this command is unknown.
 
-    assertThat(driver.usedKeys()).containsExactly(driver.prefix() + 1);
-    assertThat(driver.validateHistory(clients, key -> 0).lost()).isEqualTo(1);
-    assertThat(driver.validateHistory(clients, key -> key == 1 ? 1 : 0).passed()).isTrue();
-    assertThat(driver.validateHistory(clients, key -> key == 1 ? 2 : 0).passed()).isTrue();
-    assertThat(driver.validateHistory(clients, key -> key == 1 ? 3 : 0).duplicates()).isEqualTo(1);
+    LongFunction<HistoryValidationResult> ending =
+        value -> driver.validate(clients, key -> key == 1 ? value : 0, true);
 
-    calls(1).begin(1, true, ++nanos);
-    calls(1).end(++nanos, value(1) - 1);
-    assertThat(driver.validateHistory(clients, key -> key == 1 ? 1 : 0).linearizable()).isFalse();
+    assertThat(driver.usedKeys()).containsExactly(driver.prefix() + 1);
+    assertThat(ending.apply(0).lost()).isEqualTo(1);
+    assertThat(ending.apply(1).passed()).isTrue();
+    assertThat(ending.apply(2).passed()).isTrue();
+    assertThat(ending.apply(3).duplicates()).isEqualTo(1);
+
+    read(1, 1, -1);
+    assertThat(ending.apply(1).linearizable()).isFalse();
   }
 
   /**

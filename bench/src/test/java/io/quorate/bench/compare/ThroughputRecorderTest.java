@@ -25,7 +25,7 @@ final class ThroughputRecorderTest {
     ThroughputTimeline timeline = clock.timelineUntil(START_NANOS + 3 * INTERVAL + 1);
 
     assertThat(timeline.answers()).containsExactly(2L, 0L, 1L);
-    assertThat(timeline.faultNanos()).isEqualTo(150_000_000L);
+    assertThat(timeline.faultMillis()).isEqualTo(150);
   }
 
   @Test
@@ -38,7 +38,7 @@ final class ThroughputRecorderTest {
     ThroughputTimeline timeline = clock.timelineUntil(START_NANOS + Duration.ofHours(2).toNanos());
 
     assertThat(timeline.answers()).hasSize(601).containsOnly(0L);
-    assertThat(timeline.faultNanos()).isEqualTo(-1);
+    assertThat(timeline.faultMillis()).isNull();
   }
 
   @Test

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 /** All times are virtual. */
 final class FaultMatrixTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
-  private static final long MILLI = 1_000_000;
 
   private static List<FaultMatrix.Cell> row(FaultScenario fault, int seeds) {
     return FaultMatrix.compute(BACKENDS, List.of(fault), 1, seeds).rows().getFirst().cells();
@@ -33,15 +32,15 @@ final class FaultMatrixTest {
   void killedLeaderIsReplacedWithoutFailureTimeout() {
     List<FaultMatrix.Cell> cells = row(FaultScenario.LEADER_CRASH, 10);
 
-    assertThat(cells.subList(0, 3)).allMatch(cell -> cell.worstNanos() < 150 * MILLI);
-    assertThat(cells.getLast().medianNanos()).isLessThan(1500 * MILLI);
+    assertThat(cells.subList(0, 3)).allMatch(cell -> cell.worstMillis() < 150);
+    assertThat(cells.getLast().medianMillis()).isLessThan(1500);
   }
 
   @Test
   void paxosElectsLaggingHubAndRaftDoesNot() {
     List<FaultMatrix.Cell> cells = row(FaultScenario.CONSTRAINED_ELECTION, 2);
 
-    assertThat(cells.get(0).medianNanos()).isGreaterThan(10_000 * MILLI);
-    assertThat(cells.get(2).worstNanos()).isLessThan(5000 * MILLI);
+    assertThat(cells.get(0).medianMillis()).isGreaterThan(10_000);
+    assertThat(cells.get(2).worstMillis()).isLessThan(5000);
   }
 }

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.StoredValues.round;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -13,8 +14,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
-import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.faults.FaultMatrix;
 import io.quorate.bench.faults.FaultScenario;
 import java.io.IOException;
@@ -23,8 +23,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -35,8 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the JSON, HTML and terminal outputs agree, and that each shows failures. */
 final class ComparisonReportTest {
-  private static final Instant CREATED = Instant.parse("2026-11-21T20:00:00Z");
-  private static final ParameterSweep NONE = ParameterSweep.none(SampleRuns.options(64, 1));
   private static final Pattern CELL =
       Pattern.compile(
           "<td class=\"\\w+\" data-point=\"([^\"]*)\" data-contender=\"(\\w+)\""
@@ -44,44 +40,35 @@ final class ComparisonReportTest {
 
   @TempDir private Path directory;
 
-  private static ComparisonReport report(
-      ParameterSweep sweep, List<ParameterSweepResult> runs, @Nullable Path baselineChanges) {
+  private final SampleRuns samples = new SampleRuns();
+
+  /** Reports one round of three contenders. */
+  private ComparisonReport report(long raftPerSecond, @Nullable Path baseline) {
+    samples.runs.clear();
+    samples.add("raft", raftPerSecond).add("vsr", 30_000).add("s3", 9_000);
     return ComparisonReport.of(
-        sweep,
-        runs,
-        new DiskProfile(Path.of("/data"), "ext4", "/dev/sda", 250_000, 900_000),
-        baselineChanges == null ? null : SavedResults.read(baselineChanges),
-        CREATED);
+        samples.results(), baseline == null ? null : SavedResults.read(baseline));
   }
 
-  private static List<ParameterSweepResult> threeContenderRuns(
-      long raftPerSecond, HistoryValidationResult raft) {
-    return List.of(
-        SampleRuns.run("raft", raftPerSecond, raft),
-        SampleRuns.run("vsr", 30_000, SampleRuns.GOOD),
-        SampleRuns.run("s3", 9_000, SampleRuns.GOOD));
+  private ComparisonReport report() {
+    return report(33_000, null);
   }
 
-  private static ParameterSweep clientSweep() {
-    return ParameterSweep.parse("clients=1,64", SampleRuns.options(16, 2), text -> 0);
+  private ComparisonReport report(HistoryValidationResult raft) {
+    samples.raftVerdict = raft;
+    return report();
   }
 
-  private static List<ParameterSweepResult> sweptRuns() {
-    List<ParameterSweepResult> runs = new ArrayList<>();
-    for (ParameterSweep.Point point : clientSweep().points()) {
-      for (int round = 0; round < 2; round++) {
-        for (String contender : point.options().backends()) {
-          runs.add(
-              SampleRuns.run(
-                  point.label(),
-                  point.options(),
-                  contender,
-                  20_000 + 700L * round + point.options().clients(),
-                  SampleRuns.GOOD));
-        }
-      }
+  private static SampleRuns swept() {
+    SampleRuns swept = new SampleRuns();
+    swept.sweep = "clients=1,64";
+    swept.options.repeat = 2;
+    for (int clients : List.of(1, 64)) {
+      swept.options.clients = clients;
+      swept.options.point = "" + clients;
+      swept.options.backends.forEach(name -> swept.add(name, 20_000 + clients, 20_700 + clients));
     }
-    return runs;
+    return swept;
   }
 
   @Test
@@ -90,24 +77,23 @@ final class ComparisonReportTest {
     try (InputStream in = ResultsJson.class.getResourceAsStream("results.schema.json")) {
       schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12).getSchema(in);
     }
+    SampleRuns steady = new SampleRuns();
+    steady.fault = RunResult.NO_FAULT;
+    steady.timeline = SampleRuns.timeline(10, null, 1_000, 1_500, 2_000, 2_500);
     for (ComparisonReport report :
         List.of(
-            report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null),
-            report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null),
-            report(
-                NONE,
-                List.of(
-                    SampleRuns.withoutFault("raft", 1, SampleRuns.growingTimeline(40, 1_000, 50))),
-                null),
-            report(clientSweep(), sweptRuns(), null))) {
+            report(),
+            report(SampleRuns.WRONG),
+            steady.add("raft", 30_000).report(),
+            swept().report())) {
       assertThat(schema.validate(ResultsJson.MAPPER.readTree(report.json()))).isEmpty();
     }
   }
 
   @Test
   void htmlMatchesJson() throws IOException {
-    assertHtmlMatchesJson(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null), 3 * 14);
-    assertHtmlMatchesJson(report(clientSweep(), sweptRuns(), null), 2 * 3 * 14);
+    assertHtmlMatchesJson(report(), 3 * 14);
+    assertHtmlMatchesJson(swept().report(), 2 * 3 * 14);
   }
 
   private static void assertHtmlMatchesJson(ComparisonReport report, int cellsMin)
@@ -143,14 +129,7 @@ final class ComparisonReportTest {
 
   @Test
   void listsEffectiveSettings() throws IOException {
-    ComparisonReport report =
-        report(
-            NONE,
-            List.of(
-                threeContenderRuns(33_000, SampleRuns.GOOD).get(0),
-                SampleRuns.run("peer", 9, SampleRuns.GOOD)),
-            null);
-
+    ComparisonReport report = samples.add("raft", 33_000).add("peer", 9).report();
     JsonNode table = ResultsJson.MAPPER.readTree(report.json()).get("table");
     assertThat(table.get(0).get("everySetting").get("quorate.raft.heartbeat-interval").textValue())
         .isEqualTo("50 ms <each>");
@@ -158,13 +137,12 @@ final class ComparisonReportTest {
     assertThat(report.page())
         .contains("<summary>raft: 2 settings</summary>")
         .contains("<dt>quorate.raft.heartbeat-interval</dt><dd>50 ms &lt;each&gt;</dd>");
-    assertThat(report(clientSweep(), sweptRuns(), null).page().split("<summary>raft: 2 settings<"))
-        .hasSize(2);
+    assertThat(swept().report().page().split("<summary>raft: 2 settings<")).hasSize(2);
   }
 
   @Test
   void htmlIsSelfContained() {
-    String page = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).page();
+    String page = report().page();
 
     assertThat(page).contains("Chart.js v").contains("The MIT License");
     assertThat(page).doesNotContain("{{").doesNotContain("sourceMappingURL");
@@ -175,7 +153,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsSuccess() {
-    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
+    ComparisonReport report = report();
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.problems()).isEmpty();
@@ -190,7 +168,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsNonLinearizableHistory() {
-    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null);
+    ComparisonReport report = report(SampleRuns.WRONG);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems()).containsExactly("raft: key 7: not linearizable at <it>");
@@ -205,7 +183,7 @@ final class ComparisonReportTest {
 
   @Test
   void reportsLostWrites() {
-    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.LOSSY), null);
+    ComparisonReport report = report(SampleRuns.LOSSY);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems()).containsExactly("raft: 2 acknowledged writes are lost");
@@ -218,9 +196,9 @@ final class ComparisonReportTest {
 
   @Test
   void reportsRegression() throws IOException {
-    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report());
 
-    ComparisonReport report = report(NONE, threeContenderRuns(26_400, SampleRuns.GOOD), old);
+    ComparisonReport report = report(26_400, old);
 
     assertThat(report.exitCode()).isEqualTo(1);
     assertThat(report.problems())
@@ -241,9 +219,9 @@ final class ComparisonReportTest {
 
   @Test
   void smallChangeIsNoise() throws IOException {
-    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report());
 
-    ComparisonReport report = report(NONE, threeContenderRuns(31_000, SampleRuns.GOOD), old);
+    ComparisonReport report = report(31_000, old);
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
@@ -253,9 +231,9 @@ final class ComparisonReportTest {
 
   @Test
   void improvementDoesNotFail() throws IOException {
-    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report());
 
-    ComparisonReport report = report(NONE, threeContenderRuns(66_000, SampleRuns.GOOD), old);
+    ComparisonReport report = report(66_000, old);
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
@@ -265,11 +243,7 @@ final class ComparisonReportTest {
 
   @Test
   void toleratesNoisyP99OfSingleRun() throws IOException {
-    ComparisonReport report =
-        report(
-            NONE,
-            threeContenderRuns(33_000, SampleRuns.GOOD),
-            writeScaledBaseline(1 / 1.44, "p99Millis"));
+    ComparisonReport report = report(33_000, writeScaledBaseline(1 / 1.44, "p99Millis"));
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.table()).doesNotContain(": latency p99 ").doesNotContain(" WORSE\n");
@@ -278,8 +252,7 @@ final class ComparisonReportTest {
   @Test
   void latencyRegressionFails() throws IOException {
     for (String key : List.of("p50Millis", "p99Millis", "gapMillis")) {
-      ComparisonReport report =
-          report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), writeScaledBaseline(0.4, key));
+      ComparisonReport report = report(33_000, writeScaledBaseline(0.4, key));
 
       assertThat(report.exitCode()).as(key).isEqualTo(1);
       assertThat(report.problems()).as(key).hasSize(3).allMatch(each -> each.contains("is worse"));
@@ -292,11 +265,7 @@ final class ComparisonReportTest {
     List<String> keys =
         Metric.ALL.stream().filter(metric -> !metric.gatesRegression()).map(Metric::key).toList();
 
-    ComparisonReport report =
-        report(
-            NONE,
-            threeContenderRuns(33_000, SampleRuns.GOOD),
-            writeScaledBaseline(0.1, keys.toArray(String[]::new)));
+    ComparisonReport report = report(33_000, writeScaledBaseline(0.1, keys.toArray(String[]::new)));
 
     assertThat(report.exitCode()).isZero();
     assertThat(report.page()).doesNotContain("<td class=\"bad\">WORSE</td>");
@@ -307,14 +276,12 @@ final class ComparisonReportTest {
 
   /** Writes a baseline in which the given metrics are multiplied by a factor. */
   private Path writeScaledBaseline(double factor, String... keys) throws IOException {
-    JsonNode old =
-        ResultsJson.MAPPER.readTree(
-            report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json());
+    JsonNode old = ResultsJson.MAPPER.readTree(report().json());
     for (JsonNode row : old.get("table")) {
       for (String key : keys) {
         if (row.get("figures").get(key) instanceof ObjectNode metric) {
           for (String which : List.of("median", "min", "max")) {
-            metric.put(which, Metric.round(metric.get(which).doubleValue() * factor));
+            metric.put(which, round(metric.get(which).doubleValue() * factor));
           }
         }
       }
@@ -324,20 +291,22 @@ final class ComparisonReportTest {
 
   @Test
   void overlappingRangesAreNoise() throws IOException {
-    Path old = writeBaseline(report(clientSweep(), sweptRuns(), null));
+    Path old = writeBaseline(swept().report());
 
-    assertThat(report(clientSweep(), sweptRuns(), old).exitCode()).isZero();
+    assertThat(ComparisonReport.of(swept().results(), SavedResults.read(old)).exitCode()).isZero();
   }
 
   @Test
   void rejectsBaselineWithOtherOptions() throws IOException {
-    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
+    Path old = writeBaseline(report());
 
-    assertThatThrownBy(() -> check(ParameterSweep.none(SampleRuns.options(16, 1)), old))
+    samples.options.repeat = 3;
+    check(samples, old);
+    samples.options.clients = 16;
+    assertThatThrownBy(() -> check(samples, old))
         .hasMessageContaining("different options (clients changed from 64 to 16)");
-    assertThatThrownBy(() -> check(clientSweep(), old))
+    assertThatThrownBy(() -> check(swept(), old))
         .hasMessageContaining("sweep changed from not set");
-    check(ParameterSweep.none(SampleRuns.options(64, 3)), old);
   }
 
   @Test
@@ -345,16 +314,16 @@ final class ComparisonReportTest {
     Path old = Files.writeString(directory.resolve("old.json"), "{\"format\": 1, \"runs\": []}");
     Path none = Files.writeString(directory.resolve("none.json"), "half a {");
 
-    assertThatThrownBy(() -> check(NONE, old))
+    assertThatThrownBy(() -> check(samples, old))
         .hasMessageContaining("expected format 2, but found format 1");
-    assertThatThrownBy(() -> check(NONE, none)).hasMessageContaining("is not valid JSON");
-    assertThatThrownBy(() -> check(NONE, directory.resolve("absent")))
+    assertThatThrownBy(() -> check(samples, none)).hasMessageContaining("is not valid JSON");
+    assertThatThrownBy(() -> check(samples, directory.resolve("absent")))
         .hasMessageContaining("does not exist");
   }
 
   @Test
   void sweepHasRowsForEachPoint() {
-    ComparisonReport report = report(clientSweep(), sweptRuns(), null);
+    ComparisonReport report = swept().report();
 
     assertThat(report.table())
         .containsPattern("callers +raft +vsr +s3\n")
@@ -368,13 +337,13 @@ final class ComparisonReportTest {
     return Files.writeString(directory.resolve("before.json"), report.json());
   }
 
-  private static void check(ParameterSweep sweep, Path baseline) {
-    ComparisonReport.check(sweep, SavedResults.read(baseline));
+  private static void check(SampleRuns planned, Path baseline) {
+    ComparisonReport.check(planned.sweep(), SavedResults.read(baseline));
   }
 
   @Test
   void summaryHasTenRowsAndDescribesTheSetup() {
-    ComparisonReport report = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
+    ComparisonReport report = report();
     assertThat(report.summary().lines()).hasSize(2 + 10 + 1);
     assertThat(report.summary()).contains("latency p99 before the fault");
     assertThat(report.text(false))
@@ -386,22 +355,14 @@ final class ComparisonReportTest {
         .doesNotContain("loopback", "in memory");
     assertThat(report.page())
         .containsSubsequence("id=\"summary\"", "a sample (", "id=\"timeline\"", "id=\"findings\"");
-    assertThat(report(NONE, List.of(SampleRuns.run("raft", 6_000, SampleRuns.GOOD)), null).advice())
+    assertThat(new SampleRuns().add("raft", 6_000).report().advice())
         .contains("checked 60,000 calls");
   }
 
   @Test
   void contenderWithoutResponsesDoesNotWin() {
-    ParameterSweepResult stalled = SampleRuns.run("s3", 0, SampleRuns.GOOD);
-    ParameterSweepResult raft = SampleRuns.run("raft", 30_000, SampleRuns.GOOD);
-
-    ComparisonReport report =
-        ComparisonReport.of(
-            ParameterSweep.none(SampleRuns.options(64, 2)),
-            List.of(stalled, raft, raft, stalled),
-            null,
-            null,
-            Instant.EPOCH);
+    samples.options.repeat = 2;
+    ComparisonReport report = samples.add("s3", 0, 0).add("raft", 30_000, 30_000).report();
 
     assertThat(report.text(true))
         .contains("s3: no call completed in a round", "For throughput, choose raft.")
@@ -411,13 +372,9 @@ final class ComparisonReportTest {
 
   @Test
   void warnsAboutTmpfs() {
-    ComparisonReport report =
-        ComparisonReport.of(
-            NONE,
-            threeContenderRuns(33_000, SampleRuns.GOOD),
-            new DiskProfile(Path.of("/tmp"), "tmpfs", "tmpfs", 1, 1),
-            null,
-            CREATED);
+    samples.disk = new DiskProfile("/tmp", "tmpfs", "tmpfs", true, 1, 1);
+    ComparisonReport report = report();
+
     assertThat(List.of(report.text(true), report.page()))
         .allSatisfy(text ->
             assertThat(text).contains("in memory (tmpfs)").doesNotContain("fsync on a majority"));
@@ -425,26 +382,26 @@ final class ComparisonReportTest {
 
   @Test
   void savedResultsRenderIdentically() throws IOException {
-    ComparisonReport original = report(clientSweep(), sweptRuns(), null);
-    assertThat(ComparisonReport.of(SavedResults.read(writeBaseline(original)), null).text(true))
+    ComparisonReport original = swept().report();
+    assertThat(
+            ComparisonReport.of(SavedResults.read(writeBaseline(original)).results(), null)
+                .text(true))
         .isEqualTo(original.text(true));
   }
 
   @Test
   void changeUnderDifferentOptionsIsNotARegression() throws IOException {
-    Path old = writeBaseline(report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null));
-    ComparisonReport report =
-        report(
-            ParameterSweep.none(SampleRuns.options(16, 1)),
-            threeContenderRuns(9_000, SampleRuns.GOOD),
-            old);
+    Path old = writeBaseline(report());
+    samples.options.clients = 16;
+    ComparisonReport report = report(9_000, old);
+
     assertThat(report.exitCode()).isZero();
     assertThat(report.summary()).contains("clients changed from 64 to 16", "lower (informational)");
   }
 
   @Test
   void rejectsResultsOfOlderReleases() throws IOException {
-    String json = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json();
+    String json = report().json();
     Path file =
         Files.writeString(directory.resolve("old.json"), json.replace("compilerPercent", "other"));
 
@@ -454,18 +411,18 @@ final class ComparisonReportTest {
 
   @Test
   void readsByteOrderMarks() throws IOException {
-    ComparisonReport original = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null);
+    ComparisonReport original = report();
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
       Path file =
           Files.writeString(directory.resolve("bom.json"), "\uFEFF" + original.json(), charset);
 
-      assertThat(ComparisonReport.of(SavedResults.read(file), null)).isEqualTo(original);
+      assertThat(ComparisonReport.of(SavedResults.read(file).results(), null)).isEqualTo(original);
     }
   }
 
   @Test
   void namesTheFieldThatIsQuotedNullOrMissing() throws IOException {
-    String json = report(NONE, threeContenderRuns(33_000, SampleRuns.GOOD), null).json();
+    String json = report().json();
     for (String field : List.of("mean", "lost", "linearizable")) {
       for (String damage : List.of("$1\"$2\"", "$1null", "\"other\" : $2")) {
         String damaged = json.replaceFirst("(\"" + field + "\" : )([\\w.]+)", damage);
@@ -479,10 +436,8 @@ final class ComparisonReportTest {
 
   @Test
   void markdownHasTheCommandAndKeepsTextAsText() throws IOException {
-    String markdown =
-        report(NONE, threeContenderRuns(33_000, SampleRuns.WRONG), null)
-            .with(List.of("compare", "--report", "it's\n# ```"), null, null)
-            .markdown();
+    samples.arguments = List.of("compare", "--report", "it's\n# ```");
+    String markdown = report(SampleRuns.WRONG).markdown();
 
     assertThat(markdown)
         .contains(
@@ -496,27 +451,16 @@ final class ComparisonReportTest {
 
   @Test
   void explainsWhyACustomBackendOnABucketHasNoCost() throws IOException {
-    ParameterSweepResult s3 = SampleRuns.run("s3", 9_000, SampleRuns.GOOD);
-    ParameterSweepResult custom = SampleRuns.run("teaching-s3", 600, SampleRuns.GOOD);
-    custom.measured().counts().putAll(s3.measured().counts());
-
-    assertThat(report(NONE, List.of(s3, custom), null).page())
+    assertThat(samples.add("s3", 9_000).add("teaching-s3", 600).report().page())
         .contains("Each snapshot uploads all stored data", "cost of teaching-s3 is not estimated");
   }
 
   @Test
   void recommendsFromTheFaultMatrix() throws IOException {
     var faults = List.of(FaultScenario.NONE, FaultScenario.CONSTRAINED_ELECTION);
-    var runs =
-        List.of(
-            SampleRuns.run("raft", 9_000, SampleRuns.GOOD),
-            SampleRuns.run("paxos", 9_000, SampleRuns.GOOD));
+    samples.matrix = FaultMatrix.compute(List.of("raft", "paxos"), faults, 1, 1);
 
-    ComparisonReport report =
-        report(NONE, runs, null)
-            .with(List.of(), FaultMatrix.compute(List.of("raft", "paxos"), faults, 1, 1), null);
-
-    assertThat(report.text(false))
+    assertThat(samples.add("raft", 9_000).add("paxos", 9_000).report().text(false))
         .contains(
             "Among raft and paxos, choose paxos",
             "In the simulated constrained-election, raft pauses for",

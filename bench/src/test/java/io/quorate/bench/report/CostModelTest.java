@@ -5,12 +5,10 @@ package io.quorate.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.compare.RunResult;
 import io.quorate.s3.S3Config;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,8 +22,8 @@ final class CostModelTest {
   private static final double SECONDS = 730 * 3600;
   private static final Offset<Double> CENT = within(0.01);
 
-  private static final ParameterSweepResult RAFT = SampleRuns.run("raft", 32_000, SampleRuns.GOOD);
-  private static final ParameterSweepResult S3 = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
+  private static final RunResult RAFT = new SampleRuns().run("raft", 32_000);
+  private static final RunResult S3 = new SampleRuns().run("s3", 6_400);
 
   @Test
   void idleCostCoversMachinesAndStorage() {
@@ -37,7 +35,7 @@ final class CostModelTest {
 
   @Test
   void commandCostIncludesMachinesAndTraffic() {
-    double machines = 3 * (MACHINE + DISK) / SECONDS / RAFT.measured().perSecondBeforeFault();
+    double machines = 3 * (MACHINE + DISK) / SECONDS / RAFT.perSecondBeforeFault();
     double traffic = 580 * 0.02 / (1 << 30);
     assertThat(CostModel.of(RAFT).orElseThrow().perMillionAtThisLoad())
         .isCloseTo(1e6 * (machines + traffic), within(1e-6));
@@ -45,29 +43,20 @@ final class CostModelTest {
 
   @Test
   void anotherBackendOnABucketIsNotPricedLikeS3() {
-    ParameterSweepResult custom = SampleRuns.run("teaching-s3", 600, SampleRuns.GOOD);
-    custom.measured().counts().putAll(S3.measured().counts());
-
-    assertThat(CostModel.of(custom)).isEmpty();
+    assertThat(CostModel.of(new SampleRuns().run("teaching-s3", 600))).isEmpty();
   }
 
   @Test
   void unknownTrafficIsNotPriced() {
-    ParameterSweepResult unmetered = SampleRuns.run("peer", 32_000, SampleRuns.GOOD);
-    unmetered.measured().counts().remove("peer_bytes_sent");
+    RunResult unmetered = new SampleRuns().run("peer", 32_000);
+    unmetered.counts().remove("peer_bytes_sent");
 
     assertThat(CostModel.of(unmetered).orElseThrow().perMillionAtThisLoad()).isNaN();
     assertThat(CostModel.of(unmetered).orElseThrow().perIdleMonth())
         .isCloseTo(3 * (MACHINE + DISK), CENT);
-    assertThat(
-            ComparisonReport.of(
-                    ParameterSweep.none(unmetered.options()),
-                    List.of(unmetered, RAFT),
-                    null,
-                    null,
-                    Instant.EPOCH)
-                .json())
-        .contains("\"contender\" : \"peer\"");
+    SampleRuns samples = new SampleRuns();
+    samples.runs.addAll(List.of(unmetered, RAFT));
+    assertThat(samples.report().json()).contains("\"contender\" : \"peer\"");
   }
 
   @Test
@@ -75,8 +64,8 @@ final class CostModelTest {
     // With a linger of 20 ms, 50 commands per second form 25 batches. A snapshot of 1 GiB takes
     // 130 PUTs, and follows 16,000 batches.
     double perBatch = 5 / 1e6;
-    ParameterSweepResult unlimited = SampleRuns.run("s3", 6_400, SampleRuns.GOOD);
-    unlimited.measured().description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "0");
+    RunResult unlimited = new SampleRuns().run("s3", 6_400);
+    unlimited.description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "0");
     CostModel alone = CostModel.of(unlimited, 1).orElseThrow();
     assertThat(alone.perMonth(50) - alone.perIdleMonth())
         .isCloseTo(SECONDS * 25 * (1 + 130.0 / 16_000) * perBatch, within(0.1));
@@ -125,7 +114,7 @@ final class CostModelTest {
     return Path.of(System.getProperty("quorate.root"), file);
   }
 
-  private static String row(ParameterSweepResult run, int machines) {
+  private static String row(RunResult run, int machines) {
     CostModel model = CostModel.of(run, machines).orElseThrow();
     return Stream.of(1, 20, 2_000, 10_000)
         .map(load -> Long.toString(Math.round(model.perMonth(load))))

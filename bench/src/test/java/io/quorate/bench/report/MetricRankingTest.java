@@ -5,15 +5,9 @@ package io.quorate.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.CompareOptions;
-import io.quorate.bench.compare.OptionsBuilder;
-import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.quorate.s3.endpoint.LatencyModel;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,18 +15,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class MetricRankingTest {
-  private final List<ParameterSweepResult> runs = new ArrayList<>();
-  private CompareOptions options = SampleRuns.options(64, 4);
+  private final SampleRuns samples = new SampleRuns();
 
-  private void add(String contender, long... throughputs) {
-    for (long throughput : throughputs) {
-      runs.add(SampleRuns.run("", options, contender, throughput, SampleRuns.GOOD));
-    }
+  MetricRankingTest() {
+    samples.options.repeat = 4;
   }
 
   private String renderReport() {
-    return ComparisonReport.of(ParameterSweep.none(options), runs, null, null, Instant.EPOCH)
-        .text(false);
+    return samples.report().text(false);
+  }
+
+  private void setPutLimit(String limit) {
+    samples.runs.forEach(
+        run -> run.description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, limit));
   }
 
   @Test
@@ -46,27 +41,27 @@ final class MetricRankingTest {
 
   @Test
   void consistentLeadWinsUnlessItIsSmall() {
-    add("raft", 30_000, 30_100, 29_900, 30_000);
-    add("vsr", 31_000, 31_100, 30_900, 31_000);
+    samples.add("raft", 30_000, 30_100, 29_900, 30_000);
+    samples.add("vsr", 31_000, 31_100, 30_900, 31_000);
     assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
 
-    add("paxos", 35_000, 35_100, 34_900, 35_000);
+    samples.add("paxos", 35_000, 35_100, 34_900, 35_000);
     assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
 
   @Test
   void inconsistentLeadIsATie() {
-    add("raft", 30_000, 36_000, 24_000, 30_000);
-    add("vsr", 40_000, 37_000, 43_000, 40_000);
+    samples.add("raft", 30_000, 36_000, 24_000, 30_000);
+    samples.add("vsr", 40_000, 37_000, 43_000, 40_000);
     assertThat(renderReport()).containsPattern("For throughput.*, there is no clear winner[.]");
-    add("s3", 1_000, 1_100, 900, 1_000);
+    samples.add("s3", 1_000, 1_100, 900, 1_000);
     assertThat(renderReport()).containsPattern("For throughput.*, choose raft or vsr[.]");
   }
 
   @Test
   void pairingCancelsTheNoiseThatARoundShares() {
-    add("raft", 20_000, 40_000, 25_000, 35_000);
-    add("vsr", 22_100, 43_900, 27_400, 38_700);
+    samples.add("raft", 20_000, 40_000, 25_000, 35_000);
+    samples.add("vsr", 22_100, 43_900, 27_400, 38_700);
 
     assertThat(renderReport())
         .containsPattern("relative to raft +1 +1.10 ±0.01\n")
@@ -75,9 +70,9 @@ final class MetricRankingTest {
 
   @Test
   void echoIsNeverRanked() {
-    add("raft", 30_000, 30_000);
-    add("vsr", 50_000, 50_000);
-    add("echo", 90_000, 90_000);
+    samples.add("raft", 30_000, 30_000);
+    samples.add("vsr", 50_000, 50_000);
+    samples.add("echo", 90_000, 90_000);
 
     assertThat(renderReport())
         .contains("For throughput and low latency, choose vsr.", "not checked")
@@ -88,32 +83,26 @@ final class MetricRankingTest {
   @ParameterizedTest
   @CsvSource({"100, true, false", "50, false, true", "200, false, false", "0, false, false"})
   void putLimitIsNamedOnlyIfItWasReached(String limit, boolean paced, boolean burst) {
-    add("s3", 6_400);
-    runs.getFirst()
-        .measured()
-        .description()
-        .effectiveSettings()
-        .put(CostModel.PUT_LIMIT_KEY, limit);
-
+    samples.add("s3", 6_400);
+    setPutLimit(limit);
     assertThat(renderReport().contains("ran at the PUT limit")).isEqualTo(paced);
     assertThat(renderReport().contains("burst allowance")).isEqualTo(burst);
   }
 
   @Test
   void burstAllowanceDoesNotMakeAWinner() {
-    add("s3", 6_400, 6_400);
-    runs.forEach(
-        run -> run.measured().description().effectiveSettings().put(CostModel.PUT_LIMIT_KEY, "50"));
-    add("raft", 3_000, 3_000);
-    add("vsr", 1_000, 1_000);
+    samples.add("s3", 6_400, 6_400);
+    setPutLimit("50");
+    samples.add("raft", 3_000, 3_000);
+    samples.add("vsr", 1_000, 1_000);
 
     assertThat(renderReport()).containsPattern("For throughput.*, choose raft[.]");
   }
 
   @Test
   void singleRoundHasNoWinner() {
-    add("raft", 30_000);
-    add("vsr", 90_000);
+    samples.add("raft", 30_000);
+    samples.add("vsr", 90_000);
     assertThat(renderReport())
         .contains("A single round is not enough to determine a winner")
         .doesNotContain("choose");
@@ -121,32 +110,34 @@ final class MetricRankingTest {
 
   @Test
   void coldContenderLosesOnlyByAnOrderOfMagnitude() {
-    runs.addAll(
-        Collections.nCopies(
-            4, SampleRuns.withLeaderKill("raft", SampleRuns.growingTimeline(40, 1_000, 50))));
-    add("vsr", 50_000, 50_000, 50_000, 50_000);
+    samples.timeline = SampleRuns.timeline(10, null, 1_000, 1_500, 2_000, 2_500);
+    samples.add("raft", 30_000, 30_000, 30_000, 30_000);
+    samples.timeline = SampleRuns.timeline(40, null, 1_000);
+    samples.add("vsr", 50_000, 50_000, 50_000, 50_000);
     assertThat(renderReport())
         .contains(
             "raft: still warming up",
             "For throughput, low latency and fast failover after kill-leader, there is no clear"
                 + " winner.");
-    add("paxos", 400_000, 400_000, 400_000, 400_000);
+    samples.add("paxos", 400_000, 400_000, 400_000, 400_000);
     assertThat(renderReport()).containsPattern("For throughput.*, choose paxos[.]");
   }
 
   @Test
   void failedHistoryNeverWins() {
-    runs.addAll(Collections.nCopies(2, SampleRuns.run("raft", 90_000, SampleRuns.LOSSY)));
-    add("vsr", 50_000, 50_000);
-    add("paxos", 30_000, 30_000);
+    samples.raftVerdict = SampleRuns.LOSSY;
+    samples.add("raft", 90_000, 90_000);
+    samples.add("vsr", 50_000, 50_000);
+    samples.add("paxos", 30_000, 30_000);
     assertThat(renderReport()).contains("FAILED", "For throughput and low latency, choose vsr.");
   }
 
   @Test
   void missedRateIsReportedAndItsLatencyIsNotRanked() {
-    options = OptionsBuilder.of("raft", "vsr").ratePerSecond(2_200).repeat(2).options();
-    add("raft", 2_000, 2_000);
-    add("vsr", 1_000, 1_000);
+    samples.options.ratePerSecond = 2_200;
+    samples.options.fault = CompareOptions.Fault.NONE;
+    samples.add("raft", 2_000, 2_000);
+    samples.add("vsr", 1_000, 1_000);
     assertThat(renderReport())
         .contains("vsr: did not reach --rate (only 50%)")
         .doesNotContain("raft: did not", "For low latency");
@@ -154,8 +145,9 @@ final class MetricRankingTest {
 
   @Test
   void smallFractionOfTheRateIsNotReportedAsZero() {
-    options = OptionsBuilder.of("raft").ratePerSecond(5_000_000).repeat(2).options();
-    add("raft", 2_000, 2_000);
+    samples.options.ratePerSecond = 5_000_000;
+    samples.options.fault = CompareOptions.Fault.NONE;
+    samples.add("raft", 2_000, 2_000);
     assertThat(renderReport()).contains("raft: did not reach --rate (less than 1%)");
   }
 
@@ -178,22 +170,16 @@ final class MetricRankingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, express, machine, true",
-    "2, standard, zone, true",
-    "2, express, zone, false",
-    "60, standard, region, false"
+    "0, EXPRESS, machine, true",
+    "2, STANDARD, zone, true",
+    "2, EXPRESS, zone, false",
+    "60, STANDARD, region, false"
   })
   void bucketIsNotRankedAgainstReplicasThatSurviveMore(
-      int rttMillis, String store, String domain, boolean ranked) throws IOException {
-    add("raft", 1_000, 1_000);
-    add("s3", 9_000, 9_000);
-    JsonNode json =
-        ResultsJson.MAPPER.valueToTree(
-            Results.of(ParameterSweep.none(options), runs, null, Instant.EPOCH));
-    json.withObjectProperty("options").put("rttMillis", rttMillis).put("s3Latency", store);
-
-    ComparisonReport report =
-        ComparisonReport.render(ResultsJson.MAPPER.treeToValue(json, Results.class), null);
+      int rttMillis, LatencyModel store, String domain, boolean ranked) {
+    samples.options.roundTrip = Duration.ofMillis(rttMillis);
+    samples.options.store = CompareOptions.ObjectStoreOptions.embedded(store);
+    ComparisonReport report = samples.add("raft", 1_000, 1_000).add("s3", 9_000, 9_000).report();
 
     for (String text : List.of(report.text(false), report.markdown(), report.page())) {
       assertThat(text)

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.StoredValues.round;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -24,7 +25,7 @@ final class MetricTest {
   }
 
   private static String format(double value) {
-    return ReportNumberFormatter.formatNumber(Metric.round(value));
+    return ReportNumberFormatter.formatNumber(round(value));
   }
 
   @Test
@@ -52,8 +53,8 @@ final class MetricTest {
 
   @Test
   void formatsUnitsAndLists() {
-    assertThat(ReportNumberFormatter.withUnit(Metric.round(1.6349), "ms")).isEqualTo("1.63 ms");
-    assertThat(ReportNumberFormatter.withUnit(Metric.round(0.5), "$")).isEqualTo("$0.5");
+    assertThat(ReportNumberFormatter.withUnit(round(1.6349), "ms")).isEqualTo("1.63 ms");
+    assertThat(ReportNumberFormatter.withUnit(round(0.5), "$")).isEqualTo("$0.5");
     assertThat(ReportNumberFormatter.joinWithAnd(List.of("a", "b", "c"))).isEqualTo("a, b and c");
     assertThat(ReportNumberFormatter.joinWithAnd(List.of())).isEmpty();
     assertThat(ReportNumberFormatter.joinWithOr(List.of("a", "b", "c"))).isEqualTo("a, b or c");

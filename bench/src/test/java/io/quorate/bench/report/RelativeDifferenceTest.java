@@ -4,8 +4,6 @@ package io.quorate.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.bench.compare.ParameterSweep;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,8 +25,7 @@ final class RelativeDifferenceTest {
       Math.sqrt(StatUtils.variance(Arrays.stream(REAL).map(Math::log).toArray()));
   private static final int TRIALS = 4_000;
 
-  private static final Results EMPTY =
-      Results.of(ParameterSweep.none(SampleRuns.options(64, 1)), List.of(), null, Instant.EPOCH);
+  private static final Results EMPTY = new SampleRuns().results();
 
   private final SplittableRandom random = new SplittableRandom(1);
 
@@ -78,7 +75,7 @@ final class RelativeDifferenceTest {
   }
 
   private static ResultRun run(double perSecond) {
-    var timeline = new ResultRun.Timeline(1, null, List.of());
+    var timeline = SampleRuns.timeline(0, null);
     return new ResultRun(
         "",
         "",

@@ -2,72 +2,61 @@
 
 package io.quorate.bench.report;
 
+import static io.quorate.bench.report.SampleRuns.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.ThroughputTimeline;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunWarningsTest {
-  private static final long INTERVAL = 100_000_000;
+  private static final ThroughputTimeline STEADY = timeline(60, null, 100);
 
-  /** Returns a timeline that repeats each count for {@code tenths} intervals. */
-  private static ThroughputTimeline timeline(int tenths, long fault, long... answers) {
-    List<Long> all = new ArrayList<>();
-    for (long each : answers) {
-      all.addAll(Collections.nCopies(tenths, each));
-    }
-    return new ThroughputTimeline(INTERVAL, all, fault);
+  private final SampleRuns samples = new SampleRuns();
+
+  private SampleRuns addWithoutFault(String contender, long changes, ThroughputTimeline timeline) {
+    samples.fault = RunResult.NO_FAULT;
+    samples.leaderChanges = changes;
+    samples.timeline = timeline;
+    return samples.add(contender, 30_000);
   }
 
-  private static final ThroughputTimeline STEADY = timeline(60, -1, 100);
-
-  @Test
-  void growthComparesLastThirdWithFirst() {
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 100, 120, 138)))
-        .hasValueCloseTo(38.0, within(1e-9));
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 100, 70, 80)))
-        .hasValueCloseTo(-20.0, within(1e-9));
-    assertThat(WarmUpTrendDetector.growthPercent(STEADY)).hasValueCloseTo(0.0, within(1e-9));
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(10, -1, 0, 50, 100))).isPresent();
-  }
-
-  @Test
-  void growthIgnoresTimeAfterFault() {
-    long fault = 30 * INTERVAL + INTERVAL / 2;
-
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(10, fault, 100, 100, 150, 0, 900)))
-        .hasValueCloseTo(50.0, within(1e-9));
-  }
-
-  @Test
-  void growthNeedsEnoughData() {
-    assertThat(WarmUpTrendDetector.growthPercent(ThroughputTimeline.NONE)).isEmpty();
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(29, -1, 100))).isEmpty();
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(60, 29 * INTERVAL, 100))).isEmpty();
-    assertThat(WarmUpTrendDetector.growthPercent(timeline(20, -1, 3, 4, 6))).isEmpty();
-  }
-
-  private static ComparisonReport report(ParameterSweepResult... runs) {
-    return ComparisonReport.of(
-        ParameterSweep.none(SampleRuns.options(64, 1)), List.of(runs), null, null, Instant.EPOCH);
+  /** Compares the last third before the fault with the first, if there is enough data. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # tenths | fault | answers           | growth
+          20       |       | 100 120 138       | 38
+          20       |       | 100 70 80         | -20
+          60       |       | 100               | 0
+          10       |       | 0 50 100          | 100000
+          10       | 3050  | 100 100 150 0 900 | 50
+          0        |       | 100               | NaN
+          29       |       | 100               | NaN
+          60       | 2900  | 100               | NaN
+          20       |       | 3 4 6             | NaN
+          """)
+  void computesGrowth(int tenths, Double faultMillis, String answers, double percent) {
+    long[] counts = Stream.of(answers.split(" ")).mapToLong(Long::parseLong).toArray();
+    assertThat(
+            WarmUpTrendDetector.growthPercent(timeline(tenths, faultMillis, counts))
+                .orElse(Double.NaN))
+        .isCloseTo(percent, within(1e-9));
   }
 
   @Test
   void allOutputsWarnOfIncompleteWarmUp() throws IOException {
-    ComparisonReport report =
-        report(
-            SampleRuns.withoutFault("raft", 0, timeline(20, -1, 100, 120, 138)),
-            SampleRuns.withoutFault("vsr", 0, timeline(20, -1, 100, 107, 114)));
-
+    addWithoutFault("raft", 0, timeline(20, null, 100, 120, 138));
+    ComparisonReport report = addWithoutFault("vsr", 0, timeline(20, null, 100, 107, 114)).report();
     String warning =
         "still warming up: throughput rose by 38% during the measurement; use a longer --warmup";
     assertThat(report.exitCode()).isZero();
@@ -85,9 +74,8 @@ final class RunWarningsTest {
 
   @Test
   void warmUpWarningMentionsFault() {
-    assertThat(
-            report(SampleRuns.withLeaderKill("raft", timeline(10, 30 * INTERVAL, 100, 110, 120, 0)))
-                .table())
+    samples.timeline = timeline(10, 3000.0, 100, 110, 120, 0);
+    assertThat(samples.add("raft", 30_000).report().table())
         .endsWith(
             "raft: still warming up: throughput rose by 20% during the measurement before the"
                 + " fault; use a longer --warmup.\n");
@@ -95,24 +83,22 @@ final class RunWarningsTest {
 
   @Test
   void warmUpWarningUsesMedianRun() {
-    ParameterSweepResult cold = SampleRuns.withoutFault("raft", 0, timeline(20, -1, 100, 150, 200));
-    ParameterSweepResult warm = SampleRuns.withoutFault("raft", 0, STEADY);
+    ThroughputTimeline cold = timeline(20, null, 100, 150, 200);
+    List.of(cold, STEADY, STEADY).forEach(timeline -> addWithoutFault("raft", 0, timeline));
+    assertThat(samples.report().table()).doesNotContain("warming up");
 
-    assertThat(report(cold, warm, warm).table()).doesNotContain("warming up");
-    assertThat(report(cold, warm, cold).table())
+    samples.runs.removeLast();
+    assertThat(addWithoutFault("raft", 0, cold).report().table())
         .contains("raft: still warming up: throughput rose by 100%");
   }
 
   @Test
   void warnsOfSpuriousElection() {
-    assertThat(report(SampleRuns.withoutFault("raft", 1, STEADY)).table())
+    assertThat(addWithoutFault("raft", 1, STEADY).report().table())
         .containsPattern("leader changes +1\n")
         .endsWith("raft: the leader changed once without a fault.\n");
-    ComparisonReport twice =
-        report(
-            SampleRuns.withoutFault("vsr", 0, STEADY),
-            SampleRuns.withoutFault("vsr", 2, STEADY),
-            SampleRuns.withoutFault("vsr", 1, STEADY));
+    List.of(0, 2, 1).forEach(changes -> addWithoutFault("vsr", changes, STEADY));
+    ComparisonReport twice = samples.report();
     assertThat(twice.exitCode()).isZero();
     assertThat(twice.page())
         .contains("<li>vsr: the leader changed 3 times without a fault, in 2 of 3 runs.</li>");
@@ -120,12 +106,12 @@ final class RunWarningsTest {
 
   @Test
   void electionAfterFaultIsExpected() {
-    ComparisonReport report = report(SampleRuns.run("raft", 30_000, SampleRuns.GOOD));
+    ComparisonReport report = new SampleRuns().add("raft", 30_000).report();
 
     assertThat(report.table())
         .containsPattern("leader changes +1\n")
         .doesNotContain("without a fault");
-    assertThat(report(SampleRuns.run("peer", 30_000, SampleRuns.GOOD)).table())
+    assertThat(new SampleRuns().add("peer", 30_000).report().table())
         .doesNotContain("leader changes");
   }
 }

@@ -5,156 +5,131 @@ package io.quorate.bench.report;
 import io.quorate.bench.compare.CallStatistics;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ContenderDescription;
+import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryValidationResult;
-import io.quorate.bench.compare.OptionsBuilder;
-import io.quorate.bench.compare.ParameterSweepResult;
-import io.quorate.bench.compare.PriceList;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.ResourceUsage;
+import io.quorate.bench.compare.ResourceUsage.Counter;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.ThroughputTimeline;
+import io.quorate.bench.faults.FaultMatrix;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.OptionalDouble;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 
-/** Creates synthetic results for tests of the reports. */
+/** Builds synthetic runs and their report. Tests change the fields before they add a run. */
 final class SampleRuns {
   static final HistoryValidationResult GOOD =
       new HistoryValidationResult(60_000, true, 0, 0, true, List.of());
-
   static final HistoryValidationResult WRONG =
       new HistoryValidationResult(
           60_000, false, 0, 0, true, List.of("key 7: not linearizable at <it>"));
-
   static final HistoryValidationResult LOSSY =
       new HistoryValidationResult(
           60_000, true, 2, 0, true, List.of("2 acknowledged writes are lost"));
-
   private static final int SECONDS = 10;
 
-  private SampleRuns() {}
+  final CompareOptions.Builder options = new CompareOptions.Builder("raft", "vsr", "s3");
+  final List<RunResult> runs = new ArrayList<>();
 
-  static CompareOptions options(int clients, int repeat) {
-    return OptionsBuilder.of("raft", "vsr", "s3")
-        .timing(Duration.ofSeconds(3), Duration.ofSeconds(SECONDS))
-        .clients(clients)
-        .payloadBytes(256)
-        .keys(1024)
-        .fault(CompareOptions.Fault.KILL_LEADER)
-        .repeat(repeat)
-        .options();
+  /** The history check of the contender "raft". All others pass. */
+  HistoryValidationResult raftVerdict = GOOD;
+
+  String fault = "killed the leader n1";
+  long leaderChanges = 1;
+  ThroughputTimeline timeline = timeline(1, 123.0, 3_000, 0, 3_000);
+  String sweep = "";
+  DiskProfile disk = new DiskProfile("/data", "ext4", "/dev/sda", false, 0.25, 0.9);
+  List<String> arguments = List.of();
+  FaultMatrix matrix;
+
+  SampleRuns() {
+    options.warmup = Duration.ofSeconds(3);
+    options.duration = Duration.ofSeconds(SECONDS);
+    options.clients = 64;
+    options.fault = CompareOptions.Fault.KILL_LEADER;
   }
 
-  static ParameterSweepResult run(
-      String contender, long perSecond, HistoryValidationResult verdict) {
-    return run("", options(64, 1), contender, perSecond, verdict);
+  /** Returns a timeline that repeats each count for {@code tenths} of a second. */
+  static ThroughputTimeline timeline(int tenths, Double faultMillis, long... answers) {
+    List<Long> all = new ArrayList<>();
+    for (long each : answers) {
+      all.addAll(Collections.nCopies(tenths, each));
+    }
+    return new ThroughputTimeline(100, faultMillis, all);
   }
 
-  static ParameterSweepResult run(
-      String point,
-      CompareOptions options,
-      String contender,
-      long perSecond,
-      HistoryValidationResult verdict) {
-    return run(
-        point,
-        options,
-        contender,
-        perSecond,
-        verdict,
-        "killed the leader n1",
-        1,
-        new ThroughputTimeline(
-            100_000_000L, List.of(perSecond / 10, 0L, perSecond / 10), 123_000_000L));
+  /** Adds one round of a contender for each throughput. The name "peer" is not one of Quorate's. */
+  SampleRuns add(String contender, long... throughputs) {
+    LongStream.of(throughputs).forEach(each -> runs.add(run(contender, each)));
+    return this;
   }
 
-  /** Returns a timeline whose throughput grows linearly. */
-  static ThroughputTimeline growingTimeline(int tenths, long first, long more) {
-    return new ThroughputTimeline(
-        100_000_000L,
-        LongStream.range(0, tenths).map(tenth -> first + tenth * more).boxed().toList(),
-        -1);
+  ParameterSweep sweep() {
+    return sweep.isEmpty()
+        ? ParameterSweep.none(options.build())
+        : ParameterSweep.parse(sweep, options.build());
   }
 
-  /** Returns a run without a fault, with the given number of leader changes. */
-  static ParameterSweepResult withoutFault(
-      String contender, long changes, ThroughputTimeline timeline) {
-    return run("", options(64, 1), contender, 30_000, GOOD, RunResult.NO_FAULT, changes, timeline);
+  Results results() {
+    return Results.of(
+        sweep(), runs, disk, arguments, matrix, Instant.parse("2026-11-21T20:00:00Z"));
   }
 
-  /** Returns a run in which the leader was killed. */
-  static ParameterSweepResult withLeaderKill(String contender, ThroughputTimeline timeline) {
-    return run("", options(64, 1), contender, 30_000, GOOD, "killed the leader n1", 1, timeline);
+  ComparisonReport report() {
+    return ComparisonReport.of(results(), null);
   }
 
-  private static ParameterSweepResult run(
-      String point,
-      CompareOptions options,
-      String contender,
-      long perSecond,
-      HistoryValidationResult verdict,
-      String fault,
-      long changes,
-      ThroughputTimeline timeline) {
+  RunResult run(String contender, long perSecond) {
     Histogram latencies = new Histogram(3);
     for (int i = 0; perSecond > 0 && i < 10_000; i++) {
       latencies.recordValue(1_000_000_000L / perSecond * 64 + i * 977L);
     }
     long answered = perSecond * SECONDS;
-    return new ParameterSweepResult(
-        point,
-        options,
-        new RunResult(
-            contender,
-            new ContenderDescription(
-                contender.equals("s3") ? "fsync of the embedded store" : "fsync on a majority",
-                "",
-                settings(contender)),
-            new CallStatistics(
-                SECONDS * 1_000_000_000L,
-                answered,
-                latencies,
-                latencies,
-                3,
-                0,
-                0,
-                250_123_456L,
-                timeline,
-                answered,
-                ""),
-            fault,
-            counts(contender, answered),
-            contender.equals("peer") ? OptionalLong.empty() : OptionalLong.of(changes),
-            perSecond * 1.1,
-            perSecond / 64.0,
-            contender.equals("s3") ? 1.003 : 0,
-            PriceList.builtIn("standard"),
-            verdict,
-            new ResourceUsage(
-                12_345_678_901L,
-                OptionalDouble.of(0.125),
-                OptionalLong.of(answered * 1_234),
-                OptionalLong.of(answered / 40),
-                OptionalLong.of(answered / 5),
-                OptionalLong.of(answered * 2_345),
-                OptionalLong.empty(),
-                0),
-            /* warmedUp= */ true,
-            List.of()));
-  }
-
-  /** Returns the effective settings, which only Quorate's backends report. */
-  private static SortedMap<String, String> settings(String contender) {
+    boolean s3 = contender.equals("s3");
+    boolean peer = contender.equals("peer");
     SortedMap<String, String> settings = new TreeMap<>();
-    if (!contender.equals("peer")) {
+    if (!peer) {
       settings.put("quorate.backend", contender);
       settings.put("quorate." + contender + ".heartbeat-interval", "50 ms <each>");
     }
-    return settings;
+    long nanos = SECONDS * 1_000_000_000L;
+    long cpuNanos = 12_345_678_901L;
+    Map<Counter, Long> usage = new EnumMap<>(Counter.class);
+    usage.put(Counter.TIME_NANOS, nanos);
+    usage.put(Counter.CPU_NANOS, cpuNanos);
+    usage.put(
+        Counter.BUSY_NANOS, cpuNanos + nanos * Runtime.getRuntime().availableProcessors() / 8);
+    usage.put(Counter.DISK_BYTES, answered * 1_234);
+    usage.put(Counter.DISK_FLUSHES, answered / 40);
+    usage.put(Counter.LOOPBACK_PACKETS, answered / 5);
+    usage.put(Counter.LOOPBACK_BYTES, answered * 2_345);
+    return new RunResult(
+        options.build(),
+        contender,
+        new ContenderDescription(
+            s3 ? "fsync of the embedded store" : "fsync on a majority", "", settings),
+        new CallStatistics(
+            nanos, answered, latencies, latencies, 3, 0, 0, 250_123_456L, timeline, answered, ""),
+        fault,
+        counts(contender, answered),
+        peer ? OptionalLong.empty() : OptionalLong.of(leaderChanges),
+        perSecond * 1.1,
+        perSecond / 64.0,
+        s3 ? 1.003 : 0,
+        contender.equals("raft") ? raftVerdict : GOOD,
+        new ResourceUsage(usage, 0),
+        /* warmedUp= */ true,
+        List.of());
   }
 
   private static SortedMap<String, Long> counts(String contender, long answered) {
@@ -162,7 +137,7 @@ final class SampleRuns {
     counts.put("peer_bytes_sent", answered * 580);
     counts.put("messages_sent", answered / 16);
     counts.put("batches_proposed", answered / 64);
-    if (contender.equals("s3")) {
+    if (contender.endsWith("s3")) {
       counts.put("object_create_ok", answered / 64);
       counts.put("object_get_found", answered / 32);
     } else {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.bench.jmh.GrpcBenchmarkCluster;
+import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,8 @@ final class YcsbTest {
 
   @Test
   void scansSpanPagesAndDetectWrongData() throws Exception {
-    try (var group = GrpcBenchmarkCluster.withDefaults("raft", KvStateMachine::new)) {
+    try (var group =
+        new GrpcBenchmarkCluster("raft", Map.of(), LatencyModel.NONE, KvStateMachine::new)) {
       Properties properties = new Properties();
       properties.putAll(Map.of("recordcount", "4", "fieldcount", "400", "dataintegrity", "true"));
       properties.put(

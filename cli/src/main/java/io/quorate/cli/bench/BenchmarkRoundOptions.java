@@ -2,6 +2,7 @@
 
 package io.quorate.cli.bench;
 
+import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.report.SavedResults;
 import java.time.Duration;
 import java.util.Objects;
@@ -51,36 +52,20 @@ final class BenchmarkRoundOptions {
           "Fixed warm-up before each round (default: warm up until throughput is stable).")
   private @Nullable Duration warmup;
 
-  int repeat(@Nullable SavedResults baseline, boolean overload, int contenders) {
-    if (repeat != null) {
-      return repeat;
-    }
-    if (duration != null || overload) {
-      return 1;
-    }
+  /** Sets the rounds, after the contenders and the overload have been set. */
+  void applyTo(CompareOptions.Builder options, @Nullable SavedResults baseline) {
+    boolean overload = !options.overload.multiples().isEmpty();
+    int rounds = options.backends.size() == 2 ? PAIR_ROUNDS : DEFAULT_ROUNDS;
+    Duration length = overload ? CAPACITY_DURATION : DEFAULT_DURATION;
+    Duration fixedWarmup = warmup;
     if (baseline != null) {
-      return baseline.repeat();
+      rounds = baseline.repeat();
+      length = baseline.duration();
+      fixedWarmup = warmup == null ? baseline.warmup() : warmup;
     }
-    return contenders == 2 ? PAIR_ROUNDS : DEFAULT_ROUNDS;
-  }
-
-  Duration duration(@Nullable SavedResults baseline, boolean overload) {
-    if (duration == null && overload) {
-      return CAPACITY_DURATION;
-    }
-    return Objects.requireNonNullElse(
-        duration, baseline == null ? DEFAULT_DURATION : baseline.duration());
-  }
-
-  Duration warmup(@Nullable SavedResults baseline) {
-    return Objects.requireNonNullElse(fixedWarmup(baseline), GROUP_WARMUP);
-  }
-
-  boolean autoWarmup(@Nullable SavedResults baseline) {
-    return fixedWarmup(baseline) == null;
-  }
-
-  private @Nullable Duration fixedWarmup(@Nullable SavedResults baseline) {
-    return warmup == null && baseline != null ? baseline.warmup() : warmup;
+    options.repeat = Objects.requireNonNullElse(repeat, duration != null || overload ? 1 : rounds);
+    options.duration = Objects.requireNonNullElse(duration, length);
+    options.warmup = Objects.requireNonNullElse(fixedWarmup, GROUP_WARMUP);
+    options.autoWarmup = fixedWarmup == null;
   }
 }

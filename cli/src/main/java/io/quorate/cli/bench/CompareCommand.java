@@ -2,6 +2,8 @@
 
 package io.quorate.cli.bench;
 
+import static io.quorate.cli.bench.CompareOptionParser.parseEnum;
+
 import io.quorate.bench.FileErrors;
 import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.BenchmarkRunConfig;
@@ -11,19 +13,18 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.compare.CustomWorkloadSpec;
-import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
-import io.quorate.bench.compare.OverloadPlan;
 import io.quorate.bench.compare.ParameterSweep;
-import io.quorate.bench.compare.ParameterSweepResult;
+import io.quorate.bench.compare.RunResult;
+import io.quorate.bench.faults.FaultMatrix;
 import io.quorate.bench.faults.FaultMatrixProcess;
 import io.quorate.bench.report.ComparisonReport;
+import io.quorate.bench.report.Results;
 import io.quorate.bench.report.SavedResults;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Terminal;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.config.DataSize;
-import io.quorate.node.config.Quantities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +56,6 @@ import picocli.CommandLine.ParseResult;
     sortOptions = false,
     abbreviateSynopsis = true)
 public final class CompareCommand extends Subcommand {
-  private static final int KEYS = 1024;
 
   /** The options that apply only when this command starts its own local groups. */
   private static final List<String> LOCAL_OPTIONS =
@@ -290,15 +289,12 @@ public final class CompareCommand extends Subcommand {
 
   /** The validated inputs of a comparison. */
   private record Plan(
-      ParameterSweep sweep,
-      OverloadPlan overload,
-      @Nullable DiskProfile disk,
-      @Nullable SavedResults baseline) {}
+      ParameterSweep sweep, @Nullable DiskProfile disk, @Nullable SavedResults baseline) {}
 
   @Override
   public Integer call() throws InterruptedException, IOException {
     Plan plan = buildPlan();
-    List<ParameterSweepResult> runs;
+    List<RunResult> runs;
     FaultMatrixProcess matrix = includesFaultMatrix() ? new FaultMatrixProcess(backends) : null;
     try (matrix;
         CompareProgressBar progress =
@@ -309,20 +305,16 @@ public final class CompareCommand extends Subcommand {
                 plan.sweep,
                 matrix == null ? round -> {} : matrix::beforeRound)) {
       progress.printHeader();
-      runs = plan.sweep.run(progress, plan.overload);
+      runs = plan.sweep.run(progress);
     }
-    ComparisonReport report =
-        ComparisonReport.of(plan.sweep, runs, plan.disk, plan.baseline, Instant.now());
-    report =
-        report.with(
-            spec().commandLine().getParseResult().originalArgs(),
-            matrix == null ? null : matrix.await(),
-            plan.baseline);
+    List<String> arguments = spec().commandLine().getParseResult().originalArgs();
+    FaultMatrix faults = matrix == null ? null : matrix.await();
+    Results results = Results.of(plan.sweep, runs, plan.disk, arguments, faults, Instant.now());
+    ComparisonReport report = ComparisonReport.of(results, plan.baseline);
     out().print(json ? report.json() : report.text(verbose));
     out().flush();
     report.write(directory, runs);
     runs.stream()
-        .map(ParameterSweepResult::measured)
         .filter(result -> verbose && !result.description().settings().isEmpty())
         .map(result -> result.contender() + ": " + result.description().settings())
         .distinct()
@@ -349,17 +341,15 @@ public final class CompareCommand extends Subcommand {
       SavedResults baseline = against == null ? null : SavedResults.read(against);
       CompareOptions base = buildOptions(baseline);
       ParameterSweep points =
-          sweep == null
-              ? ParameterSweep.none(base)
-              : ParameterSweep.parse(sweep, base, text -> Quantities.size(text).bytes());
+          sweep == null ? ParameterSweep.none(base) : ParameterSweep.parse(sweep, base);
       if (baseline != null) {
         ComparisonReport.check(points, baseline);
       }
-      points.points().forEach(point -> ContenderRegistry.check(point.options()));
+      points.points().forEach(ContenderRegistry::check);
       DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
-      OverloadPlan bursts = overload.resolve();
+
       createReportDirectory(directory);
-      return new Plan(points, bursts, disk, baseline);
+      return new Plan(points, disk, baseline);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
     }
@@ -386,53 +376,46 @@ public final class CompareCommand extends Subcommand {
         && !spec().commandLine().getParseResult().hasMatchedOption("--backends")) {
       backends = List.of("raft");
     }
-    GroupConfig group =
-        config == null
-            ? null
-            : GroupConfig.load(
-                config, tokenFile.isEmpty() ? Map.of() : Map.of("grpc.token-file", tokenFile));
-    CustomWorkloadSpec custom = machine.resolve();
-    if (baseline != null) {
-      baseline.copyPutLimit(settings);
+    var options = new CompareOptions.Builder();
+    options.backends = ContenderRegistry.names(backends, peers, otherBuild != null);
+    options.replicas = replicas;
+    if (config != null) {
+      GroupConfig group =
+          GroupConfig.load(
+              config, tokenFile.isEmpty() ? Map.of() : Map.of("grpc.token-file", tokenFile));
+      options.runningGroup = group;
+      options.backends = List.of(group.backend());
+      options.replicas = group.members().size();
     }
-    String defaultLatency = baseline == null ? "standard" : baseline.s3Latency();
-    List<String> contenders =
-        group == null
-            ? ContenderRegistry.names(backends, peers, otherBuild != null)
-            : List.of(group.backend());
-    return new CompareOptions(
-        contenders,
-        group == null ? replicas : group.members().size(),
-        rounds.warmup(baseline),
-        rounds.autoWarmup(baseline),
-        rounds.duration(baseline, overload.isEnabled()),
-        clients,
-        rate,
-        custom == null ? payload.toIntBytes() : custom.meanCommandBytes(),
-        CompareOptionParser.parseReadPercent(reads),
-        KEYS,
-        CompareOptionParser.parseEnum(
-            "--fault",
-            Objects.requireNonNullElse(
-                fault, group == null && !overload.isEnabled() ? "kill-leader" : "none"),
-            Fault.values()),
-        rounds.repeat(baseline, overload.isEnabled(), contenders.size()),
-        seed,
-        directory,
-        store.resolve(defaultLatency),
-        new TreeMap<>(settings),
+    CustomWorkloadSpec custom = machine.resolve();
+    options.customMachine = custom;
+    options.payloadBytes = custom == null ? payload.toIntBytes() : custom.meanCommandBytes();
+    options.clients = clients;
+    options.ratePerSecond = rate;
+    options.readPercent = CompareOptionParser.parseReadPercent(reads);
+    String usualFault = config == null && !overload.isEnabled() ? "kill-leader" : "none";
+    options.fault = parseEnum("--fault", fault == null ? usualFault : fault, Fault.values());
+    options.overload = overload.resolve();
+    rounds.applyTo(options, baseline);
+    options.seed = seed;
+    options.report = directory;
+    options.store = store.resolve(baseline == null ? "standard" : baseline.s3Latency());
+    options.settings.putAll(settings);
+    if (baseline != null) {
+      baseline.copyPutLimit(options.settings);
+    }
+    options.mode =
         new BenchmarkRunConfig(
-            CompareOptionParser.parseEnum("--layout", layout, Layout.values()),
-            CompareOptionParser.parseEnum("--durability", durability, Durability.values()),
+            parseEnum("--layout", layout, Layout.values()),
+            parseEnum("--durability", durability, Durability.values()),
             consistency,
-            CompareOptionParser.parseEnum(
-                "--callers", callers, BenchmarkRunConfig.CallerMode.values()),
+            parseEnum("--callers", callers, BenchmarkRunConfig.CallerMode.values()),
             Objects.requireNonNullElse(connections, 0),
             applyTime.toNanos(),
-            otherBuild == null ? "" : otherBuild.toAbsolutePath().normalize().toString()),
-        new DeploymentOptions(
-            dataDirectory(), CompareOptionParser.parseRoundTrip(roundTrip), group),
-        custom);
+            otherBuild == null ? "" : otherBuild.toAbsolutePath().normalize().toString());
+    options.dataDirectory = dataDirectory();
+    options.roundTrip = CompareOptionParser.parseRoundTrip(roundTrip);
+    return options.build();
   }
 
   /**

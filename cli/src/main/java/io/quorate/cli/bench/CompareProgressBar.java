@@ -42,7 +42,7 @@ final class CompareProgressBar implements ComparisonRunner.Progress, AutoCloseab
     this.err = err;
     this.redraw = terminal && !verbose;
     this.verbose = verbose;
-    options = sweep.points().getFirst().options();
+    options = sweep.points().getFirst();
     totalRuns = sweep.runs() + (options.hasWarmUpRound() ? sweep.runs() / options.repeat() : 0);
   }
 

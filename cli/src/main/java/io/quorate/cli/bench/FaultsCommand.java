@@ -79,7 +79,7 @@ public final class FaultsCommand extends Subcommand {
       writeTrace(trace, faults.getFirst());
     }
     FaultMatrixSection section =
-        FaultMatrixSection.of(
+        new FaultMatrixSection(
             FaultMatrix.compute(backends, faults, seeds.first(), (int) seeds.count()));
     out().print(markdown ? section.markdown() : section.text(verbose));
     out().flush();

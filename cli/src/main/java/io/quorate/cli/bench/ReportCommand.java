@@ -79,8 +79,8 @@ public final class ReportCommand extends Subcommand {
     try {
       SavedResults older = SavedResults.read(first);
       return second == null
-          ? ComparisonReport.of(older, null)
-          : ComparisonReport.of(SavedResults.read(second), older);
+          ? ComparisonReport.of(older.results(), null)
+          : ComparisonReport.of(SavedResults.read(second).results(), older);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
     }
