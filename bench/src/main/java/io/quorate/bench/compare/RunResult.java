@@ -56,11 +56,6 @@ public record RunResult(
     return calls.perCall(options.store().prices().costInDollars(counts) * 1e6);
   }
 
-  /** Returns the usage of a resource per completed call, or NaN if it is not available. */
-  public double perCommand(ResourceUsage.Counter counter) {
-    return calls.answered() == 0 ? Double.NaN : calls.perCall(costs.total(counter));
-  }
-
   /** Returns the calls completed per second while there was no fault. */
   public double steadyPerSecond() {
     return fault.equals(NO_FAULT) ? calls.perSecond() : perSecondBeforeFault;

@@ -3,9 +3,8 @@
 package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.bench.TextTable;
 import io.quorate.bench.report.Metric.Direction;
-import io.quorate.bench.report.Metric.NoiseThreshold;
+import io.quorate.bench.report.ReportTable.Cell;
 import io.quorate.bench.report.ResultRow.Statistics;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,20 +43,18 @@ record BaselineComparison(
    * better or worse.
    */
   enum Kind {
-    NOISE("within noise"),
-    BETTER("better"),
-    WORSE("WORSE"),
-    HIGHER("higher (informational)"),
-    LOWER("lower (informational)");
+    NOISE("within noise", "value"),
+    BETTER("better", "better"),
+    WORSE("WORSE", "bad"),
+    HIGHER("higher (informational)", "value"),
+    LOWER("lower (informational)", "value");
 
     private final String label;
+    private final String style;
 
-    Kind(String label) {
+    Kind(String label, String style) {
       this.label = label;
-    }
-
-    String label() {
-      return label;
+      this.style = style;
     }
   }
 
@@ -74,18 +71,14 @@ record BaselineComparison(
       Kind kind,
       double threshold) {
 
-    /** The titles of the {@link #values} and of the kind. */
-    static final List<String> COLUMNS = List.of("before", "after", "change", "");
-
-    String title() {
-      return contender + (point.isEmpty() ? "" : " " + point) + ": " + metric.title();
-    }
-
-    List<String> values() {
-      return List.of(
-          ReportNumberFormatter.formatRange(oldValue, metric.unit()),
-          ReportNumberFormatter.formatRange(newValue, metric.unit()),
-          formatPercent());
+    void addTo(ReportTable table) {
+      List<Cell> cells =
+          List.of(
+              Cell.of(ReportNumberFormatter.formatRange(oldValue, metric.unit), "value"),
+              Cell.of(ReportNumberFormatter.formatRange(newValue, metric.unit), "value"),
+              Cell.of(formatPercent(), "value"),
+              Cell.of(kind.label, kind.style));
+      table.add((contender + " " + point).strip() + ": " + metric.title, cells, cell -> cell);
     }
 
     /** Formats the smallest change for the worse that would have been reported. */
@@ -93,7 +86,7 @@ record BaselineComparison(
       if (threshold > 0.995) {
         return "none";
       }
-      return metric.better() == Direction.MORE
+      return metric.better == Direction.MORE
           ? "-" + Math.round(100 * threshold) + "%"
           : "+" + Math.round(100 * threshold / (1 - threshold)) + "%";
     }
@@ -191,9 +184,9 @@ record BaselineComparison(
       ResultRow before = old.row(point, contender);
       if (before != null) {
         int runs = Math.min(row.runs().size(), before.runs().size());
-        for (Metric metric : Metric.ALL) {
-          Statistics oldValue = before.figures().get(metric.key());
-          Statistics newValue = row.figures().get(metric.key());
+        for (Metric metric : Metric.values()) {
+          Statistics oldValue = before.figures().get(metric.key);
+          Statistics newValue = row.figures().get(metric.key);
           if (oldValue != null && newValue != null) {
             boolean noise = metric.withinNoise(oldValue, newValue, runs);
             double threshold = metric.tolerance(runs);
@@ -225,10 +218,10 @@ record BaselineComparison(
   private static Kind kind(
       Metric metric, Statistics oldValue, Statistics newValue, boolean sameOptions) {
     boolean more = newValue.median() > oldValue.median();
-    if (!metric.gatesRegression() || !sameOptions) {
+    if (!metric.gatesRegression || !sameOptions) {
       return more ? Kind.HIGHER : Kind.LOWER;
     }
-    return more == (metric.better() == Direction.MORE) ? Kind.BETTER : Kind.WORSE;
+    return more == (metric.better == Direction.MORE) ? Kind.BETTER : Kind.WORSE;
   }
 
   /** Returns one sentence for each regression. */
@@ -242,9 +235,9 @@ record BaselineComparison(
                     change.contender,
                     change.point.isEmpty() ? "" : " at " + change.point,
                     created,
-                    change.metric.title(),
-                    ReportNumberFormatter.formatRange(change.newValue, change.metric.unit()),
-                    ReportNumberFormatter.formatRange(change.oldValue, change.metric.unit()),
+                    change.metric.title,
+                    ReportNumberFormatter.formatRange(change.newValue, change.metric.unit),
+                    ReportNumberFormatter.formatRange(change.oldValue, change.metric.unit),
                     change.formatPercent()));
       }
     }
@@ -286,9 +279,9 @@ record BaselineComparison(
             Math.round(Metric.DRIFT * 100),
             Metric.RUNS_FOR_TEST,
             ReportNumberFormatter.joinWithAnd(
-                Stream.of(NoiseThreshold.values())
-                    .filter(each -> each != NoiseThreshold.NONE)
-                    .map(NoiseThreshold::describe)
+                Stream.of(Metric.Noise.values())
+                    .filter(each -> each != Metric.Noise.NONE)
+                    .map(each -> each.description)
                     .toList()));
   }
 
@@ -296,12 +289,11 @@ record BaselineComparison(
   String describeSensitivity() {
     Map<String, List<String>> limits = new LinkedHashMap<>();
     for (Change change : changes) {
-      if (List.of("perSecond", "p50Millis", "p99Millis", "gapMillis")
-          .contains(change.metric.key())) {
+      if (List.of(Metric.PER_SECOND, Metric.P50, Metric.P99, Metric.GAP).contains(change.metric)) {
         limits
             .computeIfAbsent(
                 (change.contender + " " + change.point).strip(), name -> new ArrayList<>())
-            .add(change.metric.title() + " " + change.formatDetectable());
+            .add(change.metric.title + " " + change.formatDetectable());
       }
     }
     StringBuilder text = new StringBuilder("Smallest detectable change (--repeat lowers it):");
@@ -315,7 +307,10 @@ record BaselineComparison(
     return "Only a regression in one of these metrics causes exit status 1: %s."
         .formatted(
             ReportNumberFormatter.joinWithAnd(
-                Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));
+                Stream.of(Metric.values())
+                    .filter(each -> each.gatesRegression)
+                    .map(each -> each.title)
+                    .toList()));
   }
 
   /**
@@ -323,20 +318,13 @@ record BaselineComparison(
    * noise threshold.
    */
   String render() {
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(TextTable.row("since " + created, Change.COLUMNS));
-    int quiet = 0;
-    for (Change change : changes) {
-      if (change.kind == Kind.NOISE && !change.metric.key().equals("perSecond")) {
-        quiet++;
-        continue;
-      }
-      lines.add(TextTable.row(change.title(), change.values()));
-      lines.getLast().add(change.kind.label());
-    }
-    return TextTable.underlined(lines)
+    List<Change> shown =
+        changes.stream()
+            .filter(change -> change.kind != Kind.NOISE || change.metric == Metric.PER_SECOND)
+            .toList();
+    return table("since " + created, shown).text()
         + "Medians, with the range of the rounds. Not shown: %s change(s) within noise.%n"
-            .formatted(quiet)
+            .formatted(changes.size() - shown.size())
         + describeSensitivity()
         + "\n"
         + describeExitStatus()
@@ -344,5 +332,29 @@ record BaselineComparison(
         + (sameMachine ? "" : "The results come from different machines.\n")
         + summarizeRegressions()
         + "\n";
+  }
+
+  String html() {
+    HtmlBuilder html = new HtmlBuilder();
+    html.open("section", "id", "against", "aria-labelledby", "against-title");
+    html.textElement("h2", "Changes since " + created, "id", "against-title");
+    html.textElement("p", summarizeRegressions()).textElement("p", describeSensitivity());
+    String machines = sameMachine ? "" : " The results come from different machines.";
+    html.textElement(
+        "p", describeNoiseThresholds() + " " + describeExitStatus() + machines, "class", "note");
+    List<Change> beyond = changes.stream().filter(each -> each.kind != Kind.NOISE).toList();
+    if (beyond.isEmpty()) {
+      html.textElement("p", "All changes are within noise.");
+    } else {
+      html.raw(table("", beyond).html("Changes beyond noise", ""));
+    }
+    html.open("details").textElement("summary", "All " + changes.size() + " changes");
+    return html.raw(table("", changes).html("All changes", "")).close().close().toString();
+  }
+
+  private static ReportTable table(String corner, List<Change> changes) {
+    ReportTable table = new ReportTable(corner, List.of("before", "after", "change", ""));
+    changes.forEach(change -> change.addTo(table));
+    return table;
   }
 }

@@ -2,7 +2,6 @@
 
 package io.quorate.bench.report;
 
-import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.HistoryValidationResult;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.RunResult;
@@ -74,9 +73,7 @@ public record ComparisonReport(
     }
 
     String text =
-        verbose
-            ? section.text(true)
-            : section.title() + "\n" + TextTable.underlined(section.longPauses(false));
+        verbose ? section.text(true) : section.title() + "\n" + section.longPauses(false).text();
     return "\n" + text + FaultMatrixSection.CAVEAT + "\n";
   }
 

@@ -4,36 +4,50 @@ package io.quorate.bench.report;
 
 import static io.quorate.bench.report.ReportNumberFormatter.formatNumber;
 
-import io.quorate.bench.TextTable;
 import io.quorate.bench.compare.HistoryValidationResult;
+import io.quorate.bench.report.ReportTable.Cell;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Renders results for a terminal, with a column per contender and a row per metric. For a parameter
- * sweep, the table has a row per parameter value and shows only the three main metrics.
- */
+/** Builds a table of results, with a column per contender and a row per metric. */
 final class ComparisonTable {
-  static final String SKIPPED = "not checked";
+  private static final Cell SKIPPED = Cell.of("not checked", "value");
+  private static final Cell ABSENT =
+      new Cell(
+          "-",
+          "<td><span aria-hidden=\"true\">–</span><span class=\"hidden\">does not"
+              + " apply</span></td>");
 
-  private ComparisonTable() {}
+  private final Results results;
+  private final List<ResultRow> rows;
+  private final ReportTable table;
 
-  /**
-   * Renders the content of {@code results.json} as a table. The returned text ends with a newline.
-   */
+  private ComparisonTable(Results results, String point, ReportTable table) {
+    this.results = results;
+    this.rows = results.rowsAt(point);
+    this.table = table;
+  }
+
+  private static ReportTable empty(String corner, Results results, String point) {
+    return new ReportTable(corner, ResultRow.names(results.rowsAt(point)));
+  }
+
+  /** Renders the results for a terminal. The text ends with a newline. */
   static String render(Results results, boolean verbose) {
-    StringBuilder text = new StringBuilder();
+    List<ReportTable> tables = new ArrayList<>();
     if (results.isSweep()) {
-      text.append(renderSweep(results));
-      if (verbose) {
-        results.points().forEach(point -> text.append('\n').append(allMetrics(results, point)));
-      }
-    } else {
-      text.append(
-          verbose ? allMetrics(results, "") : TextTable.underlined(mainMetrics(results, "")));
+      tables.add(sweep(results));
+    } else if (!verbose) {
+      tables.add(summary(results, ""));
     }
+    if (verbose) {
+      results.points().forEach(point -> tables.add(allMetrics(results, point, false)));
+    }
+    StringBuilder text =
+        new StringBuilder(tables.stream().map(ReportTable::text).collect(Collectors.joining("\n")));
     text.append(describeError(results)).append('\n');
     RunWarnings.formatAll(results).forEach(sentence -> text.append(sentence).append('\n'));
     return text.toString();
@@ -49,115 +63,143 @@ final class ComparisonTable {
         : "Only one round was run, so the margin of error is unknown.";
   }
 
-  /** Returns the throughput ratios, which are more precise than the throughputs themselves. */
-  static Optional<List<String>> ratios(List<ResultRow> rows) {
-    return rows.size() < 2
-        ? Optional.empty()
-        : Optional.of(
-            TextTable.row(
-                "throughput relative to " + rows.getFirst().contender(),
-                rows,
-                row ->
-                    row.ratio() == null
-                        ? "-"
-                        : MeanEstimate.stored(row.ratio().mean(), row.ratio().error()).format("")));
+  static ReportTable summary(Results results, String point) {
+    var builder = new ComparisonTable(results, point, empty("", results, point));
+    builder.addRatios("");
+    Stream.of(
+            Metric.PER_SECOND,
+            Metric.P50,
+            Metric.P99,
+            Metric.GAP,
+            Metric.REJECTED,
+            Metric.CPU,
+            Metric.MONTHLY_COST,
+            Metric.IDLE_COST)
+        .filter(results::has)
+        .forEach(metric -> builder.addMetric("", metric.steady(results), ""));
+    builder.addTolerance("");
+    return builder.table.add(
+        "history check",
+        builder.rows,
+        row ->
+            row.isReference()
+                ? SKIPPED
+                : row.history().passed() ? Cell.of("passed", "passed") : Cell.of("FAILED", "bad"));
   }
 
-  static List<String> tolerance(Results results, List<ResultRow> rows) {
-    return TextTable.row(
-        FailureTolerance.TITLE, rows, row -> FailureTolerance.describe(results, row));
-  }
-
-  static List<List<String>> mainMetrics(Results results, String point) {
-    List<ResultRow> table = results.rowsAt(point);
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(TextTable.row("", table, ResultRow::contender));
-    ratios(table).ifPresent(lines::add);
-    for (Metric metric : Metric.summary(results)) {
-      lines.add(TextTable.row(metric.title(), table, row -> formatCell(row, metric)));
+  /**
+   * Returns all metrics. Settings and warnings are too wide for a terminal, so they are optional.
+   */
+  static ReportTable allMetrics(Results results, String point, boolean withSettings) {
+    var builder =
+        new ComparisonTable(results, point, empty(results.atPoint(point).strip(), results, point));
+    builder.addText("durability", ResultRow::durability, "text");
+    if (withSettings) {
+      builder.addText("settings", row -> results.runs().get(row.shown()).settings(), "text");
+      builder.addText("warnings", row -> String.join("; ", row.remarks()), "text");
     }
-    lines.add(tolerance(results, table));
-    lines.add(
-        TextTable.row(
-            "history check",
-            table,
-            row -> row.isReference() ? SKIPPED : row.history().passed() ? "passed" : "FAILED"));
-    return lines;
-  }
-
-  private static String allMetrics(Results results, String point) {
-    List<ResultRow> table = results.rowsAt(point);
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(TextTable.row(results.atPoint(point).strip(), table, ResultRow::contender));
-    lines.add(TextTable.row("durability", table, ResultRow::durability));
-    lines.add(tolerance(results, table));
-    ratios(table).ifPresent(lines::add);
-    for (Metric metric : Metric.ALL) {
-      if (table.stream().anyMatch(row -> row.has(metric.key()))) {
-        lines.add(TextTable.row(metric.title(), table, row -> formatCell(row, metric)));
+    builder.addTolerance("");
+    builder.addRatios("");
+    for (Metric metric : Metric.values()) {
+      if (builder.rows.stream().anyMatch(row -> row.has(metric))) {
+        builder.addMetric("", metric, metric.meaning);
       }
     }
-    lines.addAll(historyCheckRows(table));
-    return TextTable.underlined(lines);
+    builder.addCheck(
+        "history: calls checked",
+        "checked",
+        each -> Cell.of(formatNumber(each.checked()), "value"));
+    builder.addCheck("history: linearizable", "linearizable", each -> yesNo(each.linearizable()));
+    builder.addCheck("acknowledged writes lost", "lost", each -> violations(each.lost()));
+    builder.addCheck("duplicates", "duplicates", each -> violations(each.duplicates()));
+    builder.addCheck("replicas agree", "statesAgree", each -> yesNo(each.statesAgree()));
+    return builder.table;
   }
 
-  /** Returns one row for each history check. */
-  static List<List<String>> historyCheckRows(List<ResultRow> table) {
-    return List.of(
-        checkLine("history: calls checked", table, "checked", each -> formatNumber(each.checked())),
-        checkLine(
-            "history: linearizable", table, "linearizable", each -> yesNo(each.linearizable())),
-        checkLine("acknowledged writes lost", table, "lost", each -> formatNumber(each.lost())),
-        checkLine("duplicates", table, "duplicates", each -> formatNumber(each.duplicates())),
-        checkLine("replicas agree", table, "statesAgree", each -> yesNo(each.statesAgree())));
+  /** Returns the three main metrics, with a row for each value of the swept parameter. */
+  static ReportTable sweep(Results results) {
+    ReportTable table = empty(results.sweptName(), results, results.points().getFirst());
+    for (String point : results.points()) {
+      var builder = new ComparisonTable(results, point, table);
+      builder.addRatios(point + ": ");
+      builder.addTolerance(point + ": ");
+    }
+    for (Metric metric : List.of(Metric.PER_SECOND, Metric.P50, Metric.P99)) {
+      for (String point : results.points()) {
+        new ComparisonTable(results, point, table)
+            .addMetric(point + ": ", metric.steady(results), "");
+      }
+    }
+    return table;
   }
 
-  private static List<String> checkLine(
-      String title,
-      List<ResultRow> table,
-      String check,
-      Function<HistoryValidationResult, String> cell) {
-    return TextTable.row(
+  private void addText(String title, Function<ResultRow, String> text, String style) {
+    if (!rows.stream().map(text).allMatch(String::isEmpty)) {
+      table.add(title, rows, row -> Cell.of(text.apply(row), style));
+    }
+  }
+
+  /** Adds the throughput ratios, which are more precise than the throughputs themselves. */
+  private void addRatios(String prefix) {
+    if (rows.size() > 1) {
+      addText(
+          prefix + "throughput relative to " + rows.getFirst().contender(),
+          row ->
+              row.ratio() == null
+                  ? "-"
+                  : MeanEstimate.stored(row.ratio().mean(), row.ratio().error()).format(""),
+          "wraps");
+    }
+  }
+
+  private void addTolerance(String prefix) {
+    addText(
+        prefix + FailureTolerance.TITLE, row -> FailureTolerance.describe(results, row), "wraps");
+  }
+
+  /** A row with a prefix belongs to a sweep, which has no other place for a failed check. */
+  private void addMetric(String prefix, Metric metric, String meaning) {
+    List<ResultRow> winners = new MetricRanking(results, rows, metric).winners();
+    table.add(
+        Cell.title(prefix + metric.title, meaning, "meaning"),
+        rows,
+        row -> {
+          String failure = prefix.isEmpty() || row.history().passed() ? "" : " FAILED";
+          return row.has(metric) ? valueCell(row, metric, winners.contains(row), failure) : ABSENT;
+        });
+  }
+
+  private static Cell valueCell(ResultRow row, Metric metric, boolean best, String failure) {
+    MeanEstimate estimate = metric.estimate(row.figure(metric));
+    HtmlBuilder html =
+        new HtmlBuilder()
+            .open(
+                "td",
+                "class",
+                best ? "best" : "value",
+                "data-point",
+                row.point(),
+                "data-contender",
+                row.contender(),
+                "data-figure",
+                metric.key);
+    html.text(estimate.formatMean(metric.unit)).span(estimate.formatInterval(), "range");
+    return new Cell(
+        estimate.format(metric.unit) + failure, html.span(failure, "bad").close().toString());
+  }
+
+  private void addCheck(String title, String check, Function<HistoryValidationResult, Cell> cell) {
+    table.add(
         title,
-        table,
+        rows,
         row -> row.history().skipped().contains(check) ? SKIPPED : cell.apply(row.history()));
   }
 
-  private static String yesNo(boolean passed) {
-    return passed ? "yes" : "NO";
+  private static Cell yesNo(boolean passed) {
+    return passed ? Cell.of("yes", "yes") : Cell.of("NO", "bad");
   }
 
-  private static String renderSweep(Results results) {
-    List<List<String>> lines = new ArrayList<>();
-    lines.add(
-        TextTable.row(
-            results.sweptName(),
-            results.rowsAt(results.points().getFirst()),
-            ResultRow::contender));
-    for (String point : results.points()) {
-      List<ResultRow> rows = results.rowsAt(point);
-      int first = lines.size();
-      ratios(rows).ifPresent(lines::add);
-      lines.add(tolerance(results, rows));
-      lines
-          .subList(first, lines.size())
-          .forEach(line -> line.set(0, point + ": " + line.getFirst()));
-    }
-    for (Metric metric : Metric.ofSweep(results)) {
-      for (String point : results.points()) {
-        lines.add(
-            TextTable.row(
-                point + ": " + metric.title(),
-                results.rowsAt(point),
-                row -> formatCell(row, metric) + (row.history().passed() ? "" : " FAILED")));
-      }
-    }
-    return TextTable.underlined(lines);
-  }
-
-  /** Formats a metric's mean and margin of error. Returns a dash if the metric does not apply. */
-  static String formatCell(ResultRow row, Metric metric) {
-    ResultRow.Statistics of = row.figures().get(metric.key());
-    return of == null ? "-" : metric.estimate(of).format(metric.unit());
+  private static Cell violations(long count) {
+    return Cell.of(formatNumber(count), count == 0 ? "yes" : "bad");
   }
 }

@@ -33,14 +33,14 @@ public record FaultMatrixSection(FaultMatrix matrix) {
 
   /** Returns the terminal output. If {@code verbose}, it has the replay command of each cell. */
   public String text(boolean verbose) {
-    List<List<String>> times = new ArrayList<>(List.of(TextTable.row("", matrix.backends())));
+    ReportTable times = new ReportTable("", matrix.backends());
     StringBuilder notes = new StringBuilder();
     if (!List.of("raft", "vsr", "paxos", "s3").containsAll(matrix.backends())) {
       notes.append("These notes describe only the built-in backends.\n");
     }
     for (Row row : matrix.rows()) {
       String name = row.fault();
-      times.add(TextTable.row(name, row.cells(), FaultMatrixSection::format));
+      times.addValues(name, row.cells(), FaultMatrixSection::format);
       notes.append(name).append(": ").append(verbose ? row.description() + " " : "");
       notes.append(row.explanation()).append('\n');
       if (verbose) {
@@ -52,22 +52,16 @@ public record FaultMatrixSection(FaultMatrix matrix) {
           .append("To replay a cell: " + Launcher.command())
           .append(" faults --backends NAME --fault NAME --verbose\n");
     }
-    return String.join(
-        "\n",
-        title(),
-        TextTable.underlined(times),
-        notes,
-        COUNTS_TITLE,
-        TextTable.underlined(countsTable()));
+    return String.join("\n", title(), times.text(), notes, COUNTS_TITLE, countsTable().text());
   }
 
   /** Returns a table of the faults that cause a noticeable pause. */
-  List<List<String>> longPauses(boolean described) {
-    List<List<String>> lines = new ArrayList<>(List.of(TextTable.row("", matrix.backends())));
+  ReportTable longPauses(boolean described) {
+    ReportTable lines = new ReportTable("", matrix.backends());
     for (Row row : matrix.rows()) {
       if (matrix.backends().stream().anyMatch(name -> median(row, name) >= PAUSE_MILLIS_MIN)) {
         String name = row.fault() + (described ? ": " + row.description() : "");
-        lines.add(TextTable.row(name, row.cells(), FaultMatrixSection::format));
+        lines.addValues(name, row.cells(), FaultMatrixSection::format);
       }
     }
     return lines;
@@ -131,7 +125,7 @@ public record FaultMatrixSection(FaultMatrix matrix) {
         title() + ":\n",
         TextTable.markdown(times),
         COUNTS_TITLE + ":\n",
-        TextTable.markdown(countsTable()));
+        TextTable.markdown(countsTable().texts()));
   }
 
   String html() {
@@ -145,27 +139,24 @@ public record FaultMatrixSection(FaultMatrix matrix) {
             + CAVEAT,
         "class",
         "note");
-    html.openTable().header(TextTable.row("", matrix.backends()));
+    ReportTable table = new ReportTable("", matrix.backends());
     for (Row row : matrix.rows()) {
-      html.open("tr").open("th", "scope", "row").textElement("b", row.fault());
-      html.text(": " + row.description());
-      html.textElement("span", row.explanation(), "class", "range").close();
-      for (Cell cell : row.cells()) {
-        long millis = cell.medianMillis();
-        html.open(
-            "td",
-            "class",
-            millis >= 5000 ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value");
-        html.open("details").textElement("summary", format(cell));
-        html.textElement("code", cell.replay()).close().close();
-      }
-      html.closeLine();
+      String name = row.fault() + ": " + row.description();
+      table.add(
+          ReportTable.Cell.title(name, row.explanation(), "range"),
+          row.cells(),
+          FaultMatrixSection::withReplay);
     }
-    return html.closeTable()
-        .textElement("h3", COUNTS_TITLE)
-        .table(countsTable())
-        .closeLine()
-        .toString();
+    html.raw(table.html("", "")).textElement("h3", COUNTS_TITLE);
+    return html.raw(countsTable().html("", "")).closeLine().toString();
+  }
+
+  private static ReportTable.Cell withReplay(Cell cell) {
+    long millis = cell.medianMillis();
+    String style = millis >= 5000 ? "outage" : millis >= PAUSE_MILLIS_MIN ? "pause" : "value";
+    HtmlBuilder html = new HtmlBuilder().open("td", "class", style).open("details");
+    html.textElement("summary", format(cell)).textElement("code", cell.replay());
+    return new ReportTable.Cell(format(cell), html.close().close().toString());
   }
 
   String title() {
@@ -175,12 +166,11 @@ public record FaultMatrixSection(FaultMatrix matrix) {
         + (matrix.seeds() == 1 ? " seed" : " seeds");
   }
 
-  private List<List<String>> countsTable() {
-    return List.of(
-        TextTable.row("", matrix.backends()),
-        TextTable.row("messages", matrix.counts(), each -> formatNumber(each.messages())),
-        TextTable.row("bytes", matrix.counts(), each -> formatNumber(each.bytes())),
-        TextTable.row("fsyncs", matrix.counts(), each -> formatNumber(each.fsyncs())),
-        TextTable.row("PUTs", matrix.counts(), each -> formatNumber(each.puts())));
+  private ReportTable countsTable() {
+    return new ReportTable("", matrix.backends())
+        .addValues("messages", matrix.counts(), each -> formatNumber(each.messages()))
+        .addValues("bytes", matrix.counts(), each -> formatNumber(each.bytes()))
+        .addValues("fsyncs", matrix.counts(), each -> formatNumber(each.fsyncs()))
+        .addValues("PUTs", matrix.counts(), each -> formatNumber(each.puts()));
   }
 }

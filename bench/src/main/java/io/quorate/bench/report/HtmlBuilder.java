@@ -45,45 +45,22 @@ final class HtmlBuilder {
     return open(element, attributes).text(text).close();
   }
 
-  /** Adds a table whose first row and first column are headers. */
-  HtmlBuilder table(List<List<String>> rows) {
-    openTable().header(rows.getFirst());
-    rows.stream().skip(1).forEach(this::row);
-    return closeTable();
+  /** Adds a span of the given style, unless the text is empty. */
+  HtmlBuilder span(String text, String style) {
+    return text.isEmpty() ? this : textElement("span", text, "class", style);
   }
 
-  /** Opens a table that can scroll. Its {@link #header} must follow. */
-  HtmlBuilder openTable() {
-    return open("div", "class", "scroll", "tabindex", "0").open("table");
-  }
-
-  /** Opens a table that screen readers announce, and its caption, which the caller must close. */
-  HtmlBuilder openTable(String caption) {
-    open("div", "class", "scroll", "tabindex", "0", "role", "region", "aria-label", caption);
-    return open("table").open("caption").text(caption);
-  }
-
-  /** Adds the column titles, and opens the body of the table. */
-  HtmlBuilder header(List<String> titles) {
-    open("thead").open("tr");
-    titles.forEach(title -> textElement("th", title, "scope", "col"));
-    return close().close().open("tbody");
-  }
-
-  /** Opens a row and adds its title. */
-  HtmlBuilder openRow(String title) {
-    return open("tr").textElement("th", title, "scope", "row");
-  }
-
-  /** Adds a row whose first cell is its title. The other cells get the attributes. */
-  HtmlBuilder row(List<String> cells, String... attributes) {
-    openRow(cells.getFirst());
-    cells.stream().skip(1).forEach(cell -> textElement("td", cell, attributes));
+  /** Adds a bulleted list. */
+  HtmlBuilder list(List<String> items, String... attributes) {
+    open("ul", attributes);
+    items.forEach(item -> textElement("li", item));
     return closeLine();
   }
 
-  HtmlBuilder closeTable() {
-    return close().close().closeLine();
+  /** Adds a fragment that another builder has produced. */
+  HtmlBuilder raw(String fragment) {
+    out.append(fragment);
+    return this;
   }
 
   static String escape(String text) {

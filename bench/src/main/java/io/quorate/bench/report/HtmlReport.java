@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,20 +65,20 @@ final class HtmlReport {
         "heading",
         HtmlBuilder.escape(names + (contenders.size() > 1 ? " compared" : " benchmark")));
     parts.put("lead", HtmlBuilder.escape(renderIntroduction()));
-    parts.put("navigation", renderNavigation(baselineChanges));
+    parts.put("faultsLink", results.faults().isEmpty() ? "" : "<a href=\"#faults\">Faults</a>");
+    parts.put("changesLink", baselineChanges == null ? "" : "<a href=\"#against\">Changes</a>");
     parts.put("banner", renderBanner(baselineChanges));
     parts.put("findings", renderFindings());
-    parts.put(
-        "against", baselineChanges == null ? "" : BaselineSectionRenderer.render(baselineChanges));
+    parts.put("against", baselineChanges == null ? "" : baselineChanges.html());
     parts.put("plots", renderPlots());
     parts.put("overload", OverloadSection.html(results));
     parts.put("faults", results.faults().map(FaultMatrixSection::html).orElse(""));
-    HtmlBuilder tables = new HtmlBuilder();
-    new MetricTables(results, tables).renderAll();
-    parts.put("tables", tables.toString());
+    parts.put("tables", renderTables());
     parts.put("costs", renderCosts());
     parts.put("setting", SetupSectionRenderer.render(results));
-    parts.put("footer", renderFooter());
+    parts.put("charts", HtmlBuilder.escape(chartsVersion()));
+    parts.put(
+        "licence", HtmlBuilder.escape(readResource(CHARTS + chartsVersion() + "/LICENSE.md")));
   }
 
   /** Summarizes the benchmark setup for the report's introduction. */
@@ -116,22 +117,6 @@ final class HtmlReport {
             results.made().replace("T", " ").replace("Z", " UTC"));
   }
 
-  private String renderNavigation(@Nullable BaselineComparison baselineChanges) {
-    HtmlBuilder html = new HtmlBuilder();
-    if (results.faultMatrix() != null) {
-      html.textElement("a", "Faults", "href", "#faults");
-    }
-    html.textElement("a", "Findings", "href", "#findings");
-    if (baselineChanges != null) {
-      html.textElement("a", "Changes", "href", "#against");
-    }
-
-    html.textElement("a", "All metrics", "href", "#figures");
-    html.textElement("a", "Costs", "href", "#costs");
-    html.textElement("a", "Setup", "href", "#setting");
-    return html.toString();
-  }
-
   /** Renders a red banner for failures, or nothing if all checks passed. */
   private String renderBanner(@Nullable BaselineComparison baselineChanges) {
     List<String> wrong = new ArrayList<>();
@@ -148,9 +133,8 @@ final class HtmlReport {
       return "";
     }
     html.open("section", "class", "banner", "role", "alert");
-    html.textElement("h2", "This comparison failed").open("ul");
-    wrong.forEach(text -> html.textElement("li", text));
-    return html.close().close().toString();
+    html.textElement("h2", "This comparison failed");
+    return html.list(wrong).close().toString();
   }
 
   private String renderFindings() {
@@ -174,9 +158,40 @@ final class HtmlReport {
       }
       html.closeLine();
     }
-    html.closeLine().textElement("h2", "Notes").open("ul", "class", "notes");
-    results.notes().forEach(note -> html.textElement("li", note));
-    return html.close().toString();
+    html.closeLine().textElement("h2", "Notes");
+    return html.list(results.notes(), "class", "notes").toString();
+  }
+
+  /** Adds the main metrics, the recommendation and any warnings. */
+  private void appendSummary(HtmlBuilder html) {
+    String point = WinnerSelector.peakPoint(results.table());
+    html.open("div", "id", "summary");
+    html.raw(
+        renderTable("Summary" + results.atPoint(point), ComparisonTable.summary(results, point)));
+    html.list(RecommendationGenerator.generate(results), "class", "recommendation");
+    Stream.concat(ReportNotes.warnings(results).stream(), RunWarnings.formatAll(results).stream())
+        .forEach(warning -> html.textElement("p", warning, "class", "caution"));
+    html.textElement("p", ReportNotes.describeHistoryCheck(results), "class", "note").closeLine();
+  }
+
+  /** Renders all metrics. A sweep gets an overview, and a collapsed table for each value. */
+  private String renderTables() {
+    if (!results.isSweep()) {
+      return renderTable("All metrics", ComparisonTable.allMetrics(results, "", true));
+    }
+    HtmlBuilder html = new HtmlBuilder();
+    html.raw(renderTable("By " + results.sweptName(), ComparisonTable.sweep(results)));
+    for (String point : results.points()) {
+      String caption = "All metrics" + results.atPoint(point);
+      html.open("details").textElement("summary", caption);
+      html.raw(renderTable(caption, ComparisonTable.allMetrics(results, point, true))).closeLine();
+    }
+    return html.toString();
+  }
+
+  private String renderTable(String caption, ReportTable table) {
+    return table.html(
+        caption, ComparisonTable.describeError(results) + " ★ best, or tied for best");
   }
 
   private String renderPlots() {
@@ -187,7 +202,7 @@ final class HtmlReport {
     }
     String medianRun = results.options().repeat() > 1 ? " Shows the median round." : "";
     html.open("div", "class", "plots");
-    new MetricTables(results, html).renderSummary();
+    appendSummary(html);
     appendPlot(
         html,
         "timeline",
@@ -266,24 +281,9 @@ final class HtmlReport {
     HtmlBuilder html = new HtmlBuilder();
     CostCurves costs = results.costs();
     if (!costs.crossovers().isEmpty()) {
-      html.open("ul");
-      costs.crossovers().forEach(each -> html.textElement("li", each.text()));
-      html.closeLine();
+      html.list(costs.crossovers().stream().map(CostCurves.Crossover::text).toList());
     }
-    html.textElement("h3", "Assumptions").open("ul");
-    costs.assumptions().forEach(each -> html.textElement("li", each));
-    return html.close().toString();
-  }
-
-  private static String renderFooter() throws IOException {
-    HtmlBuilder html = new HtmlBuilder();
-    html.open("p").text("This page embeds ").textElement("code", "results.json");
-    html.text(" in the element ").textElement("code", "results").text(". Generated by ");
-    html.textElement("code", "./quorate compare").text(".").close();
-    html.open("details")
-        .textElement("summary", "Plots: Chart.js " + chartsVersion() + ", MIT licence");
-    html.textElement("pre", readResource(CHARTS + chartsVersion() + "/LICENSE.md"));
-    return html.close().toString();
+    return html.textElement("h3", "Assumptions").list(costs.assumptions()).toString();
   }
 
   /**

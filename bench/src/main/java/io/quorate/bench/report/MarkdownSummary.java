@@ -24,7 +24,7 @@ final class MarkdownSummary {
     addList(blocks, "Failures", problems);
     for (String point : results.points()) {
       blocks.add("## Results" + escape(results.atPoint(point)) + "\n");
-      blocks.add(table(ComparisonTable.mainMetrics(results, point)));
+      blocks.add(table(ComparisonTable.summary(results, point)));
     }
     blocks.add(ComparisonTable.describeError(results) + "\n");
     if (!otherTables.isEmpty()) {
@@ -69,9 +69,11 @@ final class MarkdownSummary {
     }
   }
 
-  private static String table(List<List<String>> rows) {
+  private static String table(ReportTable table) {
     return TextTable.markdown(
-        rows.stream().map(row -> row.stream().map(MarkdownSummary::escape).toList()).toList());
+        table.texts().stream()
+            .map(row -> row.stream().map(MarkdownSummary::escape).toList())
+            .toList());
   }
 
   private static String escape(String text) {

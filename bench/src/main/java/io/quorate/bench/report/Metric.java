@@ -3,45 +3,205 @@
 package io.quorate.bench.report;
 
 import static io.quorate.bench.StoredValues.millisAt;
+import static java.lang.Double.NaN;
 
 import io.quorate.bench.compare.CompareOptions.Fault;
 import io.quorate.bench.compare.ResourceUsage.Counter;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.report.ResultRow.Statistics;
-import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * A metric of a run, shown as one table row. Values are rounded once, when they are written to
- * {@code results.json}, so all outputs show the same digits.
- *
- * @param key the key in {@code results.json}
- * @param title the title in tables
- * @param unit {@code ms}, {@code $}, {@code s}, or empty
- * @param better whether higher or lower is better
- * @param meaning a one-sentence explanation for new readers
- * @param noise the expected random variation
- * @param gatesRegression whether {@code --against} fails if the metric worsens by more than noise
- * @param value extracts the value from a run, or NaN if the metric does not apply
+ * A metric of a run, shown as one table row. The constants are in table order. Values are rounded
+ * once, when they are written to {@code results.json}, so all outputs show the same digits.
  */
-record Metric(
-    String key,
-    String title,
-    String unit,
-    Direction better,
-    String meaning,
-    NoiseThreshold noise,
-    boolean gatesRegression,
-    ToDoubleFunction<RunResult> value) {
+@SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+enum Metric {
+  PER_SECOND(
+      "perSecond",
+      "commands/s",
+      Kind.THROUGHPUT,
+      "Commands and reads completed per second over the whole measurement, including the fault.",
+      run -> run.calls().perSecond()),
+  PER_SECOND_BEFORE_FAULT(
+      "perSecondBeforeFault",
+      "commands/s before the fault",
+      Kind.THROUGHPUT,
+      "Commands and reads completed per second before the fault.",
+      run -> hasFault(run) ? run.perSecondBeforeFault() : NaN),
+  P50("p50Millis", "latency p50", Kind.MEDIAN, "Median latency.", run -> latency(run, 50)),
+  P99("p99Millis", "latency p99", Kind.TAIL, "99th percentile latency.", run -> latency(run, 99)),
+  P999(
+      "p999Millis",
+      "latency p99.9",
+      Kind.OUTLIER,
+      "99.9th percentile latency.",
+      run -> latency(run, 99.9)),
+  MAX(
+      "maxMillis",
+      "latency max",
+      Kind.OUTLIER,
+      "Latency of the slowest call.",
+      run -> latency(run, 100)),
+  P50_BEFORE_FAULT(
+      "p50MillisBeforeFault",
+      "latency p50 before the fault",
+      Kind.PARTIAL_MEDIAN,
+      "50th percentile latency in normal operation.",
+      run -> latencyBeforeFault(run, 50)),
+  P99_BEFORE_FAULT(
+      "p99MillisBeforeFault",
+      "latency p99 before the fault",
+      Kind.PARTIAL_TAIL,
+      "99th percentile latency in normal operation.",
+      run -> latencyBeforeFault(run, 99)),
+  GAP(
+      "gapMillis",
+      "longest gap after the fault",
+      Kind.TAIL,
+      "Longest time after the fault in which no caller received a response.",
+      run -> hasFault(run) ? run.calls().gapNanos() / 1e6 : NaN),
+  LEADER_CHANGES(
+      "leaderChanges",
+      "leader changes",
+      Kind.INFORMATION,
+      "Number of epoch changes during the measurement, including failed elections. Normally 0"
+          + " without a fault, and 1 after a leader failure.",
+      run -> run.leaderChanges().isPresent() ? run.leaderChanges().getAsLong() : NaN),
+  MESSAGES(
+      "messagesPerThousand",
+      "messages / 1,000 commands",
+      Kind.COUNT,
+      "Number of protocol messages sent between replicas.",
+      run -> perCommand(run, "messages_sent") * 1000),
+  WIRE_BYTES(
+      "wireBytesPerCommand",
+      "bytes between replicas / command",
+      Kind.COUNT,
+      "Number of bytes sent between replicas.",
+      run -> perCommand(run, "peer_bytes_sent")),
+  SYNCS(
+      "syncsPerThousand",
+      "fsyncs / 1,000 commands",
+      Kind.COUNT,
+      "Log syncs, summed over all replicas.",
+      run -> perCommand(run, "log_syncs") * 1000),
+  REQUESTS(
+      "requestsPerThousand",
+      "object requests / 1,000 commands",
+      Kind.COUNT,
+      "Billable object store requests.",
+      run -> run.usesObjectStore() ? run.objectRequestsPerThousand() : NaN),
+  PUTS_PER_BATCH(
+      "putsPerBatch",
+      "PUTs / batch",
+      Kind.COUNT,
+      "Objects written per batch of commands, before the fault.",
+      run -> run.usesObjectStore() ? run.putsPerBatch() : NaN),
+  REQUEST_COST(
+      "requestDollarsPerMillion",
+      "dollars / 1M commands, requests only",
+      Kind.COUNTED_COST,
+      "Cost of the object store requests at this load.",
+      run -> run.usesObjectStore() ? run.dollarsPerMillion() : NaN),
+  COST(
+      "dollarsPerMillion",
+      "dollars / 1M commands, total",
+      Kind.MEAN_COST,
+      "Cost of machines, disks, traffic and requests per million commands, if the measured load is"
+          + " sustained.",
+      run -> CostModel.of(run).map(CostModel::perMillionAtThisLoad).orElse(NaN)),
+  MONTHLY_COST(
+      "dollarsPerMonthAt1000",
+      "dollars / month at 1,000/s",
+      Kind.EXACT_COST,
+      "Monthly cost at a sustained 1,000 commands per second.",
+      run -> CostModel.of(run).map(model -> model.perMonth(1000)).orElse(NaN)),
+  IDLE_COST(
+      "dollarsPerIdleMonth",
+      "dollars / month, idle",
+      Kind.EXACT_COST,
+      "Monthly cost of an idle group.",
+      run -> CostModel.of(run).map(CostModel::perIdleMonth).orElse(NaN)),
+  CPU(
+      "cpuSecondsPerMillion",
+      "CPU seconds / 1M commands",
+      Kind.CPU_TIME,
+      "CPU time of all replicas and of the load generator.",
+      run -> local(run, Counter.CPU_NANOS) / 1e3),
+  DISK_BYTES(
+      "diskBytesPerCommand",
+      "disk bytes / command, machine-wide",
+      Kind.COUNT,
+      "Bytes written to the replicas' disk by all processes.",
+      run -> local(run, Counter.DISK_BYTES)),
+  DISK_FLUSHES(
+      "diskFlushesPerThousand",
+      "disk flushes / 1,000 commands, machine-wide",
+      Kind.COUNT,
+      "Number of cache flushes on the replicas' disk, including those of other processes."
+          + " Concurrent syncs can share a flush.",
+      run -> local(run, Counter.DISK_FLUSHES) * 1000),
+  LOOPBACK_PACKETS(
+      "loopbackPacketsPerThousand",
+      "loopback packets / 1,000 commands, machine-wide",
+      Kind.COUNT,
+      "TCP and UDP loopback packets of all processes, including TCP acknowledgements. A packet can"
+          + " carry several messages.",
+      run -> local(run, Counter.LOOPBACK_PACKETS) * 1000),
+  LOOPBACK_BYTES(
+      "loopbackBytesPerCommand",
+      "loopback bytes / command, machine-wide",
+      Kind.COUNT,
+      "Size of the loopback packets, including headers.",
+      run -> local(run, Counter.LOOPBACK_BYTES)),
+  ALLOCATED_BYTES(
+      "allocatedBytesPerCommand",
+      "bytes allocated / command",
+      Kind.COUNT,
+      "Bytes allocated on the heap by all replicas and the load generator.",
+      run -> local(run, Counter.ALLOCATED_BYTES)),
+  CPU_OF_OTHERS(
+      "cpuPercentOfOthers",
+      "% of CPU used by other processes",
+      Kind.INFORMATION,
+      "Share of the machine's CPU capacity that other processes used.",
+      run -> 100 * run.costs().othersShare()),
+  COMPILER(
+      "compilerPercent",
+      "% of the time with JIT compilation",
+      Kind.INFORMATION,
+      "Compilation time of all JVMs before the fault, relative to the measured time.",
+      run -> 100 * run.costs().compilerShare()),
+  REJECTED(
+      "rejectedPercent",
+      "% rejected by the state machine",
+      Kind.INFORMATION,
+      "Share of the completed calls that ended with CommandRejected.",
+      run ->
+          run.options().customMachine() == null
+              ? NaN
+              : run.calls().perCall(100.0 * run.calls().rejected())),
+  INDETERMINATE(
+      "indeterminate",
+      "calls of unknown outcome",
+      Kind.INFORMATION,
+      "Number of failed or unanswered calls that may have taken effect.",
+      run -> run.calls().indeterminate()),
+  REFUSED(
+      "refused",
+      "refused calls",
+      Kind.INFORMATION,
+      "Number of failed calls that definitely had no effect.",
+      run -> run.calls().refused());
 
   /**
    * The relative difference between two medians below which a change is treated as noise. It is
    * used when there are too few runs to estimate the noise.
    */
-  enum NoiseThreshold {
+  enum Noise {
     /** For metrics that are computed from prices alone and have no random variation. */
     NONE(0, "computed costs"),
     /** For metrics that are averaged over all calls of a run. */
@@ -53,29 +213,37 @@ record Metric(
     /** For metrics that are determined by one or a few calls. */
     EXTREME(0.75, "higher percentiles");
 
-    private final double fraction;
-    private final String appliesTo;
+    final double fraction;
 
-    NoiseThreshold(double fraction, String appliesTo) {
+    /** A description such as {@code 10% for throughput}. */
+    final String description;
+
+    Noise(double fraction, String appliesTo) {
       this.fraction = fraction;
-      this.appliesTo = appliesTo;
-    }
-
-    /** Returns a description such as {@code 10% for throughput}. */
-    String describe() {
-      return Math.round(fraction * 100) + "% for " + appliesTo;
-    }
-
-    double fraction() {
-      return fraction;
+      this.description = Math.round(fraction * 100) + "% for " + appliesTo;
     }
   }
 
-  /** The direction in which a metric improves. */
+  /** The direction in which a metric improves. Contenders are not ranked by {@code NEITHER}. */
   enum Direction {
     MORE,
     LESS,
     NEITHER
+  }
+
+  private record Kind(String unit, Direction better, Noise noise, boolean gatesRegression) {
+    static final Kind THROUGHPUT = new Kind("", Direction.MORE, Noise.MEAN, true);
+    static final Kind MEDIAN = new Kind("ms", Direction.LESS, Noise.COUNTER, true);
+    static final Kind TAIL = new Kind("ms", Direction.LESS, Noise.TAIL, true);
+    static final Kind OUTLIER = new Kind("ms", Direction.LESS, Noise.EXTREME, false);
+    static final Kind PARTIAL_MEDIAN = new Kind("ms", Direction.LESS, Noise.COUNTER, false);
+    static final Kind PARTIAL_TAIL = new Kind("ms", Direction.LESS, Noise.TAIL, false);
+    static final Kind COUNT = new Kind("", Direction.LESS, Noise.COUNTER, false);
+    static final Kind CPU_TIME = new Kind("s", Direction.LESS, Noise.COUNTER, false);
+    static final Kind COUNTED_COST = new Kind("$", Direction.LESS, Noise.COUNTER, false);
+    static final Kind MEAN_COST = new Kind("$", Direction.LESS, Noise.MEAN, false);
+    static final Kind EXACT_COST = new Kind("$", Direction.LESS, Noise.NONE, false);
+    static final Kind INFORMATION = new Kind("", Direction.NEITHER, Noise.EXTREME, false);
   }
 
   /** The minimum number of runs in both results for a t-test against a baseline. */
@@ -87,296 +255,73 @@ record Metric(
    */
   static final double DRIFT = 0.05;
 
-  private static final double NONE = Double.NaN;
+  /** The key in {@code results.json}. */
+  final String key;
 
-  /** All metrics, in table order. */
-  static final List<Metric> ALL =
-      List.of(
-          new Metric(
-              "perSecond",
-              "commands/s",
-              "",
-              Direction.MORE,
-              "Commands and reads completed per second over the whole measurement, including the"
-                  + " fault.",
-              NoiseThreshold.MEAN,
-              true,
-              run -> run.calls().perSecond()),
-          new Metric(
-              "perSecondBeforeFault",
-              "commands/s before the fault",
-              "",
-              Direction.MORE,
-              "Commands and reads completed per second before the fault.",
-              NoiseThreshold.MEAN,
-              true,
-              run -> run.options().fault() == Fault.NONE ? NONE : run.perSecondBeforeFault()),
-          latency("p50Millis", "latency p50", "Median latency.", NoiseThreshold.COUNTER, true, 50),
-          latency(
-              "p99Millis",
-              "latency p99",
-              "99th percentile latency.",
-              NoiseThreshold.TAIL,
-              true,
-              99),
-          latency(
-              "p999Millis",
-              "latency p99.9",
-              "99.9th percentile latency.",
-              NoiseThreshold.EXTREME,
-              false,
-              99.9),
-          new Metric(
-              "maxMillis",
-              "latency max",
-              "ms",
-              Direction.LESS,
-              "Latency of the slowest call.",
-              NoiseThreshold.EXTREME,
-              false,
-              run -> run.calls().latencies().getMaxValue() / 1e6),
-          latencyBeforeFault(50, NoiseThreshold.COUNTER),
-          latencyBeforeFault(99, NoiseThreshold.TAIL),
-          new Metric(
-              "gapMillis",
-              "longest gap after the fault",
-              "ms",
-              Direction.LESS,
-              "Longest time after the fault in which no caller received a response.",
-              NoiseThreshold.TAIL,
-              true,
-              run -> run.options().fault() == Fault.NONE ? NONE : run.calls().gapNanos() / 1e6),
-          informational(
-              "leaderChanges",
-              "leader changes",
-              "Number of epoch changes during the measurement, including failed elections. Normally"
-                  + " 0 without a fault, and 1 after a leader failure.",
-              run -> {
-                OptionalLong changes = run.leaderChanges();
-                return changes.isPresent() ? changes.getAsLong() : NONE;
-              }),
-          counterMetric(
-              "messagesPerThousand",
-              "messages / 1,000 commands",
-              "Number of protocol messages sent between replicas.",
-              "messages_sent",
-              1),
-          counterMetric(
-              "wireBytesPerCommand",
-              "bytes between replicas / command",
-              "Number of bytes sent between replicas.",
-              "peer_bytes_sent",
-              1000),
-          counterMetric(
-              "syncsPerThousand",
-              "fsyncs / 1,000 commands",
-              "Log syncs, summed over all replicas.",
-              "log_syncs",
-              1),
-          objectStoreMetric(
-              "requestsPerThousand",
-              "object requests / 1,000 commands",
-              "Billable object store requests.",
-              RunResult::objectRequestsPerThousand),
-          objectStoreMetric(
-              "putsPerBatch",
-              "PUTs / batch",
-              "Objects written per batch of commands, before the fault.",
-              RunResult::putsPerBatch),
-          objectStoreMetric(
-              "requestDollarsPerMillion",
-              "dollars / 1M commands, requests only",
-              "Cost of the object store requests at this load.",
-              RunResult::dollarsPerMillion,
-              "$"),
-          new Metric(
-              "dollarsPerMillion",
-              "dollars / 1M commands, total",
-              "$",
-              Direction.LESS,
-              "Cost of machines, disks, traffic and requests per million commands, if the measured"
-                  + " load is sustained.",
-              NoiseThreshold.MEAN,
-              false,
-              run -> CostModel.of(run).map(CostModel::perMillionAtThisLoad).orElse(NONE)),
-          new Metric(
-              "dollarsPerMonthAt1000",
-              "dollars / month at 1,000/s",
-              "$",
-              Direction.LESS,
-              "Monthly cost at a sustained 1,000 commands per second.",
-              NoiseThreshold.NONE,
-              false,
-              run -> CostModel.of(run).map(model -> model.perMonth(1000)).orElse(NONE)),
-          new Metric(
-              "dollarsPerIdleMonth",
-              "dollars / month, idle",
-              "$",
-              Direction.LESS,
-              "Monthly cost of an idle group.",
-              NoiseThreshold.NONE,
-              false,
-              run -> CostModel.of(run).map(CostModel::perIdleMonth).orElse(NONE)),
-          new Metric(
-              "cpuSecondsPerMillion",
-              "CPU seconds / 1M commands",
-              "s",
-              Direction.LESS,
-              "CPU time of all replicas and of the load generator.",
-              NoiseThreshold.COUNTER,
-              false,
-              run ->
-                  isExternal(run)
-                      ? NONE
-                      : run.calls().perCall(run.costs().total(Counter.CPU_NANOS) / 1e3)),
-          machineWide(
-              "diskBytesPerCommand",
-              "disk bytes / command, machine-wide",
-              "Bytes written to the replicas' disk by all processes.",
-              run -> run.perCommand(Counter.DISK_BYTES)),
-          machineWide(
-              "diskFlushesPerThousand",
-              "disk flushes / 1,000 commands, machine-wide",
-              "Number of cache flushes on the replicas' disk, including those of other processes."
-                  + " Concurrent syncs can share a flush.",
-              run -> run.perCommand(Counter.DISK_FLUSHES) * 1000),
-          machineWide(
-              "loopbackPacketsPerThousand",
-              "loopback packets / 1,000 commands, machine-wide",
-              "TCP and UDP loopback packets of all processes, including TCP acknowledgements. A"
-                  + " packet can carry several messages.",
-              run -> run.perCommand(Counter.LOOPBACK_PACKETS) * 1000),
-          machineWide(
-              "loopbackBytesPerCommand",
-              "loopback bytes / command, machine-wide",
-              "Size of the loopback packets, including headers.",
-              run -> run.perCommand(Counter.LOOPBACK_BYTES)),
-          counterMetric(
-              "allocatedBytesPerCommand",
-              "bytes allocated / command",
-              "Bytes allocated on the heap by all replicas and the load generator.",
-              run -> run.perCommand(Counter.ALLOCATED_BYTES)),
-          informational(
-              "cpuPercentOfOthers",
-              "% of CPU used by other processes",
-              "Share of the machine's CPU capacity that other processes used.",
-              run -> 100 * run.costs().othersShare()),
-          informational(
-              "compilerPercent",
-              "% of the time with JIT compilation",
-              "Compilation time of all JVMs before the fault, relative to the measured time.",
-              run -> 100 * run.costs().compilerShare()),
-          informational(
-              "rejectedPercent",
-              "% rejected by the state machine",
-              "Share of the completed calls that ended with CommandRejected.",
-              run ->
-                  run.options().customMachine() == null
-                      ? NONE
-                      : run.calls().perCall(100.0 * run.calls().rejected())),
-          informational(
-              "indeterminate",
-              "calls of unknown outcome",
-              "Number of failed or unanswered calls that may have taken effect.",
-              run -> run.calls().indeterminate()),
-          informational(
-              "refused",
-              "refused calls",
-              "Number of failed calls that definitely had no effect.",
-              run -> run.calls().refused()));
+  final String title;
+  final String unit;
+  final Direction better;
+  final Noise noise;
 
-  /** Creates a metric that describes a run, and by which contenders are not ranked. */
-  private static Metric informational(
-      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
-    return new Metric(
-        key, title, "", Direction.NEITHER, meaning, NoiseThreshold.EXTREME, false, value);
+  /** A one-sentence explanation for new readers. */
+  final String meaning;
+
+  /** Whether {@code --against} fails if the metric worsens by more than noise. */
+  final boolean gatesRegression;
+
+  /** Extracts the value from a run, or NaN if the metric does not apply. */
+  final ToDoubleFunction<RunResult> value;
+
+  Metric(String key, String title, Kind kind, String meaning, ToDoubleFunction<RunResult> value) {
+    this.key = key;
+    this.title = title;
+    this.unit = kind.unit;
+    this.better = kind.better;
+    this.noise = kind.noise;
+    this.meaning = meaning;
+    this.gatesRegression = kind.gatesRegression;
+    this.value = value;
   }
 
-  private static Metric latency(
-      String key,
-      String title,
-      String meaning,
-      NoiseThreshold noise,
-      boolean gatesRegression,
-      double percentile) {
-    return new Metric(
-        key,
-        title,
-        "ms",
-        Direction.LESS,
-        meaning,
-        noise,
-        gatesRegression,
-        run -> millisAt(run.calls().latencies(), percentile));
+  private static boolean hasFault(RunResult run) {
+    return run.options().fault() != Fault.NONE;
   }
 
-  private static Metric latencyBeforeFault(int percentile, NoiseThreshold noise) {
-    return new Metric(
-        "p" + percentile + "MillisBeforeFault",
-        "latency p" + percentile + " before the fault",
-        "ms",
-        Direction.LESS,
-        percentile + "th percentile latency in normal operation.",
-        noise,
-        false,
-        run -> {
-          Histogram latencies = run.calls().latenciesBeforeFault();
-          return latencies.getTotalCount() == 0 ? NONE : millisAt(latencies, percentile);
-        });
+  private static double latency(RunResult run, double percentile) {
+    return millisAt(run.calls().latencies(), percentile);
   }
 
-  /**
-   * Creates a metric from a replica counter. The metric is omitted for runs that do not report that
-   * counter.
-   */
-  private static Metric counterMetric(
-      String key, String title, String meaning, String counter, double divisor) {
-    return counterMetric(
-        key,
-        title,
-        meaning,
-        run ->
-            run.counts().containsKey(counter)
-                ? run.calls().perCall(run.counts().getOrDefault(counter, 0L) * 1000 / divisor)
-                : NONE);
+  private static double latencyBeforeFault(RunResult run, double percentile) {
+    Histogram latencies = run.calls().latenciesBeforeFault();
+    return latencies.getTotalCount() == 0 ? NaN : millisAt(latencies, percentile);
   }
 
-  /** Creates a metric from a count that may be unavailable. */
-  private static Metric counterMetric(
-      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
-    return new Metric(
-        key, title, "", Direction.LESS, meaning, NoiseThreshold.COUNTER, false, value);
+  /** Reads a counter of the replicas, which other libraries do not report. */
+  private static double perCommand(RunResult run, String counter) {
+    Long count = run.counts().get(counter);
+    return count == null ? NaN : run.calls().perCall(count);
   }
 
-  private static Metric objectStoreMetric(
-      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
-    return objectStoreMetric(key, title, meaning, value, "");
-  }
-
-  private static Metric objectStoreMetric(
-      String key, String title, String meaning, ToDoubleFunction<RunResult> value, String unit) {
-    return new Metric(
-        key,
-        title,
-        unit,
-        Direction.LESS,
-        meaning,
-        NoiseThreshold.COUNTER,
-        false,
-        run -> run.usesObjectStore() ? value.applyAsDouble(run) : NONE);
+  /** Reads a counter of this machine, unless the replicas may run elsewhere. */
+  private static double local(RunResult run, Counter counter) {
+    return run.options().runningGroup() != null || run.calls().answered() == 0
+        ? NaN
+        : run.calls().perCall(run.costs().total(counter));
   }
 
   /** Returns true if the metric is computed from prices alone and has no random variation. */
   boolean isExact() {
-    return noise == NoiseThreshold.NONE;
+    return noise == Noise.NONE;
+  }
+
+  boolean isLatency() {
+    return title.startsWith("latency");
   }
 
   /**
    * Returns true if two values differ too little to report: their medians differ by at most {@link
    * #tolerance} of the larger one, or there are too few runs for a t-test and their ranges overlap.
    *
-   * @param a the statistics of one contender
-   * @param b those of another contender or comparison
    * @param runs the smaller of the two run counts
    */
   boolean withinNoise(Statistics a, Statistics b, int runs) {
@@ -388,21 +333,7 @@ record Metric(
 
   /** Returns the noise tolerance for a number of runs, as a fraction of the larger median. */
   double tolerance(int runs) {
-    return runs < RUNS_FOR_TEST ? noise.fraction() : Math.min(noise.fraction(), DRIFT);
-  }
-
-  /**
-   * Creates a metric from this machine's operating system counters. The metric is omitted for an
-   * external group, whose replicas may run elsewhere.
-   */
-  private static Metric machineWide(
-      String key, String title, String meaning, ToDoubleFunction<RunResult> value) {
-    return counterMetric(
-        key, title, meaning, run -> isExternal(run) ? NONE : value.applyAsDouble(run));
-  }
-
-  private static boolean isExternal(RunResult run) {
-    return run.options().runningGroup() != null;
+    return runs < RUNS_FOR_TEST ? noise.fraction : Math.min(noise.fraction, DRIFT);
   }
 
   /** Reads this metric's entry in a table row. Counts and computed costs keep their digits. */
@@ -413,47 +344,14 @@ record Metric(
         : MeanEstimate.stored(entry.mean(), entry.error());
   }
 
-  boolean isLatency() {
-    return title.startsWith("latency");
-  }
-
   /**
-   * Returns the metric with the given key. If a fault was injected, returns the variant that covers
-   * only the time before the fault, because the fault would dominate a short run.
+   * Returns this metric, or its variant that covers only the time before the fault if there is one.
+   * The fault would dominate a short run.
    */
-  static Metric steady(Results results, String key) {
-    return of(results.has(key + "BeforeFault") ? key + "BeforeFault" : key);
-  }
-
-  /** Returns the metrics that are shown for each value of a parameter sweep. */
-  static List<Metric> ofSweep(Results results) {
-    return List.of(
-        steady(results, "perSecond"), steady(results, "p50Millis"), steady(results, "p99Millis"));
-  }
-
-  /** Returns the metrics of the summary table. */
-  static List<Metric> summary(Results results) {
-    return Stream.of(
-            "perSecond",
-            "p50Millis",
-            "p99Millis",
-            "gapMillis",
-            "rejectedPercent",
-            "cpuSecondsPerMillion",
-            "dollarsPerMonthAt1000",
-            "dollarsPerIdleMonth")
-        .filter(results::has)
-        .map(key -> steady(results, key))
-        .toList();
-  }
-
-  /** Returns the metric with the given key. */
-  static Metric of(String key) {
-    for (Metric metric : ALL) {
-      if (metric.key.equals(key)) {
-        return metric;
-      }
-    }
-    throw new IllegalArgumentException("unknown metric " + key);
+  Metric steady(Results results) {
+    return Stream.of(values())
+        .filter(other -> other.key.equals(key + "BeforeFault") && results.has(other))
+        .findAny()
+        .orElse(this);
   }
 }

@@ -32,11 +32,11 @@ final class MetricRanking {
   MetricRanking(Results results, List<ResultRow> candidates, Metric metric) {
     this.results = results;
     this.metric = metric;
-    Comparator<ResultRow> ascending = Comparator.comparingDouble(row -> row.mean(metric.key()));
+    Comparator<ResultRow> ascending = Comparator.comparingDouble(row -> row.mean(metric));
     rows =
         candidates.stream()
             .filter(this::isEligible)
-            .sorted(metric.better() == Metric.Direction.MORE ? ascending.reversed() : ascending)
+            .sorted(metric.better == Metric.Direction.MORE ? ascending.reversed() : ascending)
             .toList();
   }
 
@@ -48,14 +48,14 @@ final class MetricRanking {
    * calculated metrics.
    */
   private boolean isEligible(ResultRow row) {
-    return metric.better() != Metric.Direction.NEITHER
+    return metric.better != Metric.Direction.NEITHER
         && !row.isReference()
         && !FailureTolerance.isWeaker(results, row)
-        && row.has(metric.key())
+        && row.has(metric)
         && row.history().passed()
         && (metric.isExact() || !RunWarnings.usedBurstAllowance(row))
         && !(metric.isLatency() && RunWarnings.missedRate(row))
-        && !(metric.better() == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
+        && !(metric.better == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
   }
 
   /** Returns the eligible rows, best first. */
@@ -78,8 +78,8 @@ final class MetricRanking {
   }
 
   private boolean beats(ResultRow betterRow, ResultRow worseRow) {
-    double better = betterRow.mean(metric.key());
-    double worse = worseRow.mean(metric.key());
+    double better = betterRow.mean(metric);
+    double worse = worseRow.mean(metric);
     if (metric.isExact()) {
       return better != worse;
     }
@@ -90,7 +90,7 @@ final class MetricRanking {
     return !mayCatchUp
         && difference.isSignificant()
         && Math.abs(difference.logRatio()) >= Math.log(WINNING_RATIO_MIN)
-        && (difference.logRatio() > 0) == (metric.better() == Metric.Direction.MORE);
+        && (difference.logRatio() > 0) == (metric.better == Metric.Direction.MORE);
   }
 
   /** Tests one pair, with the Bonferroni correction for the number of pairs. */

@@ -24,7 +24,7 @@ final class OverloadSection {
   static String text(Results results) {
     return isPresent(results)
         ? "\nOverload\n"
-            + String.join("\n", TextTable.align(rows(results)))
+            + String.join("\n", TextTable.align(table(results).texts()))
             + "\n"
             + String.join("\n", notes(results))
             + "\n"
@@ -48,31 +48,30 @@ final class OverloadSection {
         "Latency by offered load",
         "p99 of the successful commands, including the time in queues.");
     html.close()
-        .table(rows(results))
+        .raw(table(results).html("", ""))
         .textElement("p", String.join(" ", notes(results)), "class", "note");
     return html.closeLine().toString();
   }
 
-  private static List<List<String>> rows(Results results) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of(
+  private static ReportTable table(Results results) {
+    var table =
+        new ReportTable(
             "capacity",
-            "target",
-            "offered",
-            "successful",
-            "refused",
-            "unknown",
-            "p50 ms",
-            "p99 ms",
-            "recovery"));
+            List.of(
+                "target",
+                "offered",
+                "successful",
+                "refused",
+                "unknown",
+                "p50 ms",
+                "p99 ms",
+                "recovery"));
     for (ResultRun run : results.runs()) {
-      String capacity = formatNumber(ReportNumberFormatter.round(run.figure("perSecond")));
+      String capacity = formatNumber(ReportNumberFormatter.round(run.figure(Metric.PER_SECOND)));
       for (BurstResult burst : run.bursts()) {
         Double recovery = burst.recoverySeconds();
-        rows.add(
+        List<String> cells =
             List.of(
-                run.contender() + " " + capacity + "/s",
                 formatNumber(burst.multiple()),
                 formatNumber(burst.offered()),
                 formatNumber(burst.successful()),
@@ -80,10 +79,11 @@ final class OverloadSection {
                 formatNumber(burst.unknown()),
                 formatMillis(burst.p50Millis()),
                 formatMillis(burst.p99Millis()),
-                recovery == null ? "over 60 s" : withUnit(recovery, "s")));
+                recovery == null ? "over 60 s" : withUnit(recovery, "s"));
+        table.addValues(run.contender() + " " + capacity + "/s", cells, cell -> cell);
       }
     }
-    return rows;
+    return table;
   }
 
   private static List<String> notes(Results results) {

@@ -57,10 +57,10 @@ final class RecommendationGenerator {
     Map<List<String>, List<String>> goalsByWinners = new LinkedHashMap<>();
     for (var goal :
         List.of(
-            Map.entry("throughput", "perSecond"),
-            Map.entry("low latency", "p50Millis"),
-            Map.entry("fast failover after " + results.options().fault(), "gapMillis"))) {
-      var ranking = new MetricRanking(results, rows, Metric.steady(results, goal.getValue()));
+            Map.entry("throughput", Metric.PER_SECOND),
+            Map.entry("low latency", Metric.P50),
+            Map.entry("fast failover after " + results.options().fault(), Metric.GAP))) {
+      var ranking = new MetricRanking(results, rows, goal.getValue().steady(results));
       if (ranking.rows().size() > 1) {
         List<String> winners =
             ResultRow.names(rows.stream().filter(ranking.winners()::contains).toList());

@@ -34,10 +34,10 @@ final class ReportNotes {
     double others = 0;
     boolean compiling = false;
     for (ResultRow row : results.table()) {
-      if (row.has("cpuPercentOfOthers")) {
-        others = Math.max(others, row.figure("cpuPercentOfOthers").max());
+      if (row.has(Metric.CPU_OF_OTHERS)) {
+        others = Math.max(others, row.figure(Metric.CPU_OF_OTHERS).max());
       }
-      compiling |= row.mean("compilerPercent") > COMPILER_PERCENT_MAX;
+      compiling |= row.mean(Metric.COMPILER) > COMPILER_PERCENT_MAX;
     }
     if (compiling) {
       warnings.add(

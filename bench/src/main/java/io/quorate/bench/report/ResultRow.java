@@ -61,7 +61,7 @@ record ResultRow(
       List<ResultRun> rounds = indexes.stream().map(all::get).toList();
       ResultRun first = rounds.getFirst();
       List<Integer> byThroughput = new ArrayList<>(indexes);
-      byThroughput.sort(Comparator.comparingDouble(i -> all.get(i).figure("perSecond")));
+      byThroughput.sort(Comparator.comparingDouble(i -> all.get(i).figure(Metric.PER_SECOND)));
       table.add(
           new ResultRow(
               first.point(),
@@ -81,10 +81,10 @@ record ResultRow(
 
   private static Map<String, Statistics> statisticsOf(List<ResultRun> rounds) {
     Map<String, Statistics> figures = new LinkedHashMap<>();
-    for (Metric metric : Metric.ALL) {
-      double[] samples = ResultRun.samples(rounds, metric.key());
+    for (Metric metric : Metric.values()) {
+      double[] samples = ResultRun.samples(rounds, metric);
       if (samples.length > 0) {
-        figures.put(metric.key(), Statistics.of(samples));
+        figures.put(metric.key, Statistics.of(samples));
       }
     }
     return figures;
@@ -92,10 +92,10 @@ record ResultRow(
 
   /** Divides the throughputs within each round. Returns null if one of them is zero. */
   private static @Nullable Ratio throughputRatio(List<ResultRun> base, List<ResultRun> rounds) {
-    boolean withFault = rounds.getFirst().figures().containsKey("perSecondBeforeFault");
-    String key = withFault ? "perSecondBeforeFault" : "perSecond";
-    double[] first = ResultRun.samples(base, key);
-    double[] own = ResultRun.samples(rounds, key);
+    boolean withFault = rounds.getFirst().figures().containsKey(Metric.PER_SECOND_BEFORE_FAULT.key);
+    Metric metric = withFault ? Metric.PER_SECOND_BEFORE_FAULT : Metric.PER_SECOND;
+    double[] first = ResultRun.samples(base, metric);
+    double[] own = ResultRun.samples(rounds, metric);
     if (StatUtils.min(first) > 0 && StatUtils.min(own) > 0) {
       RelativeDifference paired = RelativeDifference.paired(first, own, 0.05);
       double ratio = Math.exp(paired.logRatio());
@@ -109,23 +109,23 @@ record ResultRow(
     return rows.stream().map(ResultRow::contender).toList();
   }
 
-  boolean has(String key) {
-    return figures.containsKey(key);
+  boolean has(Metric metric) {
+    return figures.containsKey(metric.key);
   }
 
   /** Returns the statistics of a metric that this row {@link #has}. */
-  Statistics figure(String key) {
-    return Objects.requireNonNull(figures.get(key), key);
+  Statistics figure(Metric metric) {
+    return Objects.requireNonNull(figures.get(metric.key), metric.key);
   }
 
   /** Returns the mean of a metric, or 0 if it does not apply. */
-  double mean(String key) {
-    return has(key) ? figure(key).mean() : 0;
+  double mean(Metric metric) {
+    return has(metric) ? figure(metric).mean() : 0;
   }
 
   /** Returns this row's values of a metric, in the order of the rounds. */
   double[] samples(Results results, Metric metric) {
-    return ResultRun.samples(runs.stream().map(results.runs()::get).toList(), metric.key());
+    return ResultRun.samples(runs.stream().map(results.runs()::get).toList(), metric);
   }
 
   /** Returns true for the echo, which is neither checked, priced nor ranked. */
@@ -134,6 +134,6 @@ record ResultRow(
   }
 
   boolean usesBucket() {
-    return has("requestsPerThousand");
+    return has(Metric.REQUESTS);
   }
 }

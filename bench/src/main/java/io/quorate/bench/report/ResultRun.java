@@ -81,16 +81,16 @@ record ResultRun(
   }
 
   /** Returns the values of a metric in the given runs, skipping the runs that lack it. */
-  static double[] samples(List<ResultRun> runs, String key) {
+  static double[] samples(List<ResultRun> runs, Metric metric) {
     return runs.stream()
-        .filter(run -> run.figures.containsKey(key))
-        .mapToDouble(run -> run.figure(key))
+        .filter(run -> run.figures.containsKey(metric.key))
+        .mapToDouble(run -> run.figure(metric))
         .toArray();
   }
 
   /** Returns the value of a metric, or 0 if it does not apply. */
-  double figure(String key) {
-    return figures.getOrDefault(key, 0.0);
+  double figure(Metric metric) {
+    return figures.getOrDefault(metric.key, 0.0);
   }
 
   /** Returns true for the echo, which is neither checked, priced nor ranked. */
@@ -101,10 +101,10 @@ record ResultRun(
   private static Map<String, Double> metricsOf(RunResult run) {
     boolean priced = !run.contender().equals(ContenderRegistry.ECHO);
     Map<String, Double> figures = new LinkedHashMap<>();
-    for (Metric metric : Metric.ALL) {
-      double value = metric.value().applyAsDouble(run);
-      if (Double.isFinite(value) && (priced || !metric.unit().equals("$"))) {
-        figures.put(metric.key(), round(value));
+    for (Metric metric : Metric.values()) {
+      double value = metric.value.applyAsDouble(run);
+      if (Double.isFinite(value) && (priced || !metric.unit.equals("$"))) {
+        figures.put(metric.key, round(value));
       }
     }
     return figures;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +57,13 @@ public record Results(
       double noise) {
     static Figure of(Metric metric) {
       return new Figure(
-          metric.key(),
-          metric.title(),
-          metric.unit(),
-          metric.better().name().toLowerCase(Locale.ROOT),
-          metric.meaning(),
-          metric.gatesRegression(),
-          metric.noise().fraction());
+          metric.key,
+          metric.title,
+          metric.unit,
+          metric.better.name().toLowerCase(Locale.ROOT),
+          metric.meaning,
+          metric.gatesRegression,
+          metric.noise.fraction);
     }
   }
 
@@ -95,7 +96,7 @@ public record Results(
             HostInfo.current(),
             disk,
             HostInfo.versions(),
-            Metric.ALL.stream().map(Figure::of).toList(),
+            Stream.of(Metric.values()).map(Figure::of).toList(),
             table,
             CostCurves.of(table, measured),
             runs,
@@ -139,8 +140,8 @@ public record Results(
   }
 
   /** Returns true if any contender has the given metric. */
-  boolean has(String key) {
-    return table.stream().anyMatch(row -> row.has(key));
+  boolean has(Metric metric) {
+    return table.stream().anyMatch(row -> row.has(metric));
   }
 
   Optional<FaultMatrixSection> faults() {

@@ -51,7 +51,7 @@ final class RunWarnings {
     addRateWarning(warnings, runs);
     addPutLimitWarning(warnings, runs);
     addErrorWarning(warnings, runs);
-    if (StatUtils.percentile(ResultRun.samples(runs, "rejectedPercent"), 50) >= 99) {
+    if (StatUtils.percentile(ResultRun.samples(runs, Metric.REJECTED), 50) >= 99) {
       warnings.add(
           "the state machine rejected nearly all calls; pass --setup if they need an initial"
               + " state");
@@ -93,7 +93,7 @@ final class RunWarnings {
     long changes = 0;
     int with = 0;
     for (ResultRun run : runs) {
-      long own = Math.round(run.figure("leaderChanges"));
+      long own = Math.round(run.figure(Metric.LEADER_CHANGES));
       changes += own;
       with += own > 0 ? 1 : 0;
     }

@@ -76,7 +76,7 @@ public final class SavedResults {
     }
     // Older releases wrote the same format number, but measured by another method.
     List<String> metrics = json.path("figures").findValuesAsText("key");
-    if (!metrics.isEmpty() && !metrics.contains("compilerPercent")) {
+    if (!metrics.isEmpty() && !metrics.contains(Metric.COMPILER.key)) {
       throw new IllegalArgumentException(
           file + " is from a release before b337d15d9. Run 'quorate compare' to measure again");
     }

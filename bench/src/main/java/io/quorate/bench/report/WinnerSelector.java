@@ -73,7 +73,7 @@ final class WinnerSelector {
     return table.stream()
         .max(
             Comparator.comparing((ResultRow row) -> !row.isReference())
-                .thenComparingDouble(row -> row.mean("perSecond")))
+                .thenComparingDouble(row -> row.mean(Metric.PER_SECOND)))
         .map(ResultRow::point)
         .orElse("");
   }
@@ -81,11 +81,11 @@ final class WinnerSelector {
   static List<Finding> findings(Results results) {
     WinnerSelector all = new WinnerSelector(results);
     all.addFailures();
-    all.addBest(Goal.THROUGHPUT, "perSecond", all.point);
+    all.addBest(Goal.THROUGHPUT, Metric.PER_SECOND, all.point);
     all.addLatencies();
-    all.addBest(Goal.FAILOVER, "gapMillis", all.point);
-    all.addBest(Goal.COST, "dollarsPerMillion", all.point);
-    all.addBest(Goal.IDLE_COST, "dollarsPerIdleMonth", all.point);
+    all.addBest(Goal.FAILOVER, Metric.GAP, all.point);
+    all.addBest(Goal.COST, Metric.COST, all.point);
+    all.addBest(Goal.IDLE_COST, Metric.IDLE_COST, all.point);
     all.addLowLoadCost();
     all.addSingleMachine();
     return all.findings;
@@ -130,18 +130,18 @@ final class WinnerSelector {
 
   private void addLatencies() {
     if (Objects.equals(results.options().clients(), 1)) {
-      addBest(Goal.SINGLE_CLIENT, "p50Millis", point);
+      addBest(Goal.SINGLE_CLIENT, Metric.P50, point);
       return;
     }
     if (results.options().clients() == null) { // The sweep varies it.
-      addBest(Goal.SINGLE_CLIENT, "p50Millis", "1");
+      addBest(Goal.SINGLE_CLIENT, Metric.P50, "1");
     }
-    addBest(Goal.P50, "p50Millis", point);
-    addBest(Goal.P99, "p99Millis", point);
+    addBest(Goal.P50, Metric.P50, point);
+    addBest(Goal.P99, Metric.P99, point);
   }
 
-  private void addBest(Goal goal, String key, String at) {
-    Metric metric = Metric.steady(results, key);
+  private void addBest(Goal goal, Metric overall, String at) {
+    Metric metric = overall.steady(results);
     MetricRanking ranking = new MetricRanking(results, results.rowsAt(at), metric);
     if (ranking.rows().size() < 2) {
       return;
@@ -149,7 +149,8 @@ final class WinnerSelector {
     List<String> leaders = ResultRow.names(ranking.topRanked());
     String values =
         ranking.rows().stream()
-            .map(row -> row.contender() + " " + ComparisonTable.formatCell(row, metric))
+            .map(row ->
+                row.contender() + " " + metric.estimate(row.figure(metric)).format(metric.unit))
             .collect(Collectors.joining("; "));
     List<String> warnings = new ArrayList<>();
     if (leaders.size() > 1 && !metric.isExact()) {
@@ -160,17 +161,17 @@ final class WinnerSelector {
     }
     FailureTolerance.caveat(results, results.rowsAt(at)).ifPresent(warnings::add);
     ResultRow best = ranking.rows().getFirst();
-    double gap = best.mean("gapMillis");
+    double gap = best.mean(Metric.GAP);
     if (metric.isLatency()
-        && metric.key().equals(key)
+        && metric == overall
         && results.options().ratePerSecond() == 0
-        && gap > HIDDEN_GAP_RATIO * best.mean(key)) {
+        && gap > HIDDEN_GAP_RATIO * best.mean(metric)) {
       warnings.add(
           "This percentile does not reflect the outage of "
               + ReportNumberFormatter.withUnit(gap, "ms")
               + ", because an outage delays only one call per caller.");
     }
-    String text = metric.title() + results.atPoint(at) + ": " + values + ".";
+    String text = metric.title + results.atPoint(at) + ": " + values + ".";
     findings.add(
         new Finding(
             goal.id, goal.title, leaders, leaders.size() > 1, text, String.join(" ", warnings)));

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,14 +106,16 @@ final class ComparisonReportTest {
       cells++;
       ResultRow row = data.row(cell.group(1), cell.group(2));
       assertThat(row).as(cell.group()).isNotNull();
-      ResultRow.Statistics of = row.figure(cell.group(3));
+      Metric metric =
+          Stream.of(Metric.values()).filter(each -> each.key.equals(cell.group(3))).findAny().get();
+      ResultRow.Statistics of = row.figure(metric);
       double mean = of.mean();
       assertThat(Double.parseDouble(cell.group(4).replaceAll("[^0-9.]", "")))
           .as(cell.group())
           .isCloseTo(
               mean, within(Math.max(mean / 20, Objects.requireNonNullElse(of.error(), 0.0))));
-      Metric metric = Metric.of(cell.group(3));
-      assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit()));
+
+      assertThat(cell.group(4)).isEqualTo(metric.estimate(of).formatMean(metric.unit));
       assertThat(Objects.toString(cell.group(5), ""))
           .isEqualTo(metric.estimate(of).formatInterval());
     }
@@ -263,7 +266,10 @@ final class ComparisonReportTest {
   @Test
   void informationalMetricsNeverFail() throws IOException {
     List<String> keys =
-        Metric.ALL.stream().filter(metric -> !metric.gatesRegression()).map(Metric::key).toList();
+        Stream.of(Metric.values())
+            .filter(metric -> !metric.gatesRegression)
+            .map(metric -> metric.key)
+            .toList();
 
     ComparisonReport report = report(33_000, writeScaledBaseline(0.1, keys.toArray(String[]::new)));
 

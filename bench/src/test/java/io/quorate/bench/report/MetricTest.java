@@ -30,8 +30,8 @@ final class MetricTest {
 
   @Test
   void noiseDependsOnMetricAndRunCount() {
-    Metric throughput = Metric.of("perSecond");
-    Metric tail = Metric.of("p99Millis");
+    Metric throughput = Metric.PER_SECOND;
+    Metric tail = Metric.P99;
 
     assertThat(throughput.withinNoise(summary(100, 100, 100), summary(91, 91, 91), 1)).isTrue();
     assertThat(throughput.withinNoise(summary(100, 100, 100), summary(89, 89, 89), 1)).isFalse();
@@ -41,9 +41,7 @@ final class MetricTest {
     assertThat(tail.withinNoise(summary(100, 95, 110), summary(144, 115, 150), 3)).isFalse();
     assertThat(tail.withinNoise(summary(100, 95, 110), summary(244, 109, 379), 2)).isTrue();
     assertThat(throughput.withinNoise(summary(100, 99, 101), summary(104, 103, 105), 3)).isTrue();
-    assertThat(
-            Metric.of("dollarsPerIdleMonth")
-                .withinNoise(summary(100, 100, 100), summary(101, 101, 101), 1))
+    assertThat(Metric.IDLE_COST.withinNoise(summary(100, 100, 100), summary(101, 101, 101), 1))
         .isFalse();
   }
 

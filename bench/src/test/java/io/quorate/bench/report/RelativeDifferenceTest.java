@@ -48,9 +48,7 @@ final class RelativeDifferenceTest {
           new ResultRow(
               "", "c" + i, indexes, 0, "", figures, List.of(), SampleRuns.GOOD, Map.of(), null));
     }
-    return !new MetricRanking(results(runs, rows), rows, Metric.of("perSecond"))
-        .winners()
-        .isEmpty();
+    return !new MetricRanking(results(runs, rows), rows, Metric.PER_SECOND).winners().isEmpty();
   }
 
   // Results.of would be too slow for thousands of trials.
