@@ -91,11 +91,17 @@ public final class BenchmarkStateMachine implements StateMachine {
     return apply(command);
   }
 
-  /**
-   * Applies a command without an {@link ApplyContext}. The adapters for third-party libraries call
-   * this method.
-   */
-  public byte[] apply(byte[] command) {
+  /** Applies a command for another library, which may run queries on other threads. */
+  public synchronized byte[] applyLocked(byte[] command) {
+    return apply(command);
+  }
+
+  /** Runs a query for another library. */
+  public synchronized byte[] queryLocked(byte[] query) {
+    return query(query);
+  }
+
+  byte[] apply(byte[] command) {
     awaitApplyTime();
     int client = Bytes.getInt(command, 0);
     int key = Bytes.getInt(command, 4);

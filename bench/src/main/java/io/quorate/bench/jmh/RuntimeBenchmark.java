@@ -8,7 +8,6 @@ import io.quorate.core.client.ClientOptions;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,6 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 public class RuntimeBenchmark {
-  private static final long TIMEOUT_SECONDS = 20;
 
   /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
@@ -69,8 +67,7 @@ public class RuntimeBenchmark {
   public String callbacks = "direct";
 
   private final byte[] command = BenchmarkCommands.payload();
-  private Semaphore permits = new Semaphore(0);
-  private volatile @Nullable Throwable failure;
+  private Window window = new Window(0);
   private @Nullable InMemoryBenchmarkCluster group;
   private @Nullable Session session;
 
@@ -122,9 +119,8 @@ public class RuntimeBenchmark {
     InMemoryBenchmarkCluster started =
         new InMemoryBenchmarkCluster(BenchmarkBackends.withoutLinger(backend), executor());
     group = started;
-    session = started.client().openSession().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    permits = new Semaphore(outstanding);
-    failure = null;
+    session = started.client().openSession().get(Window.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    window = new Window(outstanding);
   }
 
   /** Stops the group, even if a command failed. */
@@ -139,25 +135,10 @@ public class RuntimeBenchmark {
   /** Submits a command as soon as the in-flight limit allows. */
   @Benchmark
   public void submit(Counters counters) throws InterruptedException {
-    if (!permits.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-      throw new IllegalStateException(
-          "no command completed within " + TIMEOUT_SECONDS + " s" + requireCluster().describe());
+    if (!window.acquire()) {
+      throw new IllegalStateException("no command completed in time" + requireCluster().describe());
     }
-    Throwable failed = failure;
-    if (failed != null) {
-      throw new IllegalStateException("a benchmark command failed", failed);
-    }
-    var _ =
-        Objects.requireNonNull(session)
-            .submit(command)
-            .whenComplete((receipt, problem) -> onComplete(problem));
-  }
-
-  private void onComplete(@Nullable Throwable problem) {
-    if (problem != null) {
-      failure = problem;
-    }
-    permits.release();
+    window.releaseAfter(Objects.requireNonNull(session).submit(command));
   }
 
   private Executor executor() {

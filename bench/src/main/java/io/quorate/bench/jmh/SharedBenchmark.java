@@ -5,6 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Receipt;
 import io.quorate.api.Session;
+import io.quorate.core.check.Check;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.samples.counter.Counter;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,6 @@ public class SharedBenchmark {
   static final String GRPC = "grpc";
   static final List<String> VARIANTS = List.of(MEMORY, GRPC);
 
-  private static final long TIMEOUT_SECONDS = 30;
-
   /** The backend. {@link Benchmarks} replaces this default with all plugins on the class path. */
   @Param("raft")
   public String backend = "raft";
@@ -72,13 +70,12 @@ public class SharedBenchmark {
     @Param("256")
     public int callers = 256;
 
-    private final Semaphore completed = new Semaphore(0);
-    private volatile @Nullable Throwable failure;
+    private Window window = new Window(0);
 
     /** Makes all callers ready to submit. */
     @Setup
     public void start() {
-      completed.release(callers);
+      window = new Window(callers);
     }
 
     /**
@@ -87,30 +84,8 @@ public class SharedBenchmark {
      */
     @Setup(Level.Iteration)
     public void resume(SharedBenchmark benchmark) {
-      for (int idle = completed.drainPermits(); idle > 0; idle--) {
-        submit(benchmark);
-      }
-    }
-
-    private void submit(SharedBenchmark benchmark) {
-      var _ =
-          benchmark
-              .write()
-              .whenComplete((receipt, problem) -> {
-                if (problem != null) {
-                  failure = problem;
-                }
-                completed.release();
-              });
-    }
-
-    private void awaitCompletion() throws InterruptedException, TimeoutException {
-      if (!completed.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        throw new TimeoutException("no command completed within " + TIMEOUT_SECONDS + " s");
-      }
-      Throwable failed = failure;
-      if (failed != null) {
-        throw new IllegalStateException("a benchmark command failed", failed);
+      for (int idle = window.acquireAll(); idle > 0; idle--) {
+        window.releaseAfter(benchmark.write());
       }
     }
   }
@@ -130,7 +105,7 @@ public class SharedBenchmark {
           default -> throw new IllegalArgumentException("variant must be one of " + VARIANTS);
         };
     try {
-      session = started.client().openSession().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      session = started.client().openSession().get(Window.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       group = started;
     } finally {
       // JMH does not call the teardown method after a failed setup.
@@ -150,9 +125,9 @@ public class SharedBenchmark {
   @Benchmark
   @BenchmarkMode(Mode.Throughput)
   @OutputTimeUnit(TimeUnit.SECONDS)
-  public void writeThroughput(Callers callers) throws InterruptedException, TimeoutException {
-    callers.awaitCompletion();
-    callers.submit(this);
+  public void writeThroughput(Callers callers) throws InterruptedException {
+    Check.that(callers.window.acquire(), "no command completed in time");
+    callers.window.releaseAfter(write());
   }
 
   /** Submits one command and waits for its result. */

@@ -10,18 +10,23 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.bench.peers.LibraryReplica;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.NoOpLock;
@@ -64,9 +69,6 @@ public final class AeronContender implements Contender {
 
   private static final int ARCHIVE_PORT = 3;
 
-  /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
-  public AeronContender() {}
-
   @Override
   public boolean setWaiting(boolean waiting) {
     GATE.setClosed(waiting);
@@ -105,13 +107,21 @@ public final class AeronContender implements Contender {
     requireAddOpens();
     String driver = driverDirectory(setup, "n" + node);
     File directory = Path.of(setup.directory(), "n" + node).toFile();
-    CounterService service = new CounterService(setup.machine());
-    AeronReplica replica = new AeronReplica(service);
+    BenchmarkStateMachine counters = setup.machine();
+    CounterService service = new CounterService(counters);
+    Deque<AutoCloseable> parts = new ArrayDeque<>();
+    // The driver stops first, because closing the log while it is running would notify followers.
+    Replica replica =
+        new LibraryReplica(
+            counters,
+            service::status,
+            () -> CloseHelper.close(QUIET, parts.pollLast()),
+            () -> CloseHelper.closeAll(QUIET, parts));
     try {
-      replica.driver(MediaDriver.launch(driver(driver)));
-      replica.part(Archive.launch(archive(setup, node, driver, directory)));
-      replica.part(ConsensusModule.launch(consensus(setup, node, driver, directory)));
-      replica.part(
+      parts.push(MediaDriver.launch(driver(driver)));
+      parts.push(Archive.launch(archive(setup, node, driver, directory)));
+      parts.push(ConsensusModule.launch(consensus(setup, node, driver, directory)));
+      parts.push(
           ClusteredServiceContainer.launch(
               new ClusteredServiceContainer.Context()
                   .aeronDirectoryName(driver)

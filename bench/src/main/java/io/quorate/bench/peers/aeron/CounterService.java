@@ -11,7 +11,9 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.quorate.bench.compare.BenchmarkStateMachine;
+import io.quorate.bench.compare.Replica;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,30 +33,15 @@ final class CounterService implements ClusteredService {
   private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
   private @Nullable Cluster cluster;
   private volatile boolean isLeader;
-  private long count;
-  private volatile long applied;
+  private final AtomicLong applied = new AtomicLong();
 
   CounterService(BenchmarkStateMachine counters) {
     this.counters = counters;
   }
 
-  /** Returns true if this replica considers itself the leader. */
-  boolean isLeader() {
-    return isLeader;
-  }
-
-  /**
-   * Returns the number of client messages applied. Replicas at the same log position return the
-   * same value.
-   */
-  long applied() {
-    return applied;
-  }
-
-  byte[] answer(byte[] query) {
-    synchronized (counters) {
-      return counters.query(query);
-    }
+  /** Counts applied client messages, which is the same for replicas at the same log position. */
+  Replica.Status status() {
+    return new Replica.Status(isLeader, 0, applied.get());
   }
 
   @Override
@@ -71,15 +58,9 @@ final class CounterService implements ClusteredService {
       int length,
       Header header) {
     byte[] body = MessageCodec.bodyOfCall(buffer, offset, length);
-    byte[] answer;
-    if (MessageCodec.kind(buffer, offset) == MessageCodec.QUERY) {
-      answer = answer(body);
-    } else {
-      synchronized (counters) {
-        answer = counters.apply(body);
-      }
-    }
-    applied = ++count;
+    boolean query = MessageCodec.kind(buffer, offset) == MessageCodec.QUERY;
+    byte[] answer = query ? counters.queryLocked(body) : counters.applyLocked(body);
+    applied.incrementAndGet();
     if (session != null) {
       send(session, MessageCodec.answer(out, MessageCodec.number(buffer, offset), answer));
     }

@@ -28,10 +28,7 @@ final class CounterStateMachine extends StateMachineAdapter {
       ByteBuffer data = entries.getData();
       byte[] command = new byte[data.remaining()];
       data.duplicate().get(command);
-      byte[] answer;
-      synchronized (counters) {
-        answer = counters.apply(command);
-      }
+      byte[] answer = counters.applyLocked(command);
       applied = entries.getIndex();
       // Only the replica that received the command has a caller to respond to.
       @Nullable Closure done = entries.done();
@@ -42,12 +39,6 @@ final class CounterStateMachine extends StateMachineAdapter {
         done.run(Status.OK());
       }
       entries.next();
-    }
-  }
-
-  byte[] answer(byte[] query) {
-    synchronized (counters) {
-      return counters.query(query);
     }
   }
 

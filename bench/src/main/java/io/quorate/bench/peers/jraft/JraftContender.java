@@ -7,6 +7,7 @@ import com.alipay.remoting.log.BoltLoggerFactory;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -14,6 +15,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.ConnectionPool;
 import io.quorate.bench.compare.Contender;
@@ -21,6 +23,7 @@ import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.bench.peers.LibraryReplica;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -29,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * SOFAJRaft with its own RPC (Bolt) and its RocksDB log, which syncs by default.
@@ -69,9 +73,6 @@ public final class JraftContender implements Contender {
     }
   }
 
-  /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
-  public JraftContender() {}
-
   @Override
   public ContenderDescription describe(ClusterUnderTestConfig setup) {
     return new ContenderDescription(
@@ -100,7 +101,8 @@ public final class JraftContender implements Contender {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create " + directory, e);
     }
-    CounterStateMachine machine = new CounterStateMachine(setup.machine());
+    BenchmarkStateMachine counters = setup.machine();
+    CounterStateMachine machine = new CounterStateMachine(counters);
     NodeOptions options = new NodeOptions();
     options.setFsm(machine);
     options.setLogUri(directory.resolve("log").toString());
@@ -110,12 +112,31 @@ public final class JraftContender implements Contender {
     options.setInitialConf(new Configuration(peers(setup)));
     RaftGroupService service =
         new RaftGroupService(group(setup), peers(setup).get(node - 1), options);
-    service.getRpcServer().registerProcessor(new RequestProcessor(service::getRaftNode, machine));
+    service.getRpcServer().registerProcessor(new RequestProcessor(service::getRaftNode, counters));
     Node raft = service.start();
     if (raft == null) {
       throw new RunFailedException("failed to start SOFAJRaft replica n" + node);
     }
-    return new JraftReplica(service, raft, machine);
+    return new LibraryReplica(
+        counters,
+        () -> new Replica.Status(raft.isLeader(false), 0, machine.applied()),
+        () -> {
+          // A leader that shuts down while connected would ask a follower to start an election.
+          service.getRpcServer().shutdown();
+          ((NodeImpl) raft).getRpcService().shutdown();
+        },
+        () -> stop(service));
+  }
+
+  private static void stop(RaftGroupService service) throws InterruptedException {
+    try {
+      service.shutdown();
+    } catch (RejectedExecutionException e) {
+      // The first shutdown tried to transfer leadership over the closed connections. The node has
+      // now stepped down, so a second shutdown skips the transfer.
+      service.shutdown();
+    }
+    service.join();
   }
 
   /**

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** Handles client calls. Appends commands to the log, and serves queries using ReadIndex. */
 final class RequestProcessor implements RpcProcessor<RpcMessage> {
   private final Supplier<@Nullable Node> node;
-  private final CounterStateMachine machine;
+  private final BenchmarkStateMachine counters;
 
-  RequestProcessor(Supplier<@Nullable Node> node, CounterStateMachine machine) {
+  RequestProcessor(Supplier<@Nullable Node> node, BenchmarkStateMachine counters) {
     this.node = node;
-    this.machine = machine;
+    this.counters = counters;
   }
 
   @Override
@@ -70,7 +71,7 @@ final class RequestProcessor implements RpcProcessor<RpcMessage> {
     public void run(Status status, long index, byte[] context) {
       caller.sendResponse(
           status.isOk()
-              ? new RpcMessage(RpcMessage.ANSWER, machine.answer(query))
+              ? new RpcMessage(RpcMessage.ANSWER, counters.queryLocked(query))
               : new RpcMessage(
                   RpcMessage.UNCLEAR, String.valueOf(status).getBytes(StandardCharsets.UTF_8)));
     }

@@ -26,23 +26,15 @@ final class CounterStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     byte[] command = entry.getStateMachineLogEntry().getLogData().toByteArray();
-    byte[] answer;
-    synchronized (counters) {
-      answer = counters.apply(command);
-      updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-    }
+    byte[] answer = counters.applyLocked(command);
+    updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
     return CompletableFuture.completedFuture(message(answer));
   }
 
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return CompletableFuture.completedFuture(message(answer(request.getContent().toByteArray())));
-  }
-
-  byte[] answer(byte[] query) {
-    synchronized (counters) {
-      return counters.query(query);
-    }
+    return CompletableFuture.completedFuture(
+        message(counters.queryLocked(request.getContent().toByteArray())));
   }
 
   static Message message(byte[] bytes) {

@@ -2,6 +2,7 @@
 
 package io.quorate.bench.peers.ratis;
 
+import io.quorate.bench.compare.BenchmarkStateMachine;
 import io.quorate.bench.compare.ClusterUnderTestConfig;
 import io.quorate.bench.compare.ConnectionPool;
 import io.quorate.bench.compare.Contender;
@@ -9,6 +10,7 @@ import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
 import io.quorate.bench.compare.RunFailedException;
+import io.quorate.bench.peers.LibraryReplica;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +28,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
@@ -83,21 +86,35 @@ public final class RatisContender implements Contender {
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory));
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !setup.synced());
-    CounterStateMachine machine = new CounterStateMachine(setup.machine());
+    BenchmarkStateMachine counters = setup.machine();
     RaftGroup group = group(setup);
     try {
       RaftServer server =
           RaftServer.newBuilder()
               .setServerId(RaftPeerId.valueOf("n" + node))
               .setGroup(group)
-              .setStateMachine(machine)
+              .setStateMachine(new CounterStateMachine(counters))
               .setProperties(properties)
               .build();
       server.start();
-      return new RatisReplica(server, group.getGroupId(), machine);
+      // Closing the connections blocks too, so it is the first step of the stop.
+      return new LibraryReplica(
+          counters,
+          () -> status(server.getDivision(group.getGroupId()).getInfo()),
+          () -> {},
+          () -> {
+            try (server) {
+              server.getServerRpc().close();
+            }
+          });
     } catch (IOException e) {
       throw new RunFailedException("failed to start Ratis replica n" + node + ": " + e, e);
     }
+  }
+
+  private static Replica.Status status(DivisionInfo info) {
+    return new Replica.Status(
+        info.isLeader() && info.isLeaderReady(), info.getCurrentTerm(), info.getLastAppliedIndex());
   }
 
   @Override
