@@ -116,6 +116,13 @@ final class ScriptedPeers {
     return false;
   }
 
+  void expectElectionDuring(Runnable refused) {
+    if (!campaignsDuring(refused)) {
+      throw run.fail(
+          Property.ELECTION_TIMER, "the requests that n1 refused kept it from timing out");
+    }
+  }
+
   /** Delivers a message, given as its type and fields in the wire format of the exercise. */
   private void deliver(int from, long... numbers) {
     byte[] head = new byte[numbers.length * Long.BYTES];
