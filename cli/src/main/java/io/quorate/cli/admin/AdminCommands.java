@@ -12,12 +12,11 @@ import io.quorate.cli.recovery.RebuildCommand;
 import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
 import io.quorate.cli.recovery.VerifyCommand;
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.LeaderLookup;
-import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate admin}: operator commands for a running group or its files. */
@@ -64,10 +62,8 @@ public final class AdminCommands extends CommandGroup {
   @Command(
       name = "transfer",
       description = "Transfers leadership to another replica without losing commands.")
-  static final class TransferCommand extends Subcommand {
+  static final class TransferCommand extends ClientCommand {
     private static final long RETRY_BACKOFF_MILLIS = 100;
-
-    @Mixin private GroupConnectionOptions group;
 
     @Option(
         names = "--to",
@@ -76,29 +72,27 @@ public final class AdminCommands extends CommandGroup {
     private @Nullable String to;
 
     @Override
-    public Integer call() throws Exception {
-      try (QuorateClient client = group.connect()) {
-        ReplicaReport leader = LeaderLookup.await(client, group.timeout());
-        NodeId from = leader.protocol().self();
-        Optional<NodeId> target = Optional.ofNullable(to).map(name -> requireMember(client, name));
-        if (target.isPresent() && target.get().equals(from)) {
-          throw CommandException.failed(from + " is already the leader");
-        }
-        ReplicaReport former = transfer(client, leader, target);
-        NodeId elected =
-            LeaderLookup.awaitAfter(
-                    () -> LeaderLookup.status(client, group.timeout()),
-                    former.epoch(),
-                    group.timeout())
-                .node();
-        boolean asRequested = target.map(elected::equals).orElse(!elected.equals(former.node()));
-        out()
-            .println(
-                former.node()
-                    + " transferred leadership"
-                    + (asRequested ? " to " + elected : ", but the leader is now " + elected));
-        return 0;
+    protected int run(QuorateClient client) throws Exception {
+      ReplicaReport leader = LeaderLookup.await(client, group.timeout());
+      NodeId from = leader.protocol().self();
+      Optional<NodeId> target = Optional.ofNullable(to).map(name -> requireMember(client, name));
+      if (target.isPresent() && target.get().equals(from)) {
+        throw CommandException.failed(from + " is already the leader");
       }
+      ReplicaReport former = transfer(client, leader, target);
+      NodeId elected =
+          LeaderLookup.awaitAfter(
+                  () -> LeaderLookup.status(client, group.timeout()),
+                  former.epoch(),
+                  group.timeout())
+              .node();
+      boolean asRequested = target.map(elected::equals).orElse(!elected.equals(former.node()));
+      out()
+          .println(
+              former.node()
+                  + " transferred leadership"
+                  + (asRequested ? " to " + elected : ", but the leader is now " + elected));
+      return 0;
     }
 
     /**
@@ -136,8 +130,7 @@ public final class AdminCommands extends CommandGroup {
   @Command(
       name = "snapshot",
       description = "Takes a snapshot now, so that the log can be truncated.")
-  static final class SnapshotCommand extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  static final class SnapshotCommand extends ClientCommand {
 
     @Option(
         names = "--node",
@@ -146,30 +139,28 @@ public final class AdminCommands extends CommandGroup {
     private @Nullable String node;
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = group.connect()) {
-        // The file may be outdated, so find the current members and their addresses first.
-        LeaderLookup.status(client, group.timeout());
-        List<NodeId> nodes = new ArrayList<>();
-        if (node == null) {
-          nodes.addAll(client.members().keySet());
-        } else {
-          nodes.add(requireMember(client, node));
-        }
-        int failures = 0;
-        for (NodeId each : nodes) {
-          CompletableFuture<String> done =
-              client
-                  .takeSnapshot(each)
-                  .orTimeout(group.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                  .handle((nothing, failure) ->
-                      failure == null ? "" : ErrorHandler.describe(ErrorHandler.unwrap(failure)));
-          String failure = done.join();
-          failures += failure.isEmpty() ? 0 : 1;
-          out().println(each + (failure.isEmpty() ? " took a snapshot" : " failed: " + failure));
-        }
-        return failures == 0 ? 0 : 1;
+    protected int run(QuorateClient client) {
+      // The file may be outdated, so find the current members and their addresses first.
+      LeaderLookup.status(client, group.timeout());
+      List<NodeId> nodes = new ArrayList<>();
+      if (node == null) {
+        nodes.addAll(client.members().keySet());
+      } else {
+        nodes.add(requireMember(client, node));
       }
+      int failures = 0;
+      for (NodeId each : nodes) {
+        CompletableFuture<String> done =
+            client
+                .takeSnapshot(each)
+                .orTimeout(group.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                .handle(
+                    (nothing, failure) -> failure == null ? "" : ErrorHandler.describe(failure));
+        String failure = done.join();
+        failures += failure.isEmpty() ? 0 : 1;
+        out().println(each + (failure.isEmpty() ? " took a snapshot" : " failed: " + failure));
+      }
+      return failures == 0 ? 0 : 1;
     }
   }
 

@@ -66,7 +66,7 @@ final class CheckCommand extends Subcommand {
           // Request the status again, so that the timing excludes connection setup.
           samples.put(node, fetchStatus(client, node, group.statusTimeout()));
         } catch (CompletionException e) {
-          String reason = ErrorHandler.describe(ErrorHandler.unwrap(e));
+          String reason = ErrorHandler.describe(e);
           findings.add(new Finding(node, "health", CheckResult.BAD, reason));
         }
       }

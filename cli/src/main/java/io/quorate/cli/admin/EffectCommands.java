@@ -7,12 +7,11 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.PendingEffect;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.core.outbox.Origin;
 import io.quorate.node.GroupAdmin;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,8 +46,7 @@ import picocli.CommandLine.Parameters;
 final class EffectCommands extends CommandGroup {
 
   @Command(name = "list", description = "Lists pending effects, oldest first.")
-  static final class ListEffects extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  static final class ListEffects extends ClientCommand {
 
     @Option(names = "--dead", description = "List only dead letters.")
     private boolean dead;
@@ -64,24 +61,17 @@ final class EffectCommands extends CommandGroup {
     private boolean json;
 
     @Override
-    public Integer call() {
+    protected int run(QuorateClient client) {
       PrintWriter out = out();
       Table table = new Table("EFFECT", "TYPE", "KEY", "AGE", "FAILURES", "NEXT", "LAST FAILURE");
-      int count = 0;
-      try (QuorateClient client = group.connect()) {
-        for (PendingEffect listed : listEffects(client, dead, type)) {
-          count++;
-          if (json) {
-            out.println(toJson(listed, false));
-          } else {
-            table.add(toRow(listed));
-          }
-        }
-      }
-      if (count > 0 && !json) {
-        table.print(out);
-      } else if (!json) {
+      List<PendingEffect> all = listEffects(client, dead, type);
+      if (json) {
+        all.forEach(listed -> out.println(toJson(listed, false)));
+      } else if (all.isEmpty()) {
         out.println(dead ? "there are no dead letters" : "there are no pending effects");
+      } else {
+        all.forEach(listed -> table.add(toRow(listed)));
+        table.print(out);
       }
       return 0;
     }
@@ -100,8 +90,7 @@ final class EffectCommands extends CommandGroup {
   }
 
   @Command(name = "show", description = "Shows one effect with its payload.")
-  static final class ShowEffect extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  static final class ShowEffect extends ClientCommand {
 
     @Parameters(
         paramLabel = "<effect>",
@@ -112,16 +101,14 @@ final class EffectCommands extends CommandGroup {
     private boolean json;
 
     @Override
-    public Integer call() {
+    protected int run(QuorateClient client) {
       String id = validateId(effect);
-      try (QuorateClient client = group.connect()) {
-        Optional<PendingEffect> found = client.admin().effect(id).join();
-        print(
-            found.orElseThrow(() ->
-                CommandException.failed(
-                    "effect " + id + " was not found; it may have completed or been dropped")));
-        return 0;
-      }
+      Optional<PendingEffect> found = client.admin().effect(id).join();
+      print(
+          found.orElseThrow(() ->
+              CommandException.failed(
+                  "effect " + id + " was not found; it may have completed or been dropped")));
+      return 0;
     }
 
     private void print(PendingEffect listed) {
@@ -209,8 +196,7 @@ final class EffectCommands extends CommandGroup {
   }
 
   /** The base class of commands that update either the specified effects or all dead letters. */
-  abstract static class EffectUpdateCommand extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  abstract static class EffectUpdateCommand extends ClientCommand {
 
     @Parameters(
         paramLabel = "<effect>",
@@ -244,13 +230,8 @@ final class EffectCommands extends CommandGroup {
     void printWarning() {}
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = group.connect()) {
-        return updateEach(client);
-      }
-    }
+    protected int run(QuorateClient client) {
 
-    private int updateEach(QuorateClient client) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
         throw CommandException.usageError(
             "pass either effect ids (such as 4711.0) or --dead (optionally with --type)");
@@ -310,22 +291,17 @@ final class EffectCommands extends CommandGroup {
     object.put("next", describeNextAttempt(listed));
     object.put("last_failure", listed.lastFailure());
     if (withPayload) {
-      String text = decodeUtf8(effect.payload());
-      object.put(
-          text == null ? "payload_hex" : "payload", text == null ? payloadHex(effect) : text);
+      try {
+        object.put(
+            "payload",
+            StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(effect.payload()))
+                .toString());
+      } catch (CharacterCodingException e) {
+        object.put("payload_hex", HexFormat.of().formatHex(effect.payload()));
+      }
     }
     return object;
-  }
-
-  private static String payloadHex(Effect effect) {
-    return HexFormat.of().formatHex(effect.payload());
-  }
-
-  private static @Nullable String decodeUtf8(byte[] payload) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
   }
 }

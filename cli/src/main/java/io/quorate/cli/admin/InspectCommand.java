@@ -90,9 +90,7 @@ final class InspectCommand extends Subcommand {
   }
 
   private int listCommands(IndexRange range, PrintWriter out) {
-    if (json) {
-      throw CommandException.usageError("--json cannot be combined with --commands");
-    }
+    rejectCombination("--commands", "--json");
     Consumer<LoggedCommand> listing =
         new LoggedCommandPrinter(out).andThen(_ -> stopIfOutputLost());
     OfflineCommandReader.Summary log =

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
@@ -35,34 +36,31 @@ final class MemberCommands {
   @Command(
       name = "members",
       description = "Lists the members and shows which can fail without a loss of quorum.")
-  static final class ListMembers extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  static final class ListMembers extends ClientCommand {
 
     @Option(names = "--json", description = "Print one JSON object instead of a table.")
     private boolean json;
 
     @Override
-    public Integer call() throws InterruptedException {
-      try (QuorateClient client = group.connect()) {
-        LeaderMembershipView view = LeaderMembershipView.of(client, group.timeout());
-        PrintWriter out = out();
-        if (json) {
-          out.println(toJson(view));
-        } else {
-          Table table = new Table("NODE", "ADDRESS", "ROLE", "BEHIND", "ALIVE");
-          for (Member member : view.members()) {
-            table.add(
-                member.node().value(),
-                view.address(member),
-                member.part().word(),
-                view.formatLag(member.node()),
-                describeLiveness(view, member.node()));
-          }
-          table.print(out);
-          out.println(view.describeLastChange() + "; " + view.describeFaultTolerance());
+    protected int run(QuorateClient client) throws InterruptedException {
+      LeaderMembershipView view = LeaderMembershipView.of(client, group.timeout());
+      PrintWriter out = out();
+      if (json) {
+        out.println(toJson(view));
+      } else {
+        Table table = new Table("NODE", "ADDRESS", "ROLE", "BEHIND", "ALIVE");
+        for (Member member : view.members()) {
+          table.add(
+              member.node().value(),
+              view.address(member),
+              member.part().word(),
+              view.formatLag(member.node()),
+              describeLiveness(view, member.node()));
         }
-        return 0;
+        table.print(out);
+        out.println(view.describeLastChange() + "; " + view.describeFaultTolerance());
       }
+      return 0;
     }
 
     private static String describeLiveness(LeaderMembershipView view, NodeId node) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,8 +44,7 @@ final class SkipCommand extends Subcommand {
       description = "The configuration file to change.")
   private Path config;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private ConfirmationPrompt confirmation;
 
   @Override
   public Integer call() throws IOException {
@@ -63,9 +63,7 @@ final class SkipCommand extends Subcommand {
       out.println(
           "Skip the command only if no replica has applied it. Otherwise, the replicas will"
               + " diverge.");
-      if (!yes) {
-        ConfirmationPrompt.require("Type yes to continue: ", out);
-      }
+      confirmation.require(out);
       add(skipped, id);
       out.println("Updated " + config + ".");
     }

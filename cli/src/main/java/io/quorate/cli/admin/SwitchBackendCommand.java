@@ -5,6 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -47,8 +48,7 @@ final class SwitchBackendCommand extends Subcommand {
   @Option(names = "--dry-run", description = "Run the pre-switch checks without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private ConfirmationPrompt confirmation;
 
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
@@ -62,7 +62,9 @@ final class SwitchBackendCommand extends Subcommand {
             .withForce(force);
 
     try (QuorateClient client = group.connect();
-        var console = new BackendSwitchConsole(json ? err() : out(), err(), this::warn, yes)) {
+        var console =
+            new BackendSwitchConsole(
+                json ? err() : out(), err(), this::warn, confirmation.isSkipped())) {
       BackendSwitchResult result = client.switchBackend(options, console);
       if (json) {
         out().println(toJson(result));

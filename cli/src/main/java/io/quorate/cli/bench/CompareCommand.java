@@ -21,6 +21,8 @@ import io.quorate.bench.faults.FaultMatrixProcess;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.Results;
 import io.quorate.bench.report.SavedResults;
+import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Terminal;
 import io.quorate.node.GroupConfig;
@@ -39,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 
 /** Runs the same load and fault on several backends, and reports the results. */
 @Command(
@@ -56,25 +56,6 @@ import picocli.CommandLine.ParseResult;
     sortOptions = false,
     abbreviateSynopsis = true)
 public final class CompareCommand extends Subcommand {
-
-  /** The options that apply only when this command starts its own local groups. */
-  private static final List<String> LOCAL_OPTIONS =
-      List.of(
-          "--backends",
-          "--peers",
-          "--build",
-          "--replicas",
-          "--layout",
-          "--durability",
-          "--data-dir",
-          "--rtt",
-          "--s3",
-          "--s3-bucket",
-          "--s3-latency",
-          "--set",
-          "--machine",
-          "--overload",
-          "--apply-time");
 
   @Option(
       names = "--backends",
@@ -293,7 +274,7 @@ public final class CompareCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    Plan plan = buildPlan();
+    Plan plan = ArgumentUtils.parse("", this::buildPlan);
     List<RunResult> runs;
     FaultMatrixProcess matrix = includesFaultMatrix() ? new FaultMatrixProcess(backends) : null;
     try (matrix;
@@ -337,22 +318,18 @@ public final class CompareCommand extends Subcommand {
   }
 
   private Plan buildPlan() {
-    try {
-      SavedResults baseline = against == null ? null : SavedResults.read(against);
-      CompareOptions base = buildOptions(baseline);
-      ParameterSweep points =
-          sweep == null ? ParameterSweep.none(base) : ParameterSweep.parse(sweep, base);
-      if (baseline != null) {
-        ComparisonReport.check(points, baseline);
-      }
-      points.points().forEach(ContenderRegistry::check);
-      DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
-
-      createReportDirectory(directory);
-      return new Plan(points, disk, baseline);
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
+    SavedResults baseline = against == null ? null : SavedResults.read(against);
+    CompareOptions base = buildOptions(baseline);
+    ParameterSweep points =
+        sweep == null ? ParameterSweep.none(base) : ParameterSweep.parse(sweep, base);
+    if (baseline != null) {
+      ComparisonReport.check(points, baseline);
     }
+    points.points().forEach(ContenderRegistry::check);
+    DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
+
+    createReportDirectory(directory);
+    return new Plan(points, disk, baseline);
   }
 
   private CompareOptions buildOptions(@Nullable SavedResults baseline) {
@@ -361,19 +338,40 @@ public final class CompareCommand extends Subcommand {
     if (connections != null && connections < 1) {
       throw new IllegalArgumentException("--connections must be at least 1, was " + connections);
     }
-    rejectCombination("--config", LOCAL_OPTIONS);
-    rejectCombination("--build", List.of("--rtt", "--overload"));
-    rejectCombination("--machine", List.of("--payload", "--apply-time"));
+    // These options apply only when this command starts its own groups.
+    rejectCombination(
+        "--config",
+        "--backends",
+        "--peers",
+        "--build",
+        "--replicas",
+        "--layout",
+        "--durability",
+        "--data-dir",
+        "--rtt",
+        "--s3",
+        "--s3-bucket",
+        "--s3-latency",
+        "--set",
+        "--machine",
+        "--overload",
+        "--apply-time");
+    rejectCombination("--build", "--rtt", "--overload");
+    rejectCombination("--machine", "--payload", "--apply-time");
     rejectCombination(
         "--overload",
-        List.of("--peers", "--rate", "--reads", "--fault", "--callers", "--sweep", "--against"));
-    if (overload.isEnabled()
-        && !spec().commandLine().getParseResult().hasMatchedOption("--clients")) {
+        "--peers",
+        "--rate",
+        "--reads",
+        "--fault",
+        "--callers",
+        "--sweep",
+        "--against");
+    if (overload.isEnabled() && !isGiven("--clients")) {
       clients = OverloadOptions.CLIENTS;
     }
     // The ratios refer to the first contender, so two builds are best compared on one backend.
-    if (otherBuild != null
-        && !spec().commandLine().getParseResult().hasMatchedOption("--backends")) {
+    if (otherBuild != null && !isGiven("--backends")) {
       backends = List.of("raft");
     }
     var options = new CompareOptions.Builder();
@@ -443,22 +441,9 @@ public final class CompareCommand extends Subcommand {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "cannot create directory "
-              + directory
-              + ": "
-              + FileErrors.reason(e)
-              + ". Pass a writable directory to --report",
-          e);
-    }
-  }
-
-  private void rejectCombination(String option, List<String> others) {
-    ParseResult parsed = spec().commandLine().getParseResult();
-    for (String other : others) {
-      if (parsed.hasMatchedOption(option) && parsed.hasMatchedOption(other)) {
-        throw new IllegalArgumentException(other + " cannot be combined with " + option);
-      }
+      throw CommandException.usageError(
+          "cannot create directory %s: %s. Pass a writable directory to --report"
+              .formatted(directory, FileErrors.reason(e)));
     }
   }
 }

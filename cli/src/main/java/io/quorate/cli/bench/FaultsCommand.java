@@ -7,6 +7,7 @@ import io.quorate.bench.faults.FaultMatrix;
 import io.quorate.bench.faults.FaultScenario;
 import io.quorate.bench.report.FaultMatrixSection;
 import io.quorate.cli.sim.SeedRange;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.sim.Backends;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Computes the fault matrix, or replays one of its runs. */
 @Command(
@@ -74,7 +74,7 @@ public final class FaultsCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    List<FaultScenario> faults = checkOptions();
+    List<FaultScenario> faults = ArgumentUtils.parse("", this::checkOptions);
     if (trace != null) {
       writeTrace(trace, faults.getFirst());
     }
@@ -93,21 +93,15 @@ public final class FaultsCommand extends Subcommand {
     if (seeds.count() > SEEDS_MAX) {
       throw CommandException.usageError("--seed must cover at most " + SEEDS_MAX + " seeds");
     }
-    if (verbose && markdown) {
-      throw CommandException.usageError("--verbose cannot be combined with --markdown");
-    }
+    rejectCombination("--markdown", "--verbose");
     if (trace != null && (backends.size() > 1 || fault == null || seeds.count() > 1)) {
       throw CommandException.usageError(
           "--trace records a single run. Pass one value each to --backends, --fault and --seed");
     }
-    try {
-      CompareOptionParser.requireKnown("backend", backends, Backends.names());
-      return fault == null
-          ? List.of(FaultScenario.values())
-          : List.of(CompareOptionParser.parseEnum("--fault", fault, FaultScenario.values()));
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    CompareOptionParser.requireKnown("backend", backends, Backends.names());
+    return fault == null
+        ? List.of(FaultScenario.values())
+        : List.of(CompareOptionParser.parseEnum("--fault", fault, FaultScenario.values()));
   }
 
   private void writeTrace(Path file, FaultScenario scenario) throws IOException {

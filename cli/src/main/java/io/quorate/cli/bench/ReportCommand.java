@@ -5,6 +5,8 @@ package io.quorate.cli.bench;
 import io.quorate.bench.FileErrors;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.SavedResults;
+import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Renders or compares the results that {@code quorate compare} has saved. */
@@ -52,7 +53,7 @@ public final class ReportCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    ComparisonReport report = load();
+    ComparisonReport report = ArgumentUtils.parse("", this::load);
     out().print(report.text(verbose));
     out().flush();
     try {
@@ -73,16 +74,11 @@ public final class ReportCommand extends Subcommand {
 
   private ComparisonReport load() {
     if (output.toString().endsWith(".json")) {
-      throw new ParameterException(
-          spec().commandLine(), "--output must be an HTML file, was " + output);
+      throw CommandException.usageError("--output must be an HTML file, was " + output);
     }
-    try {
-      SavedResults older = SavedResults.read(first);
-      return second == null
-          ? ComparisonReport.of(older.results(), null)
-          : ComparisonReport.of(SavedResults.read(second).results(), older);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    SavedResults older = SavedResults.read(first);
+    return second == null
+        ? ComparisonReport.of(older.results(), null)
+        : ComparisonReport.of(SavedResults.read(second).results(), older);
   }
 }

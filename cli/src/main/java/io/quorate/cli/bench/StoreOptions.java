@@ -4,6 +4,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.bench.compare.CompareOptions.ObjectStoreOptions;
 import io.quorate.bench.compare.PriceList;
+import io.quorate.cli.support.ArgumentUtils;
 import io.quorate.s3.endpoint.LatencyModel;
 import java.net.URI;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ final class StoreOptions {
   }
 
   private URI uri() {
-    if (!endpoint.matches("https?://\\S+") || URI.create(endpoint).getHost() == null) {
+    if (ArgumentUtils.parseUrl(endpoint).isEmpty()) {
       throw new IllegalArgumentException(
           "--s3 must be 'embedded' or a URL such as"
               + " https://s3.eu-central-1.amazonaws.com, was \""

@@ -7,6 +7,8 @@ import io.quorate.bench.compare.ContenderRegistry;
 import io.quorate.bench.ycsb.YcsbResult;
 import io.quorate.bench.ycsb.YcsbRunner;
 import io.quorate.bench.ycsb.YcsbWorkload;
+import io.quorate.cli.support.ArgumentUtils;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,9 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Runs YCSB's core workloads on each backend, and prints their throughput. */
 @Command(
@@ -78,28 +80,27 @@ public final class YcsbCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Set<YcsbWorkload> selected = new LinkedHashSet<>();
-    YcsbRunner runner;
-    try {
-      if (backends.isEmpty() || workloads.isEmpty()) {
-        throw new IllegalArgumentException("--backends and --workloads must not be empty");
-      }
-      CompareOptionParser.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
-      workloads.forEach(name ->
-          selected.add(
-              CompareOptionParser.parseEnum(
-                  "--workloads", name.toLowerCase(Locale.ROOT), YcsbWorkload.values())));
-      runner = new YcsbRunner(records, operations, threads, directory);
-      CompareCommand.createReportDirectory(directory);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
-    }
+    Set<YcsbWorkload> selected = ArgumentUtils.parse("", this::checkOptions);
+    YcsbRunner runner =
+        ArgumentUtils.parse("", () -> new YcsbRunner(records, operations, threads, directory));
+    CompareCommand.createReportDirectory(directory);
     List<Map<YcsbWorkload, YcsbResult>> results = new ArrayList<>();
     for (String backend : backends) {
       results.add(runner.run(backend, selected, err()::println));
     }
     print(selected, results);
     return 0;
+  }
+
+  private Set<YcsbWorkload> checkOptions() {
+    if (backends.isEmpty() || workloads.isEmpty()) {
+      throw CommandException.usageError("--backends and --workloads must not be empty");
+    }
+    CompareOptionParser.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
+    return workloads.stream()
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .map(name -> CompareOptionParser.parseEnum("--workloads", name, YcsbWorkload.values()))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private void print(Set<YcsbWorkload> selected, List<Map<YcsbWorkload, YcsbResult>> results) {

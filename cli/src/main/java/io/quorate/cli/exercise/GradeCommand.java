@@ -89,9 +89,7 @@ final class GradeCommand extends Subcommand {
   }
 
   private List<Stage> selectStages() {
-    if (onlyTest != null && lastStage != null) {
-      throw CommandException.usageError("--test cannot be combined with --stage");
-    }
+    rejectCombination("--stage", "--test");
     if (onlyTest != null) {
       var names = Stage.ALL.stream().flatMap(stage -> stage.tests().stream()).map(Stage.Test::name);
       requireKnown("--test", onlyTest, names.toList());

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** A source of keys and values to load, in a repeatable order. */
 interface BulkLoadSource {
@@ -20,13 +19,10 @@ interface BulkLoadSource {
    */
   int VALUE_LENGTH_MAX = 1 << 24;
 
-  /** A sequential reader of items. */
-  interface ItemReader extends AutoCloseable {
-    /** Returns the next item, or null at the end. Its revision is not used. */
-    @Nullable Item next() throws IOException;
-
-    @Override
-    void close() throws IOException;
+  /** Receives items, whose revisions are not used. */
+  interface ItemSink {
+    /** Returns false to stop. Lines count the items from 1. */
+    boolean accept(long line, Item item) throws InterruptedException;
   }
 
   /** Returns the ID of this bulk load. The same input always produces the same ID. */
@@ -58,8 +54,8 @@ interface BulkLoadSource {
     }
   }
 
-  /** Opens a reader at the first item. */
-  ItemReader open() throws IOException;
+  /** Passes the items to a sink, starting with the first. */
+  void read(ItemSink sink) throws IOException, InterruptedException;
 
   /** A source of generated keys and values. */
   record GeneratedSource(long count, int valueBytes, String prefix) implements BulkLoadSource {
@@ -76,27 +72,18 @@ interface BulkLoadSource {
     }
 
     @Override
-    public ItemReader open() {
+    public void read(ItemSink sink) throws InterruptedException {
       SplittableRandom random = new SplittableRandom(1);
-      return new ItemReader() {
-        private long generated;
-
-        @Override
-        public @Nullable Item next() {
-          if (generated == count) {
-            return null;
-          }
-          StringBuilder value = new StringBuilder(valueBytes);
-          while (value.length() < valueBytes) {
-            value.append((char) ('a' + random.nextInt(26)));
-          }
-          return new Item(
-              String.format(Locale.ROOT, "%s%09d", prefix, ++generated), value.toString(), 0);
+      for (long line = 1; line <= count; line++) {
+        StringBuilder value = new StringBuilder(valueBytes);
+        while (value.length() < valueBytes) {
+          value.append((char) ('a' + random.nextInt(26)));
         }
-
-        @Override
-        public void close() {}
-      };
+        String key = String.format(Locale.ROOT, "%s%09d", prefix, line);
+        if (!sink.accept(line, new Item(key, value.toString(), 0))) {
+          return;
+        }
+      }
     }
   }
 }

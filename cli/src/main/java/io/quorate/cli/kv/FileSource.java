@@ -8,6 +8,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.node.config.TextFiles;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -56,7 +57,10 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
   }
 
   /** An item reader that tracks line numbers. */
-  interface ItemParser extends ItemReader {
+  interface ItemParser extends Closeable {
+    /** Returns the next item, or null at the end. */
+    @Nullable Item next() throws IOException;
+
     /** Returns the line on which the last item read starts. */
     long line();
 
@@ -108,24 +112,15 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
   }
 
   @Override
-  public ItemReader open() throws IOException {
-    ItemParser items = createParser(Files.newInputStream(file), options);
-    return new ItemReader() {
-      @Override
-      public @Nullable Item next() throws IOException {
-        try {
-          return items.next();
-        } catch (InvalidItemException | CharacterCodingException e) {
-          throw CommandException.failed(
-              options.name + " changed during the load: " + e.getMessage());
-        }
+  public void read(ItemSink sink) throws IOException, InterruptedException {
+    try (ItemParser items = createParser(Files.newInputStream(file), options)) {
+      Item item = items.next();
+      for (long line = 1; item != null && sink.accept(line, item); line++) {
+        item = items.next();
       }
-
-      @Override
-      public void close() throws IOException {
-        items.close();
-      }
-    };
+    } catch (InvalidItemException | CharacterCodingException e) {
+      throw CommandException.failed(options.name + " changed during the load: " + e.getMessage());
+    }
   }
 
   /** Detects the format: JSON starts with a brace or a bracket, and a table header does not. */

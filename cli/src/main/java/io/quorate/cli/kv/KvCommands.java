@@ -9,13 +9,12 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.StandardStream;
-import io.quorate.cli.support.Subcommand;
 import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
@@ -56,8 +55,7 @@ import picocli.CommandLine.Parameters;
 public final class KvCommands extends CommandGroup {
 
   /** The options and output formats of the commands that access single keys or ranges. */
-  abstract static class StoreCommand extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  abstract static class StoreCommand extends ClientCommand {
 
     @Option(names = "--json", description = "Print one JSON object per line.")
     boolean json;
@@ -66,10 +64,8 @@ public final class KvCommands extends CommandGroup {
     abstract int run(ReplicatedLog log) throws InterruptedException;
 
     @Override
-    public Integer call() throws InterruptedException {
-      try (QuorateClient client = group.connect()) {
-        return run(client.log());
-      }
+    protected int run(QuorateClient client) throws InterruptedException {
+      return run(client.log());
     }
 
     void print(String text, ObjectNode object) {
@@ -119,6 +115,18 @@ public final class KvCommands extends CommandGroup {
           .put("revision", written.revision())
           .put("existed", written.existed());
     }
+  }
+
+  /** A command that reads the keys with a prefix. */
+  abstract static class RangeCommand extends StoreCommand {
+    @Mixin ReadOptions reads;
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "<prefix>",
+        defaultValue = "",
+        description = "Include only keys with this prefix.")
+    String prefix;
   }
 
   private static ObjectNode toJson(Item item) {
@@ -251,16 +259,7 @@ public final class KvCommands extends CommandGroup {
       name = "scan",
       description = "Prints keys and values in ascending key order.",
       footer = {"", "Each page is read atomically, but a scan of several pages is not."})
-  static final class Scan extends StoreCommand {
-    @Mixin private ReadOptions reads;
-
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "<prefix>",
-        defaultValue = "",
-        description = "Include only keys with this prefix.")
-    private String prefix;
-
+  static final class Scan extends RangeCommand {
     @Option(
         names = "--limit",
         paramLabel = "<n>",
@@ -294,18 +293,9 @@ public final class KvCommands extends CommandGroup {
   @Command(
       name = "watch",
       description = "Prints changes as they happen, until interrupted or the group is unavailable.")
-  static final class Watch extends StoreCommand {
+  static final class Watch extends RangeCommand {
     private static final int PAGE_SIZE = 500;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
-
-    @Mixin private ReadOptions reads;
-
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "<prefix>",
-        defaultValue = "",
-        description = "Include only keys with this prefix.")
-    private String prefix;
 
     @Option(
         names = "--since",
@@ -332,7 +322,7 @@ public final class KvCommands extends CommandGroup {
     private Duration eventTimeout = IDLE_TIMEOUT;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws Exception {
       if (count != null && count < 0) {
         throw CommandException.usageError("--count cannot be negative, was " + count);
       }

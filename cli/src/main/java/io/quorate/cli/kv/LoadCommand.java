@@ -2,41 +2,26 @@
 
 package io.quorate.cli.kv;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.api.error.CommandTooLarge;
 import io.quorate.cli.kv.BulkLoadSource.GeneratedSource;
-import io.quorate.cli.kv.BulkLoadSource.LargestItem;
 import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.support.CommandException;
-import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupConnectionOptions;
 import io.quorate.cli.support.Json;
-import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.config.DataSize;
 import io.quorate.samples.kv.KvClient;
-import io.quorate.samples.kv.KvCommand;
-import io.quorate.samples.kv.KvCommand.EndLoad;
-import io.quorate.samples.kv.KvCommand.LoadLine;
-import io.quorate.samples.kv.KvResult.Item;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -44,13 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code quorate kv load}: bulk-loads keys, applying each exactly once.
- *
- * <p>The progress of a load is part of the replicated state: each line is applied atomically with
- * its line number (see {@link LoadLine}). A load can therefore be stopped or killed at any point
- * and resumed from any machine at any later time, without applying a line twice.
- */
+/** {@code quorate kv load}: bulk-loads keys, applying each exactly once. */
 @Command(
     name = "load",
     description = "Bulk-loads keys and values. An interrupted load can be resumed.",
@@ -66,9 +45,6 @@ import picocli.CommandLine.Parameters;
     })
 final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;
-
-  /** Commands up to this size are accepted under any valid {@code limits.command} setting. */
-  private static final int SMALL_BYTES = 1000;
 
   @Mixin private GroupConnectionOptions group;
 
@@ -131,27 +107,14 @@ final class LoadCommand extends Subcommand {
     private @Nullable Long generate;
   }
 
-  /** Tracks the outcomes of the submitted lines. */
-  private static final class LoadProgress {
-    private final Semaphore permits;
-    private final AtomicLong applied;
-    private final AtomicLong repeated = new AtomicLong();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-
-    LoadProgress(int outstanding, long resumedAfter) {
-      permits = new Semaphore(outstanding);
-      applied = new AtomicLong(resumedAfter);
-    }
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (outstanding < 1 || outstanding > OUTSTANDING_MAX) {
       throw CommandException.usageError(
           "--outstanding must be between 1 and " + OUTSTANDING_MAX + ", was " + outstanding);
     }
-    InputOptions given = input;
-    if (given != null && given.generate != null) {
+    InputOptions given = Objects.requireNonNull(input);
+    if (given.generate != null) {
       if (given.generate < 1) {
         throw CommandException.usageError("--generate must be positive, was " + given.generate);
       }
@@ -161,11 +124,8 @@ final class LoadCommand extends Subcommand {
       warnIfGiven("with --generate", "--encoding", "--ignore");
       return load(new GeneratedSource(given.generate, valueSize.toIntBytes(), keyPrefix));
     }
-    if (given == null || given.file == null) {
-      throw new IllegalStateException("either a file or --generate is required");
-    }
     warnIfGiven("without --generate", "--value-size", "--key-prefix");
-    Path file = given.file;
+    Path file = Objects.requireNonNull(given.file);
     boolean standardInput = file.toString().equals("-");
     ParseOptions form =
         new ParseOptions(standardInput ? "standard input" : file.toString(), encoding, ignored);
@@ -188,7 +148,7 @@ final class LoadCommand extends Subcommand {
 
   private void warnIfGiven(String condition, String... options) {
     for (String option : options) {
-      if (spec().commandLine().getParseResult().hasMatchedOption(option)) {
+      if (isGiven(option)) {
         warn(option + " has no effect " + condition);
       }
     }
@@ -196,131 +156,38 @@ final class LoadCommand extends Subcommand {
 
   private int load(BulkLoadSource source) throws IOException, InterruptedException {
     if (dryRun) {
-      print(source);
+      source.read((line, item) -> {
+        out().println(Json.object().put("key", item.key()).put("value", item.value()));
+        stopIfOutputLost();
+        return true;
+      });
       return 0;
     }
     try (QuorateClient client = group.connect();
         KvClient store = KvClient.open(client.log()).join()) {
-      return load(source, store);
+      print(new BulkLoad(source, store, outstanding).run(err()));
+      return 0;
     }
   }
 
-  private void print(BulkLoadSource source) throws IOException {
-    try (BulkLoadSource.ItemReader lines = source.open()) {
-      for (Item item = lines.next(); item != null; item = lines.next()) {
-        out().println(Json.object().put("key", item.key()).put("value", item.value()));
-        stopIfOutputLost();
-      }
-    }
-  }
-
-  private int load(BulkLoadSource source, KvClient store) throws IOException, InterruptedException {
-    PrintWriter err = err();
-    long before = store.loadedLines(source.id()).join();
-    if (before > 0) {
-      err.println("resuming after the first " + FormatUtils.formatCount(before) + " keys");
-    } else {
-      checkCommandSize(source.largest(), store);
-    }
-    LoadProgress progress = new LoadProgress(outstanding, before);
-    ProgressBar bar = new ProgressBar(err, source.count(), before);
-    send(source, store, before, progress, bar);
-    while (!progress.permits.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
-      bar.update(progress.applied.get());
-    }
-    bar.finish(progress.applied.get());
-    Throwable failure = progress.failure.get();
-    if (failure != null) {
-      throw CommandException.failed(
-          "stopped after "
-              + FormatUtils.formatCount(progress.applied.get())
-              + " of "
-              + FormatUtils.formatCount(source.count())
-              + " keys: "
-              + ErrorHandler.describe(ErrorHandler.unwrap(failure))
-              + ". Run the same command to resume");
-    }
-    store.endLoad(source.id()).join();
-    printSummary(source.count(), before, progress, bar.elapsedSeconds());
-    return 0;
-  }
-
-  /**
-   * Checks that the largest command is within the group's size limit. Only the replicas know the
-   * limit, so this method submits a test command of the same size. The test command ends a
-   * nonexistent bulk load and therefore has no effect.
-   */
-  private static void checkCommandSize(LargestItem largest, KvClient store) {
-    if (largest.bytes() <= SMALL_BYTES) {
-      return;
-    }
-    String name = " ".repeat(largest.bytes());
-    int overheadBytes = KvCommand.encode(new EndLoad(name)).length - largest.bytes();
-    try {
-      store.endLoad(name.substring(overheadBytes)).join();
-    } catch (CompletionException e) {
-      if (ErrorHandler.unwrap(e) instanceof CommandTooLarge known) {
-        throw CommandException.usageError(largest.location() + ": " + ErrorHandler.describe(known));
-      }
-      throw e;
-    }
-  }
-
-  private void send(
-      BulkLoadSource source, KvClient store, long skip, LoadProgress progress, ProgressBar bar)
-      throws IOException, InterruptedException {
-    try (BulkLoadSource.ItemReader lines = source.open()) {
-      long line = 0;
-      Item item = lines.next();
-      while (item != null && progress.failure.get() == null) {
-        line++;
-        if (line > skip) {
-          while (!progress.permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-            bar.update(progress.applied.get());
-          }
-          bar.update(progress.applied.get());
-          sendOne(store, new LoadLine(source.id(), line, item.key(), item.value()), progress);
-        }
-        item = lines.next();
-      }
-    }
-  }
-
-  private static void sendOne(KvClient store, LoadLine line, LoadProgress progress) {
-    var _ =
-        store
-            .loadLine(line)
-            .whenComplete((loaded, failure) -> {
-              if (failure != null) {
-                progress.failure.compareAndSet(null, failure);
-              } else {
-                progress.applied.incrementAndGet();
-                if (loaded.repeated()) {
-                  progress.repeated.incrementAndGet();
-                }
-              }
-              progress.permits.release();
-            });
-  }
-
-  private void printSummary(long count, long resumedAfter, LoadProgress progress, double seconds) {
-    PrintWriter out = out();
-    long sent = count - resumedAfter;
+  private void print(BulkLoad.Result result) {
+    long sent = result.keys() - result.resumedAfter();
     if (json) {
-      ObjectNode object = Json.object();
-      object.put("keys", count);
-      object.put("resumed_after", resumedAfter);
-      object.put("repeated", progress.repeated.get());
-      object.put("seconds", seconds);
-      out.println(object);
+      out()
+          .println(
+              Json.object()
+                  .put("keys", result.keys())
+                  .put("resumed_after", result.resumedAfter())
+                  .put("repeated", result.repeated())
+                  .put("seconds", result.seconds()));
     } else {
-      out.println(
-          String.format(
+      out()
+          .printf(
               Locale.ROOT,
-              "loaded %s keys in %.1f s (%s/s)",
-              FormatUtils.formatCount(sent),
-              seconds,
-              FormatUtils.formatCount(Math.round(sent / Math.max(seconds, 1e-3)))));
+              "loaded %,d keys in %.1f s (%,.0f/s)%n",
+              sent,
+              result.seconds(),
+              sent / Math.max(result.seconds(), 1e-3));
     }
   }
 }

@@ -2,11 +2,10 @@
 
 package io.quorate.cli.lock;
 
+import io.quorate.cli.support.ClientCommand;
 import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.FormatUtils;
-import io.quorate.cli.support.GroupConnectionOptions;
-import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.coordination.Coordination;
 import io.quorate.coordination.Holder;
@@ -15,7 +14,6 @@ import io.quorate.node.QuorateClient;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,16 +28,14 @@ import picocli.CommandLine.Parameters;
     })
 public final class LocksCommands extends CommandGroup {
   /** A command that uses the coordination service of a running group. */
-  abstract static class LocksCommand extends Subcommand {
-    @Mixin private GroupConnectionOptions group;
+  abstract static class LocksCommand extends ClientCommand {
 
     abstract void run(Coordination coordination);
 
     @Override
-    public Integer call() {
-      try (QuorateClient client = group.connect();
-          Coordination coordination = Coordination.of(client.log())) {
-        // Any release can answer this, so it distinguishes another state machine from an old one.
+    protected int run(QuorateClient client) {
+      try (Coordination coordination = Coordination.of(client.log())) {
+        // A read reveals another state machine without writing to it.
         LockErrors.explain(coordination.lock("any")::holder);
         run(coordination);
         return 0;

@@ -45,8 +45,7 @@ public final class AcceptCommand extends Subcommand {
               + " accepting results. Refused if it has a snapshot, or its log has another name.")
   private @Nullable String machineName;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private ConfirmationPrompt confirmation;
 
   @Override
   public Integer call() throws IOException {
@@ -57,23 +56,23 @@ public final class AcceptCommand extends Subcommand {
         throw CommandException.usageError(
             "--machine-name is empty. Pass the result of StateMachine.name()");
       }
-      if (!yes) {
+      if (!confirmation.isSkipped()) {
         out.println(
             node
                 + " will apply its log with "
                 + machineName
                 + ", whichever state machine wrote it.");
-        ConfirmationPrompt.require("Type yes to continue: ", out);
+        confirmation.require(out);
       }
       String old = ResultAcceptance.acceptName(effective, machineName);
       out.println(
           "Changed the state machine of " + node + " from '" + old + "' to '" + machineName + "'.");
       return 0;
     }
-    if (!yes) {
+    if (!confirmation.isSkipped()) {
       out.println(
           node + " will serve its state, even if it contradicts results that clients received.");
-      ConfirmationPrompt.require("Type yes to continue: ", out);
+      confirmation.require(out);
     }
     ResultAcceptance accepted = ResultAcceptance.run(effective);
     out.println("Accepted the results of " + node + " up to command " + accepted.index() + ".");

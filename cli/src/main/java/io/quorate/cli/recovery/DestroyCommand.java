@@ -48,8 +48,7 @@ public final class DestroyCommand extends Subcommand {
       description = "Destroy only the group with this id. Needed if most members are down.")
   private @Nullable String groupId;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private ConfirmationPrompt confirmation;
 
   @Override
   public Integer call() throws IOException {
@@ -108,8 +107,6 @@ public final class DestroyCommand extends Subcommand {
         .println(
             "All data of group %s%s will be permanently deleted, on every member."
                 .formatted(group, id.isKnown() ? " with id " + id : ""));
-    if (!yes) {
-      ConfirmationPrompt.require("Type yes to continue: ", out());
-    }
+    confirmation.require(out());
   }
 }

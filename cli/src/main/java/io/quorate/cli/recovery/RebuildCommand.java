@@ -66,8 +66,7 @@ public final class RebuildCommand extends Subcommand {
   @Option(names = "--dry-run", description = "Print the plan without changing anything.")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private ConfirmationPrompt confirmation;
 
   @Override
   public Integer call() throws IOException {
@@ -81,7 +80,7 @@ public final class RebuildCommand extends Subcommand {
         return 0;
       }
       stopIfOutputLost();
-      if (!yes) {
+      if (!confirmation.isSkipped()) {
         ConfirmationPrompt.require("Type 'yes' to rebuild the log: ", out);
       }
       long floor = rebuilder.execute(plan);

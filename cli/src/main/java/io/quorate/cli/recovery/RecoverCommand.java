@@ -110,17 +110,9 @@ public final class RecoverCommand extends Subcommand {
     if (moved || copy) {
       return declare();
     }
-    if (survivor != null && (lostDisk || node != null)) {
-      throw CommandException.usageError(
-          "--force-members cannot be combined with --lost-disk or --node");
-    }
-    if (readmit && (survivor != null || lostDisk || json)) {
-      throw CommandException.usageError(
-          "--readmit cannot be combined with --force-members, --lost-disk or --json");
-    }
-    if (lostDisk && dryRun) {
-      throw CommandException.usageError("--dry-run cannot be combined with --lost-disk");
-    }
+    rejectCombination("--force-members", "--lost-disk", "--node");
+    rejectCombination("--readmit", "--force-members", "--lost-disk", "--json");
+    rejectCombination("--lost-disk", "--dry-run");
     if (readmit) {
       return readmit();
     }

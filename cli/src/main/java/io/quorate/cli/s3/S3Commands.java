@@ -22,7 +22,6 @@ import io.quorate.s3.probe.StoreRequirement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -225,17 +224,11 @@ public final class S3Commands extends CommandGroup {
     }
 
     private static URI parseEndpoint(String endpoint) {
-      try {
-        URI uri = new URI(endpoint);
-        if (uri.getHost() != null
-            && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
-          return uri;
-        }
-      } catch (URISyntaxException e) {
-        // Fall through to the invalid endpoint error below.
-      }
-      throw CommandException.usageError(
-          "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000".formatted(endpoint));
+      return ArgumentUtils.parseUrl(endpoint)
+          .orElseThrow(() ->
+              CommandException.usageError(
+                  "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000"
+                      .formatted(endpoint)));
     }
 
     private static void print(

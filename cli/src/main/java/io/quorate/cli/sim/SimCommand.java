@@ -54,7 +54,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 
 /** {@code quorate sim}: runs one deterministic simulation of a group per seed. */
 @Command(
@@ -264,12 +263,7 @@ public final class SimCommand extends Subcommand {
   }
 
   private void checkOptions() {
-    for (String other : List.of("--switch", "--scenario", "--without", "--audit", "--columns")) {
-      if (operator && spec().commandLine().getParseResult().hasMatchedOption(other)) {
-        throw CommandException.usageError(
-            other + " cannot be combined with --operator. Remove one of them");
-      }
-    }
+    rejectCombination("--operator", "--switch", "--scenario", "--without", "--audit", "--columns");
     if (operator && trace != null && backend.strip().equalsIgnoreCase(ALL)) {
       throw CommandException.usageError("--operator can write the --trace of only one backend");
     }
@@ -285,7 +279,7 @@ public final class SimCommand extends Subcommand {
       throw CommandException.usageError("--time must be positive");
     }
     for (String other : List.of("--faults", "--features")) {
-      if (scenario != null && spec().commandLine().getParseResult().hasMatchedOption(other)) {
+      if (scenario != null && isGiven(other)) {
         throw CommandException.usageError(
             other + " cannot be combined with --scenario. Set it in the file instead");
       }
@@ -315,8 +309,8 @@ public final class SimCommand extends Subcommand {
       return;
     }
     Rule rule = Rule.named(without);
-    ParseResult given = spec().commandLine().getParseResult();
-    if (!given.hasMatchedOption("--backend")) {
+
+    if (!isGiven("--backend")) {
       backend = rule.protocols().get(0);
     } else if (!backend.equalsIgnoreCase(ALL)
         && !rule.protocols().contains(backend.toLowerCase(Locale.ROOT))) {
@@ -328,7 +322,7 @@ public final class SimCommand extends Subcommand {
               + ", but --backend is "
               + backend);
     }
-    if (scenario != null && !given.hasMatchedOption("--minimise")) {
+    if (scenario != null && !isGiven("--minimise")) {
       minimise = Duration.ZERO;
     }
     Rule.leaveOut(rule);

@@ -43,7 +43,7 @@ final class HostStatus {
                   + " quorate.access.read");
         }
       } catch (CompletionException e) {
-        failures.put(address, ErrorHandler.describe(ErrorHandler.unwrap(e)));
+        failures.put(address, ErrorHandler.describe(e));
       }
     });
     rows.sort(Comparator.comparing(Row::status));

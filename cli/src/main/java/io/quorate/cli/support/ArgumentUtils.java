@@ -5,7 +5,10 @@ package io.quorate.cli.support;
 import io.quorate.api.NodeId;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Quantities;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.TypeConversionException;
 
@@ -20,7 +23,7 @@ public final class ArgumentUtils {
   public static <T> T parse(String prefix, Supplier<T> parser) {
     try {
       return parser.get();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | ArithmeticException e) {
       throw CommandException.usageError(prefix + e.getMessage());
     }
   }
@@ -52,6 +55,16 @@ public final class ArgumentUtils {
       return parser.get();
     } catch (IllegalArgumentException e) {
       throw new TypeConversionException(e.getMessage());
+    }
+  }
+
+  /** Parses an HTTP or HTTPS URL, or returns empty if the text is not one. */
+  public static Optional<URI> parseUrl(String text) {
+    try {
+      return Optional.of(new URI(text))
+          .filter(uri -> uri.getHost() != null && text.matches("https?:.*"));
+    } catch (URISyntaxException e) {
+      return Optional.empty();
     }
   }
 }

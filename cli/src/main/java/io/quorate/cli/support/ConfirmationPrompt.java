@@ -8,10 +8,26 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Option;
 
-/** Asks the operator for confirmation before a step that cannot be undone. */
+/**
+ * Asks the operator for confirmation before a step that cannot be undone, unless {@code --yes} is
+ * given.
+ */
 public final class ConfirmationPrompt {
-  private ConfirmationPrompt() {}
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  public boolean isSkipped() {
+    return yes;
+  }
+
+  /** Fails the command unless the operator confirms. */
+  public void require(PrintWriter out) {
+    if (!yes) {
+      require("Type yes to continue: ", out);
+    }
+  }
 
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
   public static void require(String prompt, PrintWriter out) {

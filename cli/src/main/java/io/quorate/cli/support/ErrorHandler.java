@@ -75,7 +75,8 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   }
 
   /** Returns the user-facing message for a failure. */
-  public static String describe(Throwable cause) {
+  public static String describe(Throwable failure) {
+    Throwable cause = unwrap(failure);
     String message = cause.getMessage();
     if (cause instanceof ConsensusException known) {
       return switch (known.outcome()) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
@@ -99,10 +100,7 @@ public final class GroupConnectionOptions {
             .withTimeout(limit)
             .withAttemptTimeout(attempt)
             .withWindow(OUTSTANDING_MAX);
-    ConnectionTarget given = target;
-    if (given == null) {
-      throw new IllegalStateException("either --config or --connect is required");
-    }
+    ConnectionTarget given = Objects.requireNonNull(target);
     if (given.config != null) {
       PrintWriter err = new EscapingWriter(spec.commandLine().getErr());
       GroupConfig file =
@@ -193,24 +191,10 @@ public final class GroupConnectionOptions {
 
   /** Returns the arguments that connect another command to the same group. */
   public List<String> arguments() {
-    Path config = config();
-    String connect = target == null ? null : target.connect;
-    List<String> arguments = new ArrayList<>();
-    if (config == null) {
-      arguments.addAll(List.of("--connect", Objects.requireNonNullElse(connect, "")));
-    } else {
-      arguments.addAll(List.of("--config", config.toString()));
-    }
-    if (tokenFile != null) {
-      arguments.addAll(List.of("--token-file", tokenFile.toString()));
-    }
-    if (group != null) {
-      arguments.addAll(List.of("--group", group));
-    }
-    if (groupId != null) {
-      arguments.addAll(List.of("--group-id", groupId));
-    }
-    return arguments;
+    return Stream.of("--config", "--connect", "--token-file", "--group", "--group-id")
+        .flatMap(name ->
+            spec.findOption(name).originalStringValues().stream().map(value -> name + "=" + value))
+        .toList();
   }
 
   /** Returns the timeout for one request. */

@@ -53,8 +53,7 @@ public final class LeaderLookup {
 
   /** Explains why a member has sent no report. */
   public static String failureOf(GroupStatus status, NodeId node) {
-    return ErrorHandler.describe(
-        ErrorHandler.unwrap(Objects.requireNonNull(status.failures().get(node))));
+    return ErrorHandler.describe(Objects.requireNonNull(status.failures().get(node)));
   }
 
   /** Explains why no leader was found. */

@@ -100,11 +100,6 @@ public final class ProgressBar implements BackupProgress {
     }
   }
 
-  public void finish(long amount) {
-    done = amount;
-    finish();
-  }
-
   public double elapsedSeconds() {
     return (System.nanoTime() - started) / 1e9;
   }

@@ -51,6 +51,21 @@ public abstract class Subcommand implements Callable<Integer> {
     }
   }
 
+  /** Returns true if an option is on the command line. */
+  protected final boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** Fails with a usage error if an option is given together with one of the others. */
+  protected final void rejectCombination(String option, String... others) {
+    for (String other : others) {
+      if (isGiven(option) && isGiven(other)) {
+        throw CommandException.usageError(
+            other + " cannot be combined with " + option + ". Remove one of them");
+      }
+    }
+  }
+
   /** Prints a warning to standard error. */
   protected final void warn(String message) {
     ErrorHandler.warn(err(), message);
