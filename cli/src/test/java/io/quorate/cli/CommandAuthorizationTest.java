@@ -42,48 +42,47 @@ class CommandAuthorizationTest {
     group.startAll().awaitLeader();
   }
 
-  private static CommandResult run(String token, String... command) {
+  private static CommandResult run(String token, String line, Object... more) {
     return token.isEmpty()
-        ? CommandResult.of(command, "--config", group.config())
-        : CommandResult.on(group, command, "--token-file", shared.resolve(token));
+        ? CommandResult.on(group, line, more)
+        : CommandResult.on(group, line, more, "--token-file", shared.resolve(token));
   }
 
   @Test
   void writerCannotRunAdminCommands() {
-    assertThat(run("shop.token", "kv", "put", "greeting", "hello").out()).startsWith("ok");
+    assertThat(run("shop.token", "kv put greeting hello").out()).startsWith("ok");
     assertThat(run("shop.token", "status").code()).isZero();
-    run("shop.token", "admin", "transfer")
+    run("shop.token", "admin transfer")
         .assertFails(1)
         .isEqualTo(
             "quorate: shop is not authorized to operate group orders. Add this name to"
                 + " quorate.access.operate (it was not applied)\n");
-    run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString())
+    run("shop.token", "admin backup --to", shared.resolve("backups").toString())
         .assertFails(1)
         .contains("shop is not authorized to operate group orders");
   }
 
   @Test
   void operatorCanRunAllCommands() {
-    assertThat(run("ann.token", "kv", "put", "key", "value").code()).isZero();
-    assertThat(run("ann.token", "admin", "snapshot").code()).isZero();
+    assertThat(run("ann.token", "kv put key value").code()).isZero();
+    assertThat(run("ann.token", "admin snapshot").code()).isZero();
   }
 
   @Test
   void rejectsClientWithoutTokenImmediately() {
-    run("", "kv", "put", "greeting", "hello")
+    run("", "kv put greeting hello")
         .assertFails(1)
         .startsWith(
             "quorate: a client without a token is not authorized to write to group orders. Pass a"
                 + " token")
         .endsWith("(it was not applied)\n");
-    CommandResult status = run("", "status");
-    assertThat(status.code()).isEqualTo(1);
-    assertThat(status.out())
+    run("", "status")
+        .assertExits(1)
         .contains("refused: a client without a token is not authorized to read from group");
-    assertThat(run("", "admin", "transfer").err())
+    assertThat(run("", "admin transfer").err())
         .startsWith(
             "quorate: a client without a token is not authorized to read from group orders");
-    assertThat(run("none.token", "kv", "get", "greeting").err())
+    assertThat(run("none.token", "kv get greeting").err())
         .contains("quorate.grpc.token-file")
         .contains("none.token");
   }

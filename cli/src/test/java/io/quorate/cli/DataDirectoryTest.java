@@ -49,8 +49,7 @@ class DataDirectoryTest {
       CommandResult run = serve("orders");
 
       assertThat(node.config().node()).isEqualTo(N1);
-      assertThat(run.code()).isEqualTo(2);
-      assertThat(run.err()).contains("is in use by this process").hasLineCount(1);
+      run.assertFails(2).contains("is in use by this process").hasLineCount(1);
     }
   }
 
@@ -67,8 +66,7 @@ class DataDirectoryTest {
     assertThat(before.err()).isEmpty();
     assertThat(before.code()).isZero();
     assertThat(before.out()).contains("group orders, node n1");
-    assertThat(after.code()).isEqualTo(1);
-    assertThat(after.out()).contains(found);
+    after.assertExits(1).contains(found);
   }
 
   /** Corrupts bytes in the middle of the log, which has already been synced. */

@@ -2,6 +2,7 @@
 
 package io.quorate.cli;
 
+import static io.quorate.cli.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -42,25 +43,15 @@ final class InputValidationTest {
     assertRejected(run("compare --against", write(text)), "is not valid JSON");
   }
 
-  @Test
-  void repairPrintsConfigurationWarnings() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"serve --print-config, 0", "admin repair, 2"})
+  void printsConfigurationWarnings(String command, int status) throws IOException {
     Path file =
         write("quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\" }\ntls.key = a");
 
-    CommandResult result = run("admin repair --node n1 --config", file);
-
-    assertThat(result.err()).startsWith("quorate: warning: tls.key (line 2 of input) is ignored");
-  }
-
-  @Test
-  void printsConfigurationWarnings() throws IOException {
-    Path file =
-        write("quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\" }\ntls.key = a");
-
-    CommandResult result = run("serve --node n1 --print-config --config", file);
-
-    assertThat(result.code()).isZero();
-    assertThat(result.err()).startsWith("quorate: warning: tls.key (line 2 of input) is ignored");
+    run(command + " --node n1 --config", file)
+        .assertFails(status)
+        .startsWith("quorate: warning: tls.key (line 2 of input) is ignored");
   }
 
   @ParameterizedTest
@@ -102,23 +93,12 @@ final class InputValidationTest {
   }
 
   @Test
-  void rejectsImpossibleCounts() {
-    assertRejected(run("kv watch --connect 127.0.0.1:1 --count", -1), "cannot be negative");
-    assertThat(run("sim --seed", "0.." + Long.MAX_VALUE).code()).isEqualTo(2);
-  }
-
-  @Test
   void expandsArgumentFileInPlaceOfCommand() throws IOException {
     assertThat(CommandResult.of("@" + write("version"))).isEqualTo(CommandResult.of("version"));
   }
 
   private static void assertRejected(CommandResult result, String message) {
-    assertThat(result.err()).startsWith("quorate: ").contains(message);
-    assertThat(result.code()).isEqualTo(2);
-  }
-
-  private static CommandResult run(String command, Object lastArgument) {
-    return CommandResult.of(command.split(" "), lastArgument);
+    result.assertFails(2).startsWith("quorate: ").contains(message);
   }
 
   private Path write(String text) throws IOException {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,15 +14,10 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +42,9 @@ final class LauncherTest {
   private Path tree;
   private Path home;
 
+  /** The JDK on the PATH. */
+  private Path jdk;
+
   /** The first directory on the PATH. It contains a {@code java} symlink that points to a JDK. */
   private Path bin;
 
@@ -70,7 +67,8 @@ final class LauncherTest {
         search, "\nusual_folders() { folders=(\"$HOME\"/.jdks/*); }\n", StandardOpenOption.APPEND);
     Files.createDirectories(distribution().resolve("lib"));
     Files.setLastModifiedTime(Files.createFile(jar()), FileTime.from(BUILT));
-    addToPath(createFakeJdk("jdk 17", "17.0.9"));
+    jdk = createFakeJdk("path", "25");
+    addToPath(jdk);
     environment.put("HOME", home.toString());
     environment.put("PATH", bin + File.pathSeparator + System.getenv("PATH"));
     environment.put("QUORATE_BUILD", "off");
@@ -106,7 +104,7 @@ final class LauncherTest {
   @ValueSource(
       strings = {"core/src/main/A.java", "storage/disk/src/main/A.java", "lab/page/pom.xml"})
   void buildsAgainAfterAChange(String changed) throws Exception {
-    environment.put("JAVA_HOME", createFakeJdk("jdk 25", "25.0.3").toString());
+
     environment.remove("QUORATE_BUILD");
     Path built = tempDir.resolve("built");
     writeExecutable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
@@ -171,16 +169,16 @@ final class LauncherTest {
 
   @Test
   void lockKeepsTheEnvironmentForItsCommand() throws IOException {
-    Path jdk = createFakeJdk("jdk 25", "25.0.3");
+
     writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nenv; printf '%s\\n' \"$@\"\n");
-    environment.putAll(
-        Map.of("JAVA_HOME", jdk.toString(), "root", "/a $(b)", "flags", "-v", "LC_ALL", "C"));
+    environment.putAll(Map.of("root", "/a $(b)", "flags", "-v", "LC_ALL", "C"));
     assertThat(quorate("lock").out())
         .contains("root=/a $(b)", "flags=-v", "-Dquorate.caller.LC_ALL=C");
   }
 
   @Test
   void reportsMissingJdk() throws IOException {
+    addToPath(createFakeJdk("jdk 17", "17.0.9"));
     LauncherResult run = quorate("--version");
 
     assertThat(run.code()).isEqualTo(2);
@@ -194,6 +192,7 @@ final class LauncherTest {
   @ParameterizedTest
   @ValueSource(strings = {"17.0.9", "1.8.0_402", "24.0.2", "nonsense"})
   void skipsOutdatedJavaHome(String version) throws IOException {
+    addToPath(createFakeJdk("jdk 17", "17.0.9"));
     environment.put("JAVA_HOME", createFakeJdk("old", version).toString());
     createFakeJdk("home/.jdks/a", "25.0.2");
     createFakeJdk("home/.jdks/b", "27-ea");
@@ -205,7 +204,6 @@ final class LauncherTest {
   @Test
   void prefersJavaHomeThenPath() throws IOException {
     createFakeJdk("home/.jdks/a", "26");
-    addToPath(createFakeJdk("path", "25"));
 
     assertThat(quorate().out()).first().isEqualTo("path");
     environment.put("JAVA_HOME", createFakeJdk("java home", "25").toString());
@@ -230,9 +228,7 @@ final class LauncherTest {
   })
   void selectsAnInstalledLocale(String installed, String variables, String selected)
       throws IOException {
-    Path jdk = createFakeJdk("path", "25");
     writeExecutable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
-    addToPath(jdk);
     // The fake must not run in bash, which would warn about the made-up locales.
     assumeTrue(Files.isExecutable(Path.of("/bin/dash")));
     writeExecutable(
@@ -257,6 +253,7 @@ final class LauncherTest {
 
   @Test
   void findsHomebrewJdk() throws IOException {
+    addToPath(createFakeJdk("jdk 17", "17.0.9"));
     String name = "home/.jdks/openjdk/libexec/openjdk.jdk/Contents/Home";
     Path java = createFakeJdk(name, "25").resolve("bin/java");
     Path links = Files.createDirectories(home.resolve(".jdks/openjdk/bin"));
@@ -270,7 +267,6 @@ final class LauncherTest {
 
   /** Lets "quorate lab" build with a fake Maven and without pauses. Returns the lock's path. */
   private Path enableBuilds() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     environment.remove("QUORATE_BUILD");
     Files.createDirectories(tree.resolve("lab/page/target/fast/web"));
     writeExecutable(bin.resolve("mvn"), "#!/bin/sh\n");
@@ -347,7 +343,6 @@ final class LauncherTest {
 
   @Test
   void passesTheCommonJvmFlags() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
 
     assertThat(quorate().out())
         .contains(
@@ -375,7 +370,6 @@ final class LauncherTest {
   @ParameterizedTest
   @ValueSource(strings = {"compare", "compare --layout local", "compare --layout=process"})
   void compareUsesTheJvmFlagsOfServe(String command) throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     Files.createFile(distribution().resolve("classes-25.jsa"));
     List<String> serve = quorate("serve").out();
 
@@ -396,7 +390,6 @@ final class LauncherTest {
   })
   void serveUsesG1UnlessTheUserChoosesACollector(String variable, String value, boolean g1)
       throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     environment.put(variable, value);
 
     assertThat(quorate("serve").out().contains("-XX:+UseG1GC")).isEqualTo(g1);
@@ -404,7 +397,6 @@ final class LauncherTest {
 
   @Test
   void passesArgumentsUnchanged() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     environment.put("QUORATE_OPTS", "-Xmx64m -Dsome=thing");
     String[] arguments = {"kv", "put", "a key", "", "*", "two  blanks", "\"$HOME\" `id` \\", "ä"};
 
@@ -417,7 +409,6 @@ final class LauncherTest {
 
   @Test
   void findsSourceTreeFromAnyDirectory() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     Path elsewhere = Files.createDirectories(tempDir.resolve("elsewhere/deep"));
     Path absolute = elsewhere.resolve("absolute");
     Files.createSymbolicLink(absolute, tree.resolve("quorate"));
@@ -445,18 +436,7 @@ final class LauncherTest {
   /** Runs the launcher through a symbolic link, with the real JDK and the classes under test. */
   @Test
   void printsVersionThroughSymlink() throws IOException {
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    manifest
-        .getMainAttributes()
-        .put(
-            Attributes.Name.CLASS_PATH,
-            Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(each -> Path.of(each).toUri().toString())
-                .collect(Collectors.joining(" ")));
-    try (OutputStream out = Files.newOutputStream(jar())) {
-      new JarOutputStream(out, manifest).close();
-    }
+    ClassPathJar.write(jar());
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     Path elsewhere = Files.createDirectories(tempDir.resolve("elsewhere"));
     Files.createSymbolicLink(elsewhere.resolve("link"), Path.of("../source tree/quorate"));
@@ -471,7 +451,6 @@ final class LauncherTest {
 
   @Test
   void onlyPlainCompareWritesCdsArchive() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     Path archive = distribution().resolve("classes-25.jsa");
     String written = "-XX:ArchiveClassesAtExit=" + archive;
     String read = "-XX:SharedArchiveFile=" + archive;
@@ -501,7 +480,6 @@ final class LauncherTest {
 
   @Test
   void extraClassPathFollowsTheDistribution() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     Path jar = Files.createFile(tempDir.resolve("my backend.jar"));
     environment.put("QUORATE_CLASSPATH", jar + "::home/*");
 
@@ -514,7 +492,6 @@ final class LauncherTest {
 
   @Test
   void missingClassPathEntryIsRejected() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     environment.put("QUORATE_CLASSPATH", "missing.jar");
 
     LauncherResult run = quorate("bench");
@@ -526,7 +503,6 @@ final class LauncherTest {
 
   @Test
   void passesTheHelpCommandThrough() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
 
     assertThat(quorate("help", "bench").arguments()).containsExactly("help", "bench");
     assertThat(quorate("help").arguments()).containsExactly("help");
@@ -554,7 +530,6 @@ final class LauncherTest {
 
   @Test
   void reportsMissingBuildWhenBuildIsOff() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     Files.delete(jar());
 
     LauncherResult run = quorate("--version");
@@ -568,7 +543,6 @@ final class LauncherTest {
 
   @Test
   void recognizesServeAfterALeadingConfigOption() throws IOException {
-    addToPath(createFakeJdk("path", "25"));
     String flag = "-XX:TrimNativeHeapInterval=10000";
 
     assertThat(quorate("--config", "a.conf", "serve").out()).contains(flag);

@@ -2,6 +2,7 @@
 
 package io.quorate.cli;
 
+import static io.quorate.cli.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.local.LocalCluster;
@@ -14,9 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests help, version and the position of {@code --config}. */
 class MainTest {
-  private static CommandResult run(String line) {
-    return CommandResult.of(line.strip().split(" "));
-  }
 
   @ParameterizedTest
   @CsvSource({"''", "status", "bench", "admin", "admin effects list"})
@@ -25,7 +23,7 @@ class MainTest {
 
     assertThat(help.out()).contains("Usage: quorate " + command);
     assertThat(help)
-        .isEqualTo(run(command + " --help"))
+        .isEqualTo(run((command + " --help").strip()))
         .isEqualTo(run("--config a.conf help " + command));
   }
 
@@ -45,26 +43,6 @@ class MainTest {
   @Test
   void simHelpListsTheFaultFamilies() {
     assertThat(run("help sim").out()).contains("partition", "members", "upgrade", "wipe");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "--config missing.conf status, missing.conf does not exist",
-    "--config=missing.conf admin effects list, missing.conf does not exist",
-    "kv --config missing.conf get -- --config, missing.conf does not exist",
-    "--config kv status, file kv does not exist",
-    "--config a serve --node n1 --config b, should be specified only once",
-    "--config a status --config b, option '--config' should be specified only once",
-    "kv get k --connect h:1 --connect h:2, option '--connect' should be specified only once",
-    "--config a statsu, statsu",
-    "--config a sim, Unknown option",
-    "--config, must be followed by a file and a command",
-    "--config status, must be followed by a file and a command",
-    "kv watch --config a --poll-interval 1s --poll-interval 2s, should be specified only once",
-    "help admin missing, unknown command"
-  })
-  void reportsUsageErrors(String line, String message) {
-    run(line).assertFails(2).contains(message);
   }
 
   @Test

@@ -7,9 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
@@ -37,22 +34,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests replicas and offline commands after backend switches, with real network and storage. */
 @Isolated("captures log output")
 @Tag("full")
-final class ReplicasAfterBackendSwitchTest {
-  @TempDir private Path directory;
+final class ReplicasAfterBackendSwitchTest extends GroupFixture {
 
-  @AutoClose private LocalCluster cluster;
   private final Set<Role> roles = ConcurrentHashMap.newKeySet();
   private final Set<Long> leaderTaskEpochs = ConcurrentHashMap.newKeySet();
   private long count;
@@ -62,12 +54,12 @@ final class ReplicasAfterBackendSwitchTest {
 
   /** Writes one configuration file for each backend, and starts the group. */
   private void startGroup(String first, int size) throws IOException {
-    cluster =
+    group =
         new LocalCluster(directory, "raft", size)
             .configure(settings)
             .withStarter(this::startWithListeners);
     for (String backend : List.of("raft", "vsr", "paxos", "s3")) {
-      Files.copy(cluster.configFile(), file(backend));
+      Files.copy(group.configFile(), file(backend));
       configure(backend, "backend = " + backend);
     }
     configure(
@@ -87,7 +79,7 @@ final class ReplicasAfterBackendSwitchTest {
   }
 
   private void start(String name, String configuredBackend) {
-    cluster.start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
+    group.start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
   }
 
   private QuorateNode startWithListeners(QuorateConfig config) {
@@ -101,13 +93,13 @@ final class ReplicasAfterBackendSwitchTest {
     return CommandResult.of(args, "--config", file(configuredBackend));
   }
 
-  private void run(String configuredBackend, Object... args) {
+  private void succeed(String configuredBackend, Object... args) {
     attempt(configuredBackend, args).assertSucceeds();
   }
 
   /** Runs a command that may fail during an election. */
   private void runWithRetries(String configuredBackend, Object... args) {
-    Await.untilAsserted(() -> run(configuredBackend, args));
+    Await.untilAsserted(() -> succeed(configuredBackend, args));
   }
 
   private void switchTo(String backend) {
@@ -117,21 +109,19 @@ final class ReplicasAfterBackendSwitchTest {
 
   /** Waits until all replicas run a backend, then writes through each embedded client. */
   private void awaitServing(String backend) {
-    for (QuorateNode node : cluster.nodes()) {
+    for (QuorateNode node : group.nodes()) {
       Await.until(
           () ->
               node.status().backend().equals(backend) && node.isReady() && node.status().healthy(),
           () -> node.status().toString());
       assertThat(node.backend()).isEqualTo(backend);
     }
-    for (QuorateNode node : cluster.nodes()) {
-      try (KvClient store = Await.value(KvClient.open(node.log()))) {
-        assertThat(Await.value(store.increment("count", 1))).isEqualTo(++count);
-      }
+    for (QuorateNode node : group.nodes()) {
+      assertThat(increment(node)).isEqualTo(++count);
     }
     Await.until(
         "the leader task has started",
-        () -> leaderTaskEpochs.contains(cluster.node("n1").status().protocol().epoch()));
+        () -> leaderTaskEpochs.contains(group.node("n1").status().protocol().epoch()));
   }
 
   @Test
@@ -139,19 +129,19 @@ final class ReplicasAfterBackendSwitchTest {
     startGroup("s3", 3);
 
     // n3 misses a switch, and restarts with the new configuration file.
-    cluster.kill("n3");
+    group.kill("n3");
     switchTo("raft");
     start("n3", "raft");
     awaitServing("raft");
 
     // n3 misses a switch, and restarts with the old configuration file.
-    cluster.kill("n3");
+    group.kill("n3");
     switchTo("vsr");
     start("n3", "s3");
     awaitServing("vsr");
 
     // n2 loses its disk.
-    cluster.wipe("n2");
+    group.wipe("n2");
     runWithRetries("s3", "recover", "--lost-disk", "--node", "n2");
     start("n2", "s3");
     awaitServing("vsr");
@@ -162,7 +152,7 @@ final class ReplicasAfterBackendSwitchTest {
     awaitServing("paxos");
 
     switchTo("s3");
-    cluster.stop("n4");
+    group.stop("n4");
     start("n4", "s3"); // The other files do not name the bucket.
     awaitServing("s3");
     assertThat(attempt("raft", "admin", "inspect").out()).contains("root: ");
@@ -170,7 +160,7 @@ final class ReplicasAfterBackendSwitchTest {
 
   private void join(String name, String configuredBackend, String... options) throws IOException {
     String address = FreePorts.address();
-    cluster.start(
+    group.start(
         QuorateConfig.joining(
             file(configuredBackend),
             NodeId.of(name),
@@ -182,13 +172,13 @@ final class ReplicasAfterBackendSwitchTest {
   @Test
   void replicaFollowsWithoutTheOldStoreOrOperatorRights() throws IOException {
     startGroup("s3", 3);
-    cluster.kill("n3");
+    group.kill("n3");
     switchTo("raft");
     Files.move(directory.resolve("bucket"), directory.resolve("removed"));
     Files.createFile(directory.resolve("bucket"));
-    cluster.killAll();
+    group.killAll();
     for (String name : List.of("n1", "n2")) {
-      cluster.start(
+      group.start(
           QuorateConfig.load(file("s3"), NodeId.of(name), Map.of("access.write", "anybody")));
     }
 
@@ -201,28 +191,26 @@ final class ReplicasAfterBackendSwitchTest {
   void offlineCommandsAcceptTheOldFile() throws IOException {
     startGroup("s3", 3);
     switchTo("raft");
-    String backup = directory.resolve("orders.backup").toString();
-    awaitCaughtUp();
-    runWithRetries("s3", "admin", "backup", "--to", backup);
+    String backup = backUp("s3");
     long countInBackup = count;
 
-    cluster.stop("n3");
-    assertThat(CommandResult.of("admin", "inspect", cluster.data("n3")).out())
+    group.stop("n3");
+    assertThat(CommandResult.of("admin", "inspect", group.data("n3")).out())
         .contains("backend raft", "sound");
     runWithRetries("s3", "admin", "repair", "--node", "n3");
     start("n3", "s3");
     awaitServing("raft");
 
-    cluster.stop("n3");
+    group.stop("n3");
     awaitServing("raft"); // n1 is now part of every quorum.
-    cluster.killAll();
-    run("s3", "recover", "--force-members", "n1", "--yes");
+    group.killAll();
+    succeed("s3", "recover", "--force-members", "n1", "--yes");
     start("n1", "s3");
     awaitServing("raft");
 
-    cluster.killAll();
+    group.killAll();
     delete(directory.resolve("data"));
-    run("vsr", "admin", "restore", backup);
+    succeed("vsr", "admin", "restore", backup);
     count = countInBackup;
     List.of("n1", "n2", "n3").forEach(name -> start(name, "vsr"));
     awaitServing("vsr");
@@ -235,44 +223,41 @@ final class ReplicasAfterBackendSwitchTest {
       throws IOException {
     startGroup("s3", 3);
     switchTo("vsr");
-    String backup = directory.resolve("orders.backup").toString();
-    awaitCaughtUp();
-    runWithRetries("vsr", "admin", "backup", "--to", backup);
-    cluster.killAll();
+    String backup = backUp("vsr");
+    group.killAll();
     delete(directory.resolve("data"));
     if (restored.equals("s3")) {
       assertThat(attempt("s3", "admin", "restore", backup).err()).contains("delete all objects");
       delete(directory.resolve("bucket"));
     }
 
-    run(restored, "admin", "restore", backup);
+    succeed(restored, "admin", "restore", backup);
     List.of("n1", "n2", "n3").forEach(name -> start(name, restored));
     awaitServing(restored);
-    cluster.kill("n3");
+    group.kill("n3");
     switchTo(next);
 
     start("n3", next.equals("s3") ? next : restored); // Only that file names the bucket.
     awaitServing(next);
   }
 
-  private void awaitCaughtUp() {
+  private String backUp(String configuredBackend) {
     Await.until(
         "all replicas have caught up",
         () ->
-            cluster.nodes().stream().map(node -> node.status().appliedIndex()).distinct().count()
+            group.nodes().stream().map(node -> node.status().appliedIndex()).distinct().count()
                 == 1);
+    String backup = directory.resolve("orders.backup").toString();
+    runWithRetries(configuredBackend, "admin", "backup", "--to", backup);
+    return backup;
   }
 
   @Test
   void listenersAndMetricsContinueWithOneWarning() throws IOException {
     startGroup("raft", 1);
     var registry = new SimpleMeterRegistry();
-    var warnings = new ListAppender<ILoggingEvent>();
-    Logger logger = (Logger) LoggerFactory.getLogger(QuorateNode.class);
-    logger.setLevel(Level.WARN);
-    logger.addAppender(warnings);
-    warnings.start();
-    try (ReplicaMetrics metrics = new ReplicaMetrics(cluster.node("n1"))) {
+    try (var warnings = new CapturedLog(QuorateNode.class.getName(), Level.WARN);
+        ReplicaMetrics metrics = new ReplicaMetrics(group.node("n1"))) {
       metrics.bindTo(registry);
 
       switchTo("s3");
@@ -282,17 +267,13 @@ final class ReplicasAfterBackendSwitchTest {
           .extracting(meter -> meter.getId().getTag("backend"))
           .containsOnly("s3");
       assertThat(registry.find("quorate.object.sent").meters()).hasSize(1);
-      cluster.killAll();
+      group.killAll();
       start("n1", "s3");
-      assertThat(warnings.list)
-          .extracting(ILoggingEvent::getFormattedMessage)
+      assertThat(warnings.lines())
           .singleElement()
           .asString()
           .contains(
               "switched to the s3 backend, but the configuration of n1 specifies the raft backend");
-    } finally {
-      logger.detachAppender(warnings);
-      logger.setLevel(null);
     }
   }
 
@@ -325,12 +306,12 @@ final class ReplicasAfterBackendSwitchTest {
         S3Endpoint empty = S3Endpoint.start(inMemory)) {
       useEndpoint(original.uri().toString());
       switchTo("s3");
-      cluster.killAll();
+      group.killAll();
 
       useEndpoint(empty.uri().toString());
       assertThatThrownBy(() -> start("n1", "s3")).hasMessageContaining("not known to have used");
       assertThat(empty.objectKeys()).isEmpty();
-      cluster.killAll();
+      group.killAll();
 
       useEndpoint(unreachable);
       assertThatThrownBy(() -> start("n1", "s3"))
@@ -357,7 +338,7 @@ final class ReplicasAfterBackendSwitchTest {
   @Test
   void removedMemberStaysRemovedAfterASwitchToS3() throws IOException {
     startGroup("raft", 3);
-    cluster.stop("n3");
+    group.stop("n3");
     runWithRetries("raft", "admin", "remove", "n3", "--force");
 
     switchTo("s3");
@@ -365,7 +346,7 @@ final class ReplicasAfterBackendSwitchTest {
     assertThat(members()).contains("n1", "n2").doesNotContain("n3");
     start("n3", "raft");
     Await.untilAsserted(() ->
-        assertThat(cluster.node("n3").status().health()).contains("was removed from the group"));
+        assertThat(group.node("n3").status().health()).contains("was removed from the group"));
   }
 
   private String members() {
@@ -376,18 +357,10 @@ final class ReplicasAfterBackendSwitchTest {
   void learnerJoinsWithTheOldS3FileAndFollowsTheNextSwitch() throws IOException {
     startGroup("s3", 1);
     switchTo("raft");
-    var errors = new ListAppender<ILoggingEvent>();
-    Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.replica");
-    logger.setLevel(Level.ERROR);
-    logger.addAppender(errors);
-    errors.start();
-    try {
+    try (var errors = new CapturedLog("io.quorate.replica", Level.ERROR)) {
       join("n2", "s3", "--learner");
       awaitServing("raft");
-      assertThat(errors.list).isEmpty();
-    } finally {
-      logger.detachAppender(errors);
-      logger.setLevel(null);
+      assertThat(errors.lines()).isEmpty();
     }
     assertThat(dryRun("s3").err()).contains("does not support learners. Promote or remove n2");
 
@@ -403,7 +376,7 @@ final class ReplicasAfterBackendSwitchTest {
     switchTo("raft");
     List<String> names = List.of("n1", "n2", "n3");
     for (String name : names) {
-      cluster.stop(name);
+      group.stop(name);
       configure("raft", "members.%s = \"%s\"".formatted(name, FreePorts.address()));
     }
 
@@ -412,13 +385,13 @@ final class ReplicasAfterBackendSwitchTest {
       // S3 replicas are often started with --join, which must not hide the edit.
       Endpoint listed =
           QuorateConfig.load(file("raft"), NodeId.of(name)).members().get(NodeId.of(name));
-      cluster.start(
+      group.start(
           QuorateConfig.joining(file("raft"), NodeId.of(name), Optional.of(listed), Map.of()));
     }
     awaitServing("raft");
 
     for (String name : names) {
-      String address = cluster.node(name).address().toString();
+      String address = group.node(name).address().toString();
       runWithRetries("raft", "admin", "move", name, address);
       assertThat(members()).contains(address);
       awaitServing("raft");
@@ -432,7 +405,7 @@ final class ReplicasAfterBackendSwitchTest {
 
     for (String backend : List.of("s3", "vsr")) {
       switchTo(backend);
-      Await.until("n2 is the leader", () -> cluster.node("n2").status().role() == Role.LEADER);
+      Await.until("n2 is the leader", () -> group.node("n2").status().role() == Role.LEADER);
     }
   }
 
@@ -448,7 +421,7 @@ final class ReplicasAfterBackendSwitchTest {
         """
             .formatted(pem, createToken("shop"), createToken("ann"));
     startGroup("raft", 3);
-    cluster.stop("n3");
+    group.stop("n3");
     configure("vsr", "tls = null, tls { authority = \"%s\" }".formatted(pem));
 
     useToken("vsr", "shop");
@@ -482,12 +455,12 @@ final class ReplicasAfterBackendSwitchTest {
     assertThat(plan.out() + plan.err()).contains("lease reads will fail", key);
     switchTo(backend);
 
-    cluster.killAll();
+    group.killAll();
     configure(backend, key + " = " + value);
     startAndReadWithLease(backend);
 
     if (backend.equals("s3")) {
-      cluster.wipe("n1");
+      group.wipe("n1");
       startAndReadWithLease(backend);
     }
   }
@@ -495,7 +468,7 @@ final class ReplicasAfterBackendSwitchTest {
   private void startAndReadWithLease(String backend) {
     start("n1", backend);
     awaitServing(backend);
-    KvClient store = KvClient.reading(cluster.node("n1").log());
+    KvClient store = KvClient.reading(group.node("n1").log());
     assertThat(Await.value(store.get("count", ReadConsistency.LEASE))).isPresent();
   }
 
@@ -503,21 +476,19 @@ final class ReplicasAfterBackendSwitchTest {
   void oldDirectoryDoesNotIgnoreARestoreToAnotherPrefix() throws IOException {
     startGroup("raft", 2);
     switchTo("s3");
-    String backup = directory.resolve("orders.backup").toString();
-    awaitCaughtUp();
-    runWithRetries("s3", "admin", "backup", "--to", backup);
-    cluster.killAll();
+    String backup = backUp("s3");
+    group.killAll();
     configure("s3", "s3.prefix = restored");
-    Path aside = Files.move(cluster.data("n2"), directory.resolve("aside"));
-    delete(cluster.data("n1"));
-    run("s3", "admin", "restore", backup);
-    Files.move(aside, cluster.data("n2"));
+    Path aside = Files.move(group.data("n2"), directory.resolve("aside"));
+    delete(group.data("n1"));
+    succeed("s3", "admin", "restore", backup);
+    Files.move(aside, group.data("n2"));
 
     assertThatThrownBy(() -> start("n2", "s3"))
         .isInstanceOf(StartException.class)
         .hasMessageContainingAll("prefix = \"restored\"", "holds a different log", "aside");
 
-    Files.move(cluster.data("n2"), aside);
+    Files.move(group.data("n2"), aside);
     List.of("n1", "n2").forEach(name -> start(name, "s3"));
     awaitServing("s3");
   }
@@ -525,7 +496,7 @@ final class ReplicasAfterBackendSwitchTest {
   @Test
   void editingTheFileDoesNotSwitch() throws IOException {
     startGroup("raft", 1);
-    cluster.killAll();
+    group.killAll();
 
     assertThatThrownBy(() -> start("n1", "vsr"))
         .isInstanceOf(StartException.class)
@@ -541,15 +512,15 @@ final class ReplicasAfterBackendSwitchTest {
   void restartCompletesAnInterruptedSwitch(String obstacle, String configuredBackend)
       throws Exception {
     startGroup("raft", 1);
-    Files.createDirectory(cluster.data("n1").resolve(obstacle));
+    Files.createDirectory(group.data("n1").resolve(obstacle));
     Thread operator =
         Thread.ofPlatform()
             .start(() -> attempt("vsr", "admin", "switch-backend", "--to", "vsr", "--yes"));
     Await.until("the replica halts", () -> roles.contains(Role.HALTED));
     operator.interrupt();
     operator.join();
-    cluster.killAll();
-    Files.delete(cluster.data("n1").resolve(obstacle));
+    group.killAll();
+    Files.delete(group.data("n1").resolve(obstacle));
 
     assertThat(attempt(configuredBackend, "recover", "--force-members", "n1", "--yes").err())
         .contains("was stopped during a backend switch");

@@ -10,33 +10,23 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.error.TooManySessions;
 import io.quorate.node.QuorateClient;
 import io.quorate.node.QuorateNode;
-import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.local.LocalCluster;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code sessions} settings on a real replica. */
 @Timeout(60)
-class SessionSettingsTest {
-  @TempDir private Path tempDir;
-
-  private LocalCluster cluster(String sessions) {
-    return new LocalCluster(tempDir, "raft", 1, KvStateMachine::new)
-        .configure("sessions { " + sessions + " }");
-  }
+class SessionSettingsTest extends GroupFixture {
 
   @Test
   void reportsSessionLimitImmediately() throws Exception {
-    LocalCluster cluster = cluster("max = 1");
-    try (QuorateNode node = cluster.start("n1")) {
+
+    try (QuorateNode node = create("raft", 1).set("sessions.max", 1).start("n1")) {
       Session only = node.log().openSession().get(30, TimeUnit.SECONDS);
 
-      CommandResult.on(cluster, "kv", "put", "k", "1", "--timeout", "10m")
+      run("kv put k 1 --timeout 10m")
           .assertFails(1)
           .isEqualTo(
               "quorate: the group has reached its limit of 1 sessions. Close unused sessions, wait"
@@ -53,7 +43,7 @@ class SessionSettingsTest {
 
   @Test
   void sessionUsesConfiguredDefaultExpiry() throws Exception {
-    try (QuorateNode node = cluster("expire-after = 1 s").start("n1")) {
+    try (QuorateNode node = create("raft", 1).set("sessions.expire-after", "1 s").start("n1")) {
       Await.until("a leader is elected", () -> node.status().protocol().leader() != null);
       SessionOptions longer =
           new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofMinutes(10));

@@ -2,6 +2,7 @@
 
 package io.quorate.cli;
 
+import static io.quorate.cli.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.contract.FreePorts;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,12 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UsageErrorsTest {
   @TempDir private Path tempDir;
 
+  /** An ellipsis stands for any text. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '¦',
       quoteCharacter = '`',
       textBlock =
-"""
+          """
           surve ¦ Unmatched argument at index 0: 'surve'
           serve ¦ Missing required options: '--config=<file>', '--node=<name>'
           serve --config x.conf ¦ Missing required option: '--node=<name>'
@@ -89,13 +92,74 @@ class UsageErrorsTest {
           sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
           sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use 'swarm', 'none', or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, disk-twice, members, move, upgrade]
           sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
-""")
+          sim --seed x ¦ Invalid value for option '--seed': "x" must be a seed…
+          sim --time 0s ¦ --time must be positive…
+          sim --time 5 ¦ Invalid value for option '--time': has no unit…
+          sim --time -5s ¦ Invalid value for option '--time': cannot be negative…
+          sim --scenario x --faults none ¦ --faults cannot be combined with --scenario…
+          sim --operator --switch ¦ --switch cannot be combined with --operator…
+          sim --switch --features random,-switch ¦ --switch cannot be combined with --features -switch…
+          sim --features none,sleep ¦ --features: "none" cannot be combined with other features…
+          sim --features random,sleep,-sleep ¦ --features: "sleep" is both selected and excluded…
+          sim --operator --faults switch-missed ¦ --faults: the fault family "switch-missed" cannot…
+          sim --minimise soon ¦ Invalid value for option '--minimise': must be a duration…
+          sim --trace no/such/trace.txt ¦ --trace: the parent directory of no/such/trace.txt is missing…
+          sim --trace . ¦ --trace: . is not a writable file…
+          sim --jobs 0 ¦ --jobs must be between 1 and 1024, was 0…
+          sim --jobs many ¦ Invalid value for option '--jobs': 'many' is not an int…
+          sim --nonsense ¦ Unknown option: '--nonsense'…
+          compare --rtt far ¦ …--rtt must be 'zones', 'regions' or a duration…
+          compare --build src ¦ …has no jars of Quorate…
+          compare --rtt 2s ¦ …--rtt must be between 0 and 500 ms…
+          compare --rtt 2ms --peers jraft ¦ …Remove --peers…
+          compare --data-dir pom.xml ¦ …cannot create files in pom.xml…
+          compare --data-dir a --set quorate.data-dir=b ¦ …cannot be combined with --data-dir…
+          compare --config a.conf --rtt 2ms ¦ …--rtt cannot be combined with --config…
+          compare --machine a.B ¦ …needs both --machine CLASS and --commands CLASS…
+          compare --machine a.B --commands a.C ¦ …cannot find class a.B…
+          compare --machine a.B --commands a.C --jars no.jar ¦ …cannot find no.jar…
+          compare --machine java.lang.Object --commands a.C ¦ …does not implement…
+          compare --callers idle ¦ …must be callback, blocking or direct…
+          compare --overload 4,2 ¦ …--overload…
+          compare --overload NaN ¦ …--overload…
+          compare --overload 2 --rate 5 ¦ …--overload…
+          compare --burst 1s ¦ …--burst…
+          compare --apply-time 1s ¦ …--apply-time…
+          --config missing.conf status ¦ …missing.conf does not exist…
+          --config=missing.conf admin effects list ¦ …missing.conf does not exist…
+          kv --config missing.conf get -- --config ¦ …missing.conf does not exist…
+          --config kv status ¦ …file kv does not exist…
+          --config a serve --node n1 --config b ¦ …should be specified only once…
+          --config a status --config b ¦ …option '--config' should be specified only once…
+          kv get k --connect h:1 --connect h:2 ¦ …option '--connect' should be specified only once…
+          --config a statsu ¦ …statsu…
+          --config a sim ¦ …Unknown option…
+          --config ¦ …must be followed by a file and a command…
+          --config status ¦ …must be followed by a file and a command…
+          kv watch --config a --poll-interval 1s --poll-interval 2s ¦ …should be specified only once…
+          help admin missing ¦ …unknown command…
+          sim --without luck ¦ …unknown rule "luck"…own-term…seal…
+          sim --without seal --backend raft ¦ --without: seal applies only to s3, but --backend is raft
+          sim --seed 0..9223372036854775807 ¦ …must be a seed such as 7…
+          kv watch --connect 127.0.0.1:1 --count -1 ¦ --count cannot be negative, was -1
+          admin inspect ¦ pass either <data-dir> or --config <file>
+          admin inspect data --config quorate.conf ¦ pass either <data-dir> or --config <file>
+          admin inspect data --json ¦ --json requires --config
+          admin inspect no/such ¦ …no/such…
+          admin bundle --connect 127.0.0.1:1 --out no/such.zip ¦ --out: the parent directory of no/such.zip does not exist
+          """)
   void reportsUsageError(String command, String message) {
-    CommandResult run = CommandResult.of(command.split(" "));
+    CommandResult run = run(command);
 
-    assertThat(run.err().lines().findFirst()).contains("quorate: " + message);
-    assertThat(run.code()).isEqualTo(2);
+    String pattern = Pattern.quote("quorate: " + message).replace("…", "\\E.*\\Q");
+    // Only picocli's own errors are followed by a pointer to the help.
+    run.assertFails(2).matches(pattern + "\n((?s).*--help\n)?");
     assertThat(run.out()).isEmpty();
+  }
+
+  @Test
+  void suggestsCommandForTypo() {
+    run("statsu").assertFails(2).contains("status");
   }
 
   @ParameterizedTest
@@ -116,27 +180,15 @@ class UsageErrorsTest {
         "kv load "
       })
   void everyCommandHasHelp(String command) {
-    CommandResult.of((command + "--help").split(" ")).assertSucceeds().startsWith("Usage: quorate");
-  }
-
-  @Test
-  void suggestsCommandForTypo() {
-    assertThat(CommandResult.of("statsu").err()).contains("status");
+    run(command + "--help").assertSucceeds().startsWith("Usage: quorate");
   }
 
   @Test
   void printsEffectiveConfiguration() throws IOException {
-    CommandResult.of(
-            "serve",
-            "--config",
+    run(
+            "serve --node n1 --print-config --set snapshot.keep=7 --config",
             config(7101),
-            "--node",
-            "n1",
-            "--print-config",
-            "--set",
-            "raft.election-timeout=1 s .. 2 s",
-            "--set",
-            "snapshot.keep=7")
+            "--set=raft.election-timeout=1 s .. 2 s")
         .assertSucceeds()
         .contains("raft.election-timeout = 1 s .. 2 s", "snapshot.keep = 7");
   }
@@ -167,14 +219,6 @@ class UsageErrorsTest {
     serve(config(FreePorts.nextPort()))
         .assertFails(2)
         .contains(tempDir.resolve("data").toString())
-        .hasLineCount(1);
-  }
-
-  @Test
-  void inspectRejectsMissingDirectory() {
-    CommandResult.of("admin", "inspect", tempDir.resolve("nothing"))
-        .assertFails(2)
-        .contains(tempDir.resolve("nothing").toString())
         .hasLineCount(1);
   }
 
@@ -217,8 +261,7 @@ class UsageErrorsTest {
 
   @Test
   void reportsUnreachableGroup() throws IOException {
-    CommandResult.of(
-            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.nextPort(), "--timeout", "1s", "a")
+    run("kv get a --timeout 1s --connect", FreePorts.address())
         .assertFails(2)
         .startsWith("quorate: no replica can be reached: ");
   }

@@ -4,31 +4,27 @@ package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.GroupFixture;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoStateMachine;
-import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin effects}. */
 @Timeout(60)
 @Tag("full")
-class EffectCommandsTest {
+class EffectCommandsTest extends GroupFixture {
   /** Emits each command as an effect, with the first word as the effect type. */
   private static final class EffectEmitter extends EchoStateMachine {
     @Override
@@ -40,30 +36,27 @@ class EffectCommandsTest {
   }
 
   private final List<String> delivered = new CopyOnWriteArrayList<>();
-  @TempDir private Path tempDir;
-  private Path config;
-  @AutoClose private QuorateNode node;
+
+  private QuorateNode node;
   private volatile boolean open;
 
   @BeforeEach
   void start() {
-    config = new LocalCluster(tempDir, "raft", 1).set("group", "office").configFile();
-    node =
-        QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new EffectEmitter())
-            .effects(
-                "letter",
-                (payload, attempt) -> {
-                  if (!open) {
-                    throw new GivenUp("the office is closed");
-                  }
-                  delivered.add(new String(payload, StandardCharsets.UTF_8));
-                  return null;
-                })
-            .start();
+    node = create("raft", 1).withStarter(this::startWithHandler).start("n1");
   }
 
-  private CommandResult run(String... args) {
-    return CommandResult.of("admin", "effects", args, "--config", config);
+  private QuorateNode startWithHandler(QuorateConfig config) {
+    return QuorateNode.builder(config, new EffectEmitter())
+        .effects(
+            "letter",
+            (payload, attempt) -> {
+              if (!open) {
+                throw new GivenUp("the office is closed");
+              }
+              delivered.add(new String(payload, StandardCharsets.UTF_8));
+              return null;
+            })
+        .start();
   }
 
   private void submit(String command) {
@@ -78,38 +71,39 @@ class EffectCommandsTest {
 
   @Test
   void listsRetriesAndDropsDeadLetters() {
-    assertThat(run("list").out()).isEqualTo("there are no pending effects\n");
+    assertThat(run("admin effects list").out()).isEqualTo("there are no pending effects\n");
     submit("letter one");
     submit("letter two");
     submit("parcel three"); // This type has no handler.
     awaitDead(2);
 
-    CommandResult list = run("list");
+    CommandResult list = run("admin effects list");
     assertThat(list.err()).isEmpty();
     assertThat(list.out().lines())
         .hasSize(4)
         .anyMatch(line -> line.contains("dead letter") && line.endsWith("the office is closed"))
         .anyMatch(line -> line.contains("parcel") && line.contains("now"))
         .noneMatch(line -> line.contains("\u001b"));
-    assertThat(run("list", "--dead").out().lines()).hasSize(3);
-    assertThat(run("list", "--type", "parcel", "--json").out())
+    assertThat(run("admin effects list --dead").out().lines()).hasSize(3);
+    assertThat(run("admin effects list --type parcel --json").out())
         .contains("\"type\":\"parcel\"")
         .hasLineCount(1);
     String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
-    assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
-    assertThat(CommandResult.of("status", "--config", config).out())
+    assertThat(run("admin effects show", first).out())
+        .contains("payload: letter one\n", "failures: 1\n");
+    assertThat(run("status").out())
         .contains(
             "pending effects: 1, oldest age: ",
             "2 dead letters (see 'quorate admin effects list')");
 
     open = true;
-    CommandResult retry = run("retry", "--force", first);
+    CommandResult retry = run("admin effects retry --force", first);
     assertThat(retry.err()).contains("an effect may be executed twice");
     assertThat(retry.out()).isEqualTo(first + " will be retried\n");
     awaitDead(1);
-    Await.until("the retried effect completes", () -> run("show", first).code() == 1);
-    assertThat(run("drop", "--dead").out()).endsWith(" was dropped\n");
-    assertThat(run("list", "--dead").out()).isEqualTo("there are no dead letters\n");
+    Await.until("the retried effect completes", () -> run("admin effects show", first).code() == 1);
+    assertThat(run("admin effects drop --dead").out()).endsWith(" was dropped\n");
+    assertThat(run("admin effects list --dead").out()).isEqualTo("there are no dead letters\n");
   }
 
   @Test
@@ -118,14 +112,15 @@ class EffectCommandsTest {
     submit("letter revoke");
     awaitDead(2);
     open = true;
-    assertThat(run("list").out()).containsOnlyOnce("dead letter, overtaken");
+    assertThat(run("admin effects list").out()).containsOnlyOnce("dead letter, overtaken");
 
-    CommandResult refused = run("retry", "--dead");
-    assertThat(refused.code()).isEqualTo(1);
-    assertThat(refused.out()).contains("pass --force", "has the same key").hasLineCount(2);
-    assertThat(run("list", "--dead").out().lines()).hasSize(3);
+    run("admin effects retry --dead")
+        .assertExits(1)
+        .contains("pass --force", "has the same key")
+        .hasLineCount(2);
+    assertThat(run("admin effects list --dead").out().lines()).hasSize(3);
 
-    assertThat(run("retry", "--dead", "--force").code()).isZero();
+    assertThat(run("admin effects retry --dead --force").code()).isZero();
     Await.until("both are delivered", () -> delivered.size() == 2);
     assertThat(delivered).containsExactly("letter grant", "letter revoke");
   }
@@ -136,18 +131,19 @@ class EffectCommandsTest {
     awaitDead(1);
     open = true;
 
-    assertThat(run("retry", "--dead").code()).isZero();
+    assertThat(run("admin effects retry --dead").code()).isZero();
     Await.until("it is delivered", () -> delivered.size() == 1);
   }
 
   @Test
   void reportsInvalidEffectIds() {
-    assertThat(run("retry", "7.0").out())
+    assertThat(run("admin effects retry 7.0").out())
         .isEqualTo("7.0 was not found; it may have completed or been dropped\n");
-    assertThat(run("retry", "7.0").code()).isEqualTo(1);
-    assertThat(run("drop", "seven").err())
+    assertThat(run("admin effects retry 7.0").code()).isEqualTo(1);
+    assertThat(run("admin effects drop seven").err())
         .contains("invalid effect id \"seven\". Expected an id such as");
-    assertThat(run("drop").err()).contains("pass either effect ids (such as 4711.0) or --dead");
-    assertThat(run("drop", "--dead", "7.0").code()).isEqualTo(2);
+    assertThat(run("admin effects drop").err())
+        .contains("pass either effect ids (such as 4711.0) or --dead");
+    assertThat(run("admin effects drop --dead 7.0").code()).isEqualTo(2);
   }
 }

@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.GroupFixture;
 import io.quorate.cli.support.Json;
-import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.local.LocalCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -17,12 +16,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin check} and {@code admin bundle} on a running group. */
 @Tag("full")
-class SupportBundleCommandTest {
-  @TempDir private Path tempDir;
+class SupportBundleCommandTest extends GroupFixture {
 
   private static SortedMap<String, String> read(Path file) throws Exception {
     SortedMap<String, String> texts = new TreeMap<>();
@@ -37,22 +34,20 @@ class SupportBundleCommandTest {
 
   @Test
   void bundleContainsAllDiagnostics() throws Exception {
-    Path file = tempDir.resolve("group.zip");
-    try (LocalCluster group =
-        new LocalCluster(tempDir, "raft", 3, KvStateMachine::new).startAll()) {
-      group.awaitLeader();
+    Path file = directory.resolve("group.zip");
+    create("raft", 3).startAll();
+    group.awaitLeader();
 
-      CommandResult run = CommandResult.on(group, "admin", "bundle", "--out", file);
-      assertThat(run.err()).isEmpty();
-      assertThat(run.out()).startsWith(file + " was created");
-      assertThat(CommandResult.of("admin", "bundle", "--config", "x", "--out", file).err())
-          .contains(file + " already exists. Choose another file with --out");
+    CommandResult run = run("admin bundle --out", file);
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out()).startsWith(file + " was created");
+    assertThat(CommandResult.of("admin", "bundle", "--config", "x", "--out", file).err())
+        .contains(file + " already exists. Choose another file with --out");
 
-      CommandResult check = CommandResult.on(group, "admin", "check", "--json");
-      JsonNode findings = Json.parse(check.out()).get("findings");
-      assertThat(findings.findValuesAsText("node")).contains("n1", "n2", "n3");
-      assertThat(findings.findValuesAsText("part")).contains("disk", "network", "clock");
-    }
+    CommandResult check = run("admin check --json");
+    JsonNode findings = check.json().get("findings");
+    assertThat(findings.findValuesAsText("node")).contains("n1", "n2", "n3");
+    assertThat(findings.findValuesAsText("part")).contains("disk", "network", "clock");
     SortedMap<String, String> texts = read(file);
     assertThat(texts)
         .containsOnlyKeys(
@@ -69,14 +64,6 @@ class SupportBundleCommandTest {
     assertThat(Json.parse(texts.get("status.json")).get("replicas")).hasSize(3);
     assertThat(texts.get("files-n1.txt")).contains("in use");
     assertThat(texts.get("versions.txt")).contains("quorate: ", "java: ");
-  }
-
-  @Test
-  void reportsMissingOutputDirectory() {
-    Path file = tempDir.resolve("nowhere").resolve("group.zip");
-    CommandResult.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file)
-        .assertFails(2)
-        .contains("--out: the parent directory of " + file + " does not exist");
   }
 
   @Test

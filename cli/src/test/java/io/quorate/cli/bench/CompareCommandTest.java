@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.cli.ClassPathJar;
 import io.quorate.cli.CommandResult;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.node.QuorateConfig;
@@ -25,7 +26,6 @@ import io.quorate.samples.kv.KvResult;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.EchoStateMachine;
 import io.quorate.sim.local.LocalCluster;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,18 +37,13 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs very short comparisons with real replicas. No assertion depends on their speed. */
@@ -124,7 +119,7 @@ public final class CompareCommandTest {
   }
 
   private int run(String line, Object... more) {
-    CommandResult result = CommandResult.of(line.split(" "), more);
+    CommandResult result = CommandResult.run(line, more);
     output = result.out() + result.err();
     return result.code();
   }
@@ -196,16 +191,7 @@ public final class CompareCommandTest {
   @ValueSource(strings = {"local", "process"})
   void comparesWithAnotherBuild(String layout) throws IOException {
     Path lib = Files.createDirectories(directory.resolve("build/lib"));
-    var manifest = new Manifest();
-    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-    manifest
-        .getMainAttributes()
-        .putValue(
-            "Class-Path",
-            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toUri().toString())
-                .collect(Collectors.joining(" ")));
-    new JarOutputStream(Files.newOutputStream(lib.resolve("quorate-node.jar")), manifest).close();
+    ClassPathJar.write(lib.resolve("quorate-node.jar"));
 
     compare(
         0,
@@ -235,22 +221,6 @@ public final class CompareCommandTest {
     assertThat(results().at("/runs/0/figures/perSecond").asDouble()).isLessThan(120);
     assertThat(run("report", directory, "--output", directory.resolve("again.html"))).isZero();
     assertThat(output).containsPattern("offered +successful +refused");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--overload 4,2",
-        "--overload NaN",
-        "--overload 2 --rate 5",
-        "--burst 1s",
-        "--apply-time 1s"
-      })
-  void rejectsInvalidOverload(String options) {
-    compare(2, options);
-    assertThat(output)
-        .contains(options.substring(0, options.indexOf(' ')))
-        .doesNotContain("Measuring");
   }
 
   @Test
@@ -422,27 +392,5 @@ public final class CompareCommandTest {
     Path file = Files.writeString(directory.resolve("bad.json"), content);
     assertThat(run("report", file)).isEqualTo(2);
     assertThat(output).contains(file.toString()).doesNotContain("Exception");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "--rtt far | --rtt must be 'zones', 'regions' or a duration",
-        "--build src | has no jars of Quorate",
-        "--rtt 2s | --rtt must be between 0 and 500 ms",
-        "--rtt 2ms --peers jraft | Remove --peers",
-        "--data-dir pom.xml | cannot create files in pom.xml",
-        "--data-dir a --set quorate.data-dir=b | cannot be combined with --data-dir",
-        "--config a.conf --rtt 2ms | --rtt cannot be combined with --config",
-        "--machine a.B | needs both --machine CLASS and --commands CLASS",
-        "--machine a.B --commands a.C | cannot find class a.B",
-        "--machine a.B --commands a.C --jars no.jar | cannot find no.jar",
-        "--machine java.lang.Object --commands a.C | does not implement",
-        "--callers idle | must be callback, blocking or direct"
-      })
-  void rejectsInvalidOptions(String options, String message) {
-    compare(2, options);
-    assertThat(output).contains(message);
   }
 }

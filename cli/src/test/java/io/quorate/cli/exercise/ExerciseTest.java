@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.Main;
-import io.quorate.cli.support.Json;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimPlugin;
@@ -56,9 +55,8 @@ final class ExerciseTest {
 
   @Test
   void theEmptyExerciseFailsTheFirstStage() {
-    CommandResult result = grade();
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out())
+    grade()
+        .assertExits(1)
         .startsWith("election: FAILED")
         .contains(
             "no leader was elected",
@@ -129,14 +127,22 @@ final class ExerciseTest {
       String text, String replacement, String stage, Property property) throws IOException {
     solveWith(text, replacement);
     CommandResult result = grade("--seed", "1.." + SEEDS);
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out()).contains(stage + ": FAILED", property.toString());
+    result.assertExits(1).contains(stage + ": FAILED", property.toString());
     assertThat(result.out().lines()).hasSizeLessThan(45);
   }
 
   @ParameterizedTest
   @Tag("slow")
-  @CsvSource({"1, true", "2, true", "3, false", "4, false"})
+  @CsvSource({
+    "1, true",
+    "2, true",
+    "3, true",
+    "4, true",
+    "1, false",
+    "2, false",
+    "3, false",
+    "4, false"
+  })
   void anotherSolutionPassesExactlyTheStagesWhoseRulesItHas(int stages, boolean eager)
       throws IOException {
     try (InputStream in = getClass().getResourceAsStream("other-solution.txt")) {
@@ -150,13 +156,6 @@ final class ExerciseTest {
     assertThat(result.out().lines().filter(line -> line.endsWith(": passed")))
         .as("%s", result)
         .hasSize(stages);
-  }
-
-  @ParameterizedTest
-  @Tag("slow")
-  @CsvSource({"1, false", "2, false", "3, true", "4, true"})
-  void soDoesItsOtherVariant(int stages, boolean eager) throws IOException {
-    anotherSolutionPassesExactlyTheStagesWhoseRulesItHas(stages, eager);
   }
 
   @Test
@@ -185,9 +184,7 @@ final class ExerciseTest {
           """)
   void faultyCodeGetsAVerdict(String before, String statement, String expected) throws IOException {
     solveWith(before, statement + before);
-    CommandResult result = grade();
-    assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out()).startsWith("election: FAILED").containsPattern(expected);
+    grade().assertExits(1).startsWith("election: FAILED").containsPattern(expected);
   }
 
   @Test
@@ -253,7 +250,7 @@ final class ExerciseTest {
     solveWith("request.term() == currentTerm && available", "available");
     CommandResult result = grade("--json", "--stage", "election", "--seed", "1");
     assertThat(result.code()).isEqualTo(1);
-    JsonNode report = Json.parse(result.out());
+    JsonNode report = result.json();
     assertThat(report.get("passed").asBoolean()).isFalse();
     assertThat(report.get("tests"))
         .hasSameSizeAs(Stage.ALL.getFirst().tests())
@@ -268,7 +265,7 @@ final class ExerciseTest {
     solveWith(REQUEST_VOTE, "int available =");
     CommandResult result = grade("--json");
     assertThat(result.code()).isEqualTo(1);
-    JsonNode report = Json.parse(result.out());
+    JsonNode report = result.json();
     assertThat(report.get("compiled").asBoolean()).isFalse();
     assertThat(report.findValuesAsText("result")).isNotEmpty().containsOnly("skipped");
   }

@@ -4,12 +4,10 @@ package io.quorate.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.kv.FileSource.ParseOptions;
-import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvCommand.LoadLine;
@@ -20,11 +18,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the client commands against a real Raft group over gRPC on loopback. */
 @Tag("full")
 class GroupCommandsTest {
-  private static LocalCluster group;
+  @AutoClose private static LocalCluster group;
 
   @TempDir private static Path shared;
   @TempDir private Path tempDir;
@@ -63,19 +60,13 @@ class GroupCommandsTest {
         });
   }
 
-  @AfterAll
-  static void stop() {
-    group.close();
+  private static CommandResult run(String line, Object... more) {
+    return CommandResult.on(group, line, more);
   }
 
-  private static CommandResult run(String... args) {
-    List<String> all = new ArrayList<>(List.of(args));
-    all.addAll(List.of("--config", group.config(), "--timeout", "60s"));
-    return CommandResult.of(all.toArray(new String[0]));
-  }
-
-  private static JsonNode parseJson(CommandResult run) throws JsonProcessingException {
-    return Json.parse(run.out());
+  /** Returns a revision that precedes all later changes. */
+  private static long mark() {
+    return run("kv put mark 1 --json").json().get("revision").longValue();
   }
 
   @Test
@@ -86,10 +77,10 @@ class GroupCommandsTest {
             tempDir.resolve("options"), "--timeout 60s --config \"" + group.config() + '"');
 
     for (String value : List.of("@" + file, "@@bob", "@", "${HOME}", "\"quoted\"")) {
-      assertThat(run("kv", "put", "handle", value).code()).isZero();
-      assertThat(run("kv", "get", "handle").out()).isEqualTo(value + "\n");
+      assertThat(run("kv put handle", value).code()).isZero();
+      assertThat(run("kv get handle").out()).isEqualTo(value + "\n");
       assertThat(CommandResult.of("kv", "put", "handle", value, "@" + options).err()).isEmpty();
-      assertThat(run("kv", "get", "handle").out()).isEqualTo(value + "\n");
+      assertThat(run("kv get handle").out()).isEqualTo(value + "\n");
     }
   }
 
@@ -106,53 +97,52 @@ class GroupCommandsTest {
   }
 
   @Test
-  void putsGetsAndDeletes() throws JsonProcessingException {
-    CommandResult put = run("kv", "put", "greeting", "hello world");
+  void putsGetsAndDeletes() {
+    CommandResult put = run("kv put greeting", "hello world");
 
     assertThat(put.out()).startsWith("ok, revision ");
-    assertThat(run("kv", "get", "greeting")).isEqualTo(new CommandResult(0, "hello world\n", ""));
-    JsonNode item = parseJson(run("kv", "get", "greeting", "--json"));
+    assertThat(run("kv get greeting")).isEqualTo(new CommandResult(0, "hello world\n", ""));
+    JsonNode item = run("kv get greeting --json").json();
     assertThat(item.get("value").textValue()).isEqualTo("hello world");
     assertThat(put.out()).contains(item.get("revision").asText());
-    assertThat(run("kv", "delete", "greeting").out()).startsWith("deleted");
-    assertThat(run("kv", "delete", "greeting").out()).isEqualTo("key not found\n");
-    assertThat(run("kv", "get", "greeting").err()).isEqualTo("quorate: key not found: greeting\n");
-    assertThat(run("kv", "get", "greeting").code()).isEqualTo(1);
+    assertThat(run("kv delete greeting").out()).startsWith("deleted");
+    assertThat(run("kv delete greeting").out()).isEqualTo("key not found\n");
+    assertThat(run("kv get greeting").err()).isEqualTo("quorate: key not found: greeting\n");
+    assertThat(run("kv get greeting").code()).isEqualTo(1);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"linearizable", "bounded:60000", "local"})
   void servesAllConsistencyLevels(String consistency) {
-    CommandResult run = run("kv", "get", "nobody", "--consistency", consistency);
+    CommandResult run = run("kv get nobody --consistency", consistency);
 
     assertThat(run.err()).isEqualTo("quorate: key not found: nobody\n");
   }
 
   @Test
   void leaseReadsAreRefusedWhileLeasesAreOff() {
-    CommandResult run = run("kv", "get", "nobody", "--consistency", "lease");
-
-    assertThat(run.code()).isEqualTo(1);
-    assertThat(run.err()).startsWith("quorate: ").contains("lease");
+    run("kv get nobody --consistency lease")
+        .assertFails(1)
+        .startsWith("quorate: ")
+        .contains("lease");
   }
 
   @Test
   void failedCasReportsCurrentValue() {
-    assertThat(run("kv", "cas", "lock", "me", "--absent").code()).isZero();
-    CommandResult second = run("kv", "cas", "lock", "you", "--absent");
-    CommandResult third = run("kv", "cas", "lock", "you", "--expect", "me");
+    assertThat(run("kv cas lock me --absent").code()).isZero();
+    CommandResult second = run("kv cas lock you --absent");
+    CommandResult third = run("kv cas lock you --expect me");
 
-    assertThat(second.code()).isEqualTo(1);
-    assertThat(second.err()).isEqualTo("quorate: lock has the value me\n");
+    second.assertFails(1).isEqualTo("quorate: lock has the value me\n");
     assertThat(third.code()).isZero();
   }
 
   @Test
   void incrementsAccumulate() {
-    assertThat(run("kv", "incr", "hits").out()).isEqualTo("1\n");
-    assertThat(run("kv", "incr", "hits", "--by", "41").out()).isEqualTo("42\n");
-    run("kv", "put", "word", "x");
-    assertThat(run("kv", "incr", "word").err())
+    assertThat(run("kv incr hits").out()).isEqualTo("1\n");
+    assertThat(run("kv incr hits --by 41").out()).isEqualTo("42\n");
+    run("kv put word x");
+    assertThat(run("kv incr word").err())
         .isEqualTo("quorate: the value of word is not a whole number\n");
   }
 
@@ -161,60 +151,45 @@ class GroupCommandsTest {
     Path other = tempDir.resolve("other-group.conf");
     String own = Files.readString(group.configFile());
     Files.writeString(other, own.replace("group = orders", "group = invoices"));
-    for (String[] command :
-        new String[][] {{"kv", "put", "astray", "1"}, {"status"}, {"admin", "snapshot"}}) {
-      List<String> arguments = new ArrayList<>(List.of(command));
-      arguments.addAll(List.of("--config", other.toString(), "--timeout", "10m"));
-      CommandResult rejected = CommandResult.of(arguments.toArray(new String[0]));
-      assertThat(rejected.code()).as(rejected.err()).isEqualTo(2);
-      assertThat(rejected.err())
+    for (String command : List.of("kv put astray 1", "status", "admin snapshot")) {
+      CommandResult.run(command + " --timeout 10m --config", other)
+          .assertFails(2)
           .hasLineCount(1)
           .startsWith("quorate: the configuration is for group invoices, but node n")
           .contains(" belongs to group orders")
           .endsWith(". Correct quorate.group or the addresses in quorate.members\n");
     }
-    assertThat(run("kv", "get", "astray").code()).isEqualTo(1);
+    assertThat(run("kv get astray").code()).isEqualTo(1);
   }
 
   @Test
   void loadedKeysAppearInScanAndWatch() throws IOException {
-    long before = parseJson(run("kv", "put", "mark", "1", "--json")).get("revision").longValue();
+    long before = mark();
     Path file = writeNdjson("scan-", 1500);
 
-    CommandResult load = run("kv", "load", file.toString(), "--json");
+    CommandResult load = run("kv load", file, "--json");
 
-    assertThat(parseJson(load).get("keys").longValue()).isEqualTo(1500);
-    assertThat(parseJson(load).get("resumed_after").longValue()).isZero();
-    assertThat(run("kv", "scan", "scan-").out()).hasLineCount(1500);
-    assertThat(run("kv", "scan", "scan-", "--limit", "0").out()).hasLineCount(1500);
-    assertThat(run("kv", "scan", "scan-", "--limit", "7").out()).hasLineCount(7);
-    CommandResult watch =
-        run("kv", "watch", "scan-", "--since", Long.toString(before), "--count", "1500");
+    assertThat(load.json().get("keys").longValue()).isEqualTo(1500);
+    assertThat(load.json().get("resumed_after").longValue()).isZero();
+    assertThat(run("kv scan scan-").out()).hasLineCount(1500);
+    assertThat(run("kv scan scan- --limit 0").out()).hasLineCount(1500);
+    assertThat(run("kv scan scan- --limit 7").out()).hasLineCount(7);
+    CommandResult watch = run("kv watch scan- --since", before, "--count", "1500");
     assertThat(watch.out()).hasLineCount(1500).contains("put\tscan-0\tvalue 0\n");
   }
 
   @Test
   void watchStreamsChanges() throws IOException {
-    long before = parseJson(run("kv", "put", "mark", "4", "--json")).get("revision").longValue();
-    String since = Long.toString(before);
+    long before = mark();
+
     CompletableFuture<CommandResult> watch =
         CompletableFuture.supplyAsync(
-            () ->
-                run(
-                    "kv",
-                    "watch",
-                    "live-",
-                    "--since",
-                    since,
-                    "--count",
-                    "3",
-                    "--poll-interval",
-                    "10m"),
+            () -> run("kv watch live- --count 3 --poll-interval 10m --since", before),
             Thread.ofPlatform().daemon()::start);
-    run("kv", "put", "live-a", "1");
-    run("kv", "put", "other", "1");
-    run("kv", "incr", "live-a");
-    run("kv", "delete", "live-a");
+    run("kv put live-a 1");
+    run("kv put other 1");
+    run("kv incr live-a");
+    run("kv delete live-a");
     assertThat(watch.join().out().replaceAll("(?m)^\\d+", "N"))
         .isEqualTo("N\tput\tlive-a\t1\nN\tput\tlive-a\t2\nN\tdelete\tlive-a\n");
   }
@@ -226,11 +201,8 @@ class GroupCommandsTest {
       stopped = other.config();
     }
 
-    CommandResult watch =
-        CommandResult.of("kv", "watch", "--since", "7", "--config", stopped, "--timeout", "1s");
-
-    assertThat(watch.code()).isEqualTo(1);
-    assertThat(watch.err())
+    CommandResult.of("kv", "watch", "--since", "7", "--config", stopped, "--timeout", "1s")
+        .assertFails(1)
         .startsWith("quorate: the watch has stopped: ")
         .contains("Resume it with --since 7")
         .doesNotContain("applied");
@@ -243,13 +215,11 @@ class GroupCommandsTest {
             tempDir.resolve("large.csv"),
             "key,value\nsmall,1\nlarge," + "x".repeat(2 << 20) + "\n");
 
-    CommandResult load = run("kv", "load", file.toString());
-
-    assertThat(load.code()).isEqualTo(2);
-    assertThat(load.err())
+    run("kv load", file)
+        .assertFails(2)
         .startsWith("quorate: " + file + ", line 3: a command of ")
         .contains(" exceeds the limit of 1048576 bytes (limits.command)");
-    assertThat(run("kv", "get", "small").code()).isEqualTo(1);
+    assertThat(run("kv get small").code()).isEqualTo(1);
   }
 
   @Test
@@ -257,7 +227,7 @@ class GroupCommandsTest {
     Path file = writeNdjson("resumed-", 400);
     FileSource source =
         FileSource.check(file, new ParseOptions(file.toString(), StandardCharsets.UTF_8, Set.of()));
-    long before = parseJson(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
+    long before = mark();
     String leader = group.awaitLeader();
     try (KvClient store = KvClient.open(group.node(leader).log()).join()) {
       for (int i = 0; i < 150; i++) {
@@ -265,26 +235,25 @@ class GroupCommandsTest {
       }
     }
 
-    CommandResult load = run("kv", "load", file.toString(), "--json");
+    CommandResult load = run("kv load", file, "--json");
 
     assertThat(load.err()).contains("resuming after the first 150 keys");
-    assertThat(parseJson(load).get("resumed_after").longValue()).isEqualTo(150);
-    assertThat(parseJson(load).get("repeated").longValue()).isZero();
-    CommandResult changes =
-        run("kv", "watch", "resumed-", "--since", Long.toString(before), "--count", "400");
+    assertThat(load.json().get("resumed_after").longValue()).isEqualTo(150);
+    assertThat(load.json().get("repeated").longValue()).isZero();
+    CommandResult changes = run("kv watch resumed- --since", before, "--count", "400");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
   }
 
   @Test
   void loadSurvivesLeaderFailure() throws IOException {
     Path file = writeNdjson("killed-", 3000);
-    long before = parseJson(run("kv", "put", "mark", "3", "--json")).get("revision").longValue();
+    long before = mark();
     CompletableFuture<CommandResult> load =
         CompletableFuture.supplyAsync(
-            () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"),
+            () -> run("kv load", file, "--outstanding", "64", "--json"),
             Thread.ofPlatform().daemon()::start);
     String victim = group.awaitLeader();
-    while (!load.isDone() && run("kv", "get", "killed-200").code() != 0) {
+    while (!load.isDone() && run("kv get killed-200").code() != 0) {
       Thread.onSpinWait();
     }
 
@@ -294,18 +263,17 @@ class GroupCommandsTest {
 
     assertThat(done.err()).isEmpty();
     assertThat(done.code()).isZero();
-    assertThat(parseJson(done).get("keys").longValue()).isEqualTo(3000);
-    CommandResult changes =
-        run("kv", "watch", "killed-", "--since", Long.toString(before), "--count", "3000");
+    assertThat(done.json().get("keys").longValue()).isEqualTo(3000);
+    CommandResult changes = run("kv watch killed- --since", before, "--count", "3000");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
   }
 
   @Test
-  void statusShowsAllReplicas() throws JsonProcessingException {
+  void statusShowsAllReplicas() {
     String leader = group.awaitLeader();
 
     CommandResult table = run("status");
-    JsonNode json = parseJson(run("status", "--json"));
+    JsonNode json = run("status --json").json();
 
     assertThat(table.code()).isZero();
     assertThat(table.out()).contains("NODE", "n1", "n2", "n3");
@@ -354,22 +322,22 @@ class GroupCommandsTest {
     String target =
         group.names().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
 
-    CommandResult run = run("admin", "transfer", "--to", target);
+    CommandResult run = run("admin transfer --to", target);
     assertThat(group.node(target).status().leader()).contains(NodeId.of(target));
-    CommandResult unknown = run("admin", "transfer", "--to", "n9");
+    CommandResult unknown = run("admin transfer --to n9");
 
     assertThat(run.out() + run.err())
         .isEqualTo(leader + " transferred leadership to " + target + "\n");
-    assertThat(unknown.code()).isEqualTo(2);
-    assertThat(unknown.err())
+    unknown
+        .assertFails(2)
         .isEqualTo("quorate: n9 is not a member of the group. Members: n1, n2, n3\n");
   }
 
   @Test
   void snapshotsAreTakenOnDemand() {
-    run("kv", "put", "snapshot", "due");
+    run("kv put snapshot due");
 
-    CommandResult run = run("admin", "snapshot");
+    CommandResult run = run("admin snapshot");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("n1 took a snapshot\nn2 took a snapshot\nn3 took a snapshot\n");

@@ -6,17 +6,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.GroupFixture;
 import io.quorate.cli.Main;
 import io.quorate.cli.support.StandardStream;
 import io.quorate.cli.support.StandardStream.Destination;
 import io.quorate.cli.support.Table;
-import io.quorate.node.QuorateConfig;
-import io.quorate.node.QuorateNode;
-import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.contract.FreePorts;
+import io.quorate.sim.local.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +22,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,33 +36,22 @@ final class InputOutputTest {
       "a\\u000ab\\u0009c\\u000d\\u001b[2J\\u009b\\u202e\\u2028\\udb40\\udc41";
 
   @TempDir private static Path directory;
-  private static Path config;
-  private static QuorateNode node;
+  @AutoClose private static LocalCluster group;
 
   @BeforeAll
-  static void start() throws IOException {
-    config =
-        Files.writeString(
-            directory.resolve("quorate.conf"),
-            """
-            quorate { group = g, backend = raft, members { n1 = "%s" }, data-dir = "%s" }
-            """
-                .formatted(FreePorts.address(), directory.resolve("data")));
-    node = QuorateNode.start(QuorateConfig.load(config, NodeId.of("n1")), new KvStateMachine());
-    try (KvClient store = KvClient.open(node.log()).join()) {
-      store.put(CONTROLS, CONTROLS).join();
-      store.put("city1", "Köln東").join();
-      store.put("city2", "Oslo").join();
-    }
+  static void start() {
+    group = new LocalCluster(directory, "raft", 1, KvStateMachine::new).startAll();
+    put(CONTROLS, CONTROLS);
+    put("city1", "Köln東");
+    put("city2", "Oslo");
   }
 
-  @AfterAll
-  static void stop() {
-    node.close();
+  private static void put(String key, String value) {
+    GroupFixture.put(group.node("n1"), key, value);
   }
 
   private static String[] arguments(String command) {
-    return ("--config=" + config + "|" + command.replace(' ', '|')).split("\\|", -1);
+    return ("--config=" + group.config() + "|" + command.replace(' ', '|')).split("\\|", -1);
   }
 
   private static CommandResult run(String command) {
@@ -126,10 +112,8 @@ final class InputOutputTest {
 
   @Test
   void scanPassesTheEmptyKeyAndKeepsItsLimit() {
-    try (KvClient store = KvClient.open(node.log()).join()) {
-      store.put("", "x".repeat(300_000)).join();
-      store.put("\0", "x").join();
-    }
+    put("", "x".repeat(300_000));
+    put("\0", "x");
 
     assertThat(run("kv scan --limit 3").out().lines().map(row -> row.split("\t", -1)[0]))
         .containsExactly("", "\\u0000", ESCAPED);
@@ -166,10 +150,8 @@ final class InputOutputTest {
     CommandResult applied = runUnwritable("kv cas lock mine --absent --json", Destination.PIPE);
     CommandResult refused = runUnwritable("kv cas lock mine --absent --json", Destination.PIPE);
 
-    assertThat(applied.code()).isEqualTo(3);
-    assertThat(applied.err()).contains("was applied");
-    assertThat(refused.code()).isEqualTo(1);
-    assertThat(refused.err()).contains("cannot write").doesNotContain("applied");
+    applied.assertFails(3).contains("was applied");
+    refused.assertFails(1).contains("cannot write").doesNotContain("applied");
   }
 
   @Test

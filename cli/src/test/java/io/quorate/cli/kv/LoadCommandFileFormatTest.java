@@ -11,8 +11,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,8 +118,7 @@ final class LoadCommandFileFormatTest {
     assertThat(load(file, "--encoding", "windows-1252"))
         .isEqualTo("{\"key\":\"x\",\"value\":\"Grüße\"}\n");
     CommandResult run = run(file);
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.out()).isEmpty();
+    run.assertExits(2).isEmpty();
     assertThat(run.err())
         .startsWith("quorate: " + file + " is not UTF-8 text")
         .contains("--encoding windows-1252");
@@ -194,10 +191,7 @@ final class LoadCommandFileFormatTest {
   }
 
   private CommandResult run(Path file, String... options) {
-    List<String> command =
-        new ArrayList<>(List.of("kv", "load", file.toString(), "--connect", "h:1", "--dry-run"));
-    command.addAll(List.of(options));
-    return CommandResult.of(command.toArray(String[]::new));
+    return CommandResult.run("kv load --connect h:1 --dry-run", file, options);
   }
 
   private Path write(byte[] content) throws IOException {

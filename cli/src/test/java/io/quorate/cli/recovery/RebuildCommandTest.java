@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.GroupFixture;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
@@ -17,16 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Damages the log of a group, rebuilds it, and starts the group by the printed steps. */
 @Tag("full")
-class RebuildCommandTest {
-  @TempDir private Path tempDir;
-  @AutoClose private LocalCluster group;
+class RebuildCommandTest extends GroupFixture {
 
   @Test
   void haltedReplicaSavesTheLastCopy() throws IOException {
@@ -103,7 +100,7 @@ class RebuildCommandTest {
     String backup = backUp(group);
     increment(5);
     group.stop("n1");
-    group.set("data-dir", tempDir.resolve("empty"));
+    group.set("data-dir", directory.resolve("empty"));
     delete(expired);
     assertThat(rebuild("--dry-run")).contains("best source: snapshot old/", "directories of [n1]");
     delete(objects("old/.*/part"));
@@ -120,12 +117,12 @@ class RebuildCommandTest {
     String backup = backUp(group);
     increment(20);
     group.stop("n1");
-    group.set("data-dir", tempDir.resolve("restored")).set("s3.prefix", "restored");
-    CommandResult.on(group, "admin", "restore", backup).assertSucceeds();
+    group.set("data-dir", directory.resolve("restored")).set("s3.prefix", "restored");
+    run("admin restore", backup).assertSucceeds();
     group.start("n1");
     increment(2);
     group.stop("n1");
-    group.set("data-dir", tempDir.resolve("data")); // Only the replaced history is left on disk.
+    group.set("data-dir", directory.resolve("data")); // Only the replaced history is left on disk.
     delete(objects("restored/.*/snap"));
 
     assertThat(rebuild("--backup", backup)).contains("lost: nothing");
@@ -140,26 +137,25 @@ class RebuildCommandTest {
     String id = groupId();
     group.stop("n1");
     try (var other =
-        new LocalCluster(tempDir.resolve("other"), "s3", 1, KvStateMachine::new).startAll()) {
+        new LocalCluster(directory.resolve("other"), "s3", 1, KvStateMachine::new).startAll()) {
       KvClient.open(other.node("n1").log()).join().close();
       foreign = backUp(other);
     }
 
     assertRefused("Pass --group-id", "--backup", foreign);
     assertRefused("16 hexadecimal digits", "--group-id", "x");
-    assertRefused("not the data directory", "--directory", tempDir.toString());
+    assertRefused("not the data directory", "--directory", directory.toString());
     rebuild("--backup", foreign, "--group-id", id);
     assertCountAfterRestart(3);
     assertThat(groupId()).isNotEqualTo(id);
   }
 
   private void start(String backend) {
-    group =
-        new LocalCluster(tempDir, backend, 1, KvStateMachine::new)
-            .configure(
-                "s3 { prefix = old, probe = false, max-puts-per-second = 0, root-poll-interval = 1"
-                    + " s }")
-            .startAll();
+    create(backend, 1)
+        .configure(
+            "s3 { prefix = old, probe = false, max-puts-per-second = 0, root-poll-interval = 1"
+                + " s }")
+        .startAll();
   }
 
   private String groupId() {
@@ -177,8 +173,8 @@ class RebuildCommandTest {
   }
 
   private String backUp(LocalCluster source) {
-    String backup = tempDir.resolve("backup").toString();
-    CommandResult.on(source, "admin", "backup", "--to", backup).assertSucceeds();
+    String backup = directory.resolve("backup").toString();
+    CommandResult.on(source, "admin backup --to", backup).assertSucceeds();
     return backup;
   }
 
@@ -189,22 +185,20 @@ class RebuildCommandTest {
     assertThat(increment(1)).isEqualTo(count + 1);
   }
 
-  private CommandResult run(String... options) {
-    return CommandResult.on(group, "admin", "rebuild", "--to-prefix", "new", "--yes", options);
+  private CommandResult attempt(String... options) {
+    return run("admin rebuild --to-prefix new --yes", options);
   }
 
   private String rebuild(String... options) {
-    CommandResult result = run(options);
-    assertThat(result.code()).as(result.out() + result.err()).isZero();
-    return result.out();
+    return attempt(options).assertSucceeds().actual();
   }
 
   private void assertRefused(String message, String... options) {
-    run(options).assertFails(2).contains(message).hasLineCount(1);
+    attempt(options).assertFails(2).contains(message).hasLineCount(1);
   }
 
   private List<Path> objects(String keyPattern) throws IOException {
-    Path bucket = tempDir.resolve("bucket");
+    Path bucket = directory.resolve("bucket");
     try (Stream<Path> files = Files.walk(bucket)) {
       return files
           .filter(file ->

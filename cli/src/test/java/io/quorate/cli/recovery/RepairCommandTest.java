@@ -4,17 +4,16 @@ package io.quorate.cli.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.Session;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
+import io.quorate.cli.GroupFixture;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.ReplicaRepair;
 import io.quorate.node.backup.BackupProgress;
-import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
@@ -30,12 +29,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code admin repair} on groups of three replicas. */
-class RepairCommandTest {
+class RepairCommandTest extends GroupFixture {
   /**
    * A state machine that counts commands. The test corrupts the count to make a replica diverge.
    */
@@ -67,42 +65,42 @@ class RepairCommandTest {
     }
   }
 
-  @TempDir private Path folder;
-
-  private static CommandResult repair(LocalCluster group, String node, String... more) {
-    return CommandResult.on(group, "admin", "repair", "--node", node, more);
+  private CommandResult repair(String node, String... more) {
+    return run("admin repair --node", node, more);
   }
 
   private static long put(QuorateNode node, String key) {
-    try (KvClient store = KvClient.open(node.log()).join()) {
-      long index = store.put(key, "value").join().revision();
-      // The leader acknowledges the write, so a follower may not have applied it yet.
-      Await.until("the replica has applied the write", () -> node.status().appliedIndex() >= index);
-    }
+    long index = put(node, key, "value");
+    // The leader acknowledges the write, so a follower may not have applied it yet.
+    Await.until("the replica has applied the write", () -> node.status().appliedIndex() >= index);
     return node.status().appliedIndex();
   }
 
-  private static AtomicLong restartAsCounter(LocalCluster group, String id) {
+  private AtomicLong restartAsCounter(String id) {
     group.kill(id);
     AtomicLong count = new AtomicLong();
     group.start(id, new Counter(count));
     return count;
   }
 
-  private static void increment(LocalCluster group) {
+  private void increment() {
     try (Session session = group.node(group.awaitLeader()).log().openSession().join()) {
       session.submit(new byte[1]).join();
     }
   }
 
-  private static void awaitHealthy(LocalCluster group) {
+  private void awaitHealthy() {
     Await.until(
         "the running replicas are healthy",
         () -> group.nodes().stream().allMatch(peer -> peer.status().healthy()));
   }
 
-  private static List<Path> snapshots(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("snapshots"))) {
+  private void awaitHalt(String name) {
+    Await.until(name + " halts", () -> group.node(name).status().role() == Role.HALTED);
+  }
+
+  private static List<Path> snapshots(Path data) throws IOException {
+    try (Stream<Path> files = Files.list(data.resolve("snapshots"))) {
       return files.toList();
     }
   }
@@ -115,183 +113,166 @@ class RepairCommandTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3", "raft -> s3"})
   void repairedReplicaServesAndLeads(String backend) throws IOException {
-    try (LocalCluster group =
-        new LocalCluster(folder, backend, 3, KvStateMachine::new).startAll()) {
-      String broken = group.awaitLeader();
-      Path directory = group.node(broken).config().dataDirectory();
-      put(group.node(broken), "before");
-      group.node(broken).takeSnapshot().join();
-      assertThat(repair(group, broken).err())
-          .contains("in use", "Stop replica " + broken + " before you repair it");
-      group.kill(broken);
-      List<Path> old = snapshots(directory);
-      Files.writeString(directory.resolve("results"), "wrong");
-      put(group.node(group.awaitLeader()), "meanwhile");
-      awaitHealthy(group);
+    create(backend, 3).startAll();
+    String broken = group.awaitLeader();
+    Path data = group.node(broken).config().dataDirectory();
+    put(group.node(broken), "before");
+    group.node(broken).takeSnapshot().join();
+    assertThat(repair(broken).err())
+        .contains("in use", "Stop replica " + broken + " before you repair it");
+    group.kill(broken);
+    List<Path> old = snapshots(data);
+    Files.writeString(data.resolve("results"), "wrong");
+    put(group.node(group.awaitLeader()), "meanwhile");
+    awaitHealthy();
 
-      for (int run = 0; run < 2; run++) {
-        repair(group, broken).assertSucceeds();
-        assertThat(snapshots(directory)).hasSize(1).doesNotContainAnyElementsOf(old);
-        assertThat(directory.resolve("results")).doesNotExist();
-      }
+    for (int run = 0; run < 2; run++) {
+      repair(broken).assertSucceeds();
+      assertThat(snapshots(data)).hasSize(1).doesNotContainAnyElementsOf(old);
+      assertThat(data.resolve("results")).doesNotExist();
+    }
 
-      QuorateNode back = group.start(broken);
-      long index = put(group.node(group.awaitLeader()), "after");
-      Await.until(
-          "the replica has caught up or halted",
-          () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
-      assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
-      group.makeLeader(broken);
-      put(back, "last");
-      for (String key : List.of("before", "meanwhile", "after", "last")) {
-        assertThat(KvClient.reading(back.log()).get(key, ReadConsistency.LINEARIZABLE).join())
-            .isPresent();
-      }
+    QuorateNode back = group.start(broken);
+    long index = put(group.node(group.awaitLeader()), "after");
+    Await.until(
+        "the replica has caught up or halted",
+        () -> back.status().appliedIndex() >= index || back.status().role() == Role.HALTED);
+    assertThat(back.status().role()).as(back.status().health()).isNotEqualTo(Role.HALTED);
+    group.makeLeader(broken);
+    put(back, "last");
+    for (String key : List.of("before", "meanwhile", "after", "last")) {
+      assertThat(get(back, key)).isEqualTo("value");
     }
   }
 
   @Tag("full")
   @Test
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
-    try (LocalCluster group = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
-      group.names().forEach(id -> restartAsCounter(group, id));
-      String broken = group.awaitLeader().equals("n1") ? "n2" : "n1";
-      AtomicLong corrupted = restartAsCounter(group, broken);
-      increment(group);
-      Await.until("the replica has applied the command", () -> corrupted.get() == 1);
-      corrupted.set(100);
-      group.node(broken).takeSnapshot().join();
-      increment(group);
-      Await.until(
-          "the diverged replica halts", () -> group.node(broken).status().role() == Role.HALTED);
-      restartAsCounter(group, broken);
-      Await.until(
-          "the diverged replica halts again",
-          () -> group.node(broken).status().role() == Role.HALTED);
-      assertThat(group.node(broken).status().protocol().details())
-          .containsEntry("stop_reason", "diverged");
-      group.kill(broken);
+    create("raft", 3).startAll();
+    group.names().forEach(id -> restartAsCounter(id));
+    String broken = group.awaitLeader().equals("n1") ? "n2" : "n1";
+    AtomicLong corrupted = restartAsCounter(broken);
+    increment();
+    Await.until("the replica has applied the command", () -> corrupted.get() == 1);
+    corrupted.set(100);
+    group.node(broken).takeSnapshot().join();
+    increment();
+    awaitHalt(broken);
+    restartAsCounter(broken);
+    awaitHalt(broken);
+    assertThat(group.node(broken).status().protocol().details())
+        .containsEntry("stop_reason", "diverged");
+    group.kill(broken);
 
-      repair(group, broken).assertSucceeds();
-      AtomicLong repaired = restartAsCounter(group, broken);
-      increment(group);
-      Await.until("the replica has the right count", () -> repaired.get() == 3);
-      Await.until("the repaired replica is healthy", () -> group.node(broken).status().healthy());
-    }
+    repair(broken).assertSucceeds();
+    AtomicLong repaired = restartAsCounter(broken);
+    increment();
+    Await.until("the replica has the right count", () -> repaired.get() == 3);
+    Await.until("the repaired replica is healthy", () -> group.node(broken).status().healthy());
   }
 
-  private static CommandResult accept(LocalCluster group, String node) {
-    return CommandResult.on(group, "admin", "accept", "--node", node, "--yes");
+  private CommandResult accept(String node) {
+    return run("admin accept --node", node, "--yes");
   }
 
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "s3"})
   void acceptsChangedResultsOfAHaltedReplica(String backend) throws IOException {
-    try (LocalCluster group =
-        new LocalCluster(folder, backend, 1, () -> new Counter(new AtomicLong())).startAll()) {
-      increment(group);
-      assertThat(accept(group, "n1").err()).contains("no disputed results");
-      group.stop("n1");
-      QuorateNode changed = group.start("n1", new Counter(new AtomicLong(10)));
-      Await.until("the replica halts", () -> changed.status().role() == Role.HALTED);
-      assertThat(changed.status().health()).contains("quorate admin accept");
-      assertThat(accept(group, "n1").err()).contains("Stop its process");
-      group.kill("n1");
+    group = new LocalCluster(directory, backend, 1, () -> new Counter(new AtomicLong())).startAll();
+    increment();
+    assertThat(accept("n1").err()).contains("no disputed results");
+    group.stop("n1");
+    QuorateNode changed = group.start("n1", new Counter(new AtomicLong(10)));
+    Await.until("the replica halts", () -> changed.status().role() == Role.HALTED);
+    assertThat(changed.status().health()).contains("quorate admin accept");
+    assertThat(accept("n1").err()).contains("Stop its process");
+    group.kill("n1");
 
-      assertThat(accept(group, "n1").out()).contains("You can now start");
+    assertThat(accept("n1").out()).contains("You can now start");
 
-      AtomicLong count = new AtomicLong(10);
-      group.start("n1", new Counter(count));
-      increment(group);
-      assertThat(count).hasValue(12);
-    }
+    AtomicLong count = new AtomicLong(10);
+    group.start("n1", new Counter(count));
+    increment();
+    assertThat(count).hasValue(12);
   }
 
   @Tag("full")
   @Test
   void copiesTheAcceptedStateWhenAllReplicasDiffer() throws IOException {
     AtomicLong seed = new AtomicLong();
-    try (LocalCluster group =
-        new LocalCluster(folder, "raft", 3, () -> new Counter(new AtomicLong(seed.addAndGet(10))))
-            .startAll()) {
-      AtomicLong kept = restartAsCounter(group, "n1");
-      awaitHealthy(group);
-      Await.value(group.node(group.awaitLeader()).log().submitIdempotent(new byte[1]));
-      Await.until(
-          "all replicas are suspended",
-          () ->
-              group.nodes().stream()
-                  .allMatch(node -> node.status().health().contains("quorate admin accept")));
+    group =
+        new LocalCluster(
+                directory, "raft", 3, () -> new Counter(new AtomicLong(seed.addAndGet(10))))
+            .startAll();
+    AtomicLong kept = restartAsCounter("n1");
+    awaitHealthy();
+    Await.value(group.node(group.awaitLeader()).log().submitIdempotent(new byte[1]));
+    Await.until(
+        "all replicas are suspended",
+        () ->
+            group.nodes().stream()
+                .allMatch(node -> node.status().health().contains("quorate admin accept")));
 
-      assertThat(accept(group, "n1").out()).contains("repair --from n1");
+    assertThat(accept("n1").out()).contains("repair --from n1");
 
-      for (String other : List.of("n2", "n3")) {
-        group.kill(other);
-        repair(group, other, "--from", "n1").assertSucceeds();
-        assertThat(restartAsCounter(group, other)).hasValue(kept.get());
-      }
-      increment(group);
-      awaitHealthy(group);
+    for (String other : List.of("n2", "n3")) {
+      group.kill(other);
+      repair(other, "--from", "n1").assertSucceeds();
+      assertThat(restartAsCounter(other)).hasValue(kept.get());
     }
+    increment();
+    awaitHealthy();
   }
 
   @Tag("full")
   @Test
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
     String n1 = "n1";
-    Path first = Files.createDirectory(folder.resolve("first"));
-    try (LocalCluster group = new LocalCluster(first, "raft", 3, KvStateMachine::new).startAll()) {
-      put(group.node(n1), "key");
-      group.node(n1).takeSnapshot().join();
-    }
-    Path directory = first.resolve("data/orders/n1");
-    List<Path> old = snapshots(directory);
-    try (LocalCluster other = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
-      other.nodes().forEach(node -> put(node, "key"));
-      String data = "data-dir=" + first.resolve("data");
-      assertThat(repair(other, n1, "--set", data).err()).contains("belongs to a different group");
-      assertThat(repair(other, n1, "--set", data, "--from", "n9").err())
-          .contains("n9 is not a healthy peer");
-    }
-    assertThat(snapshots(directory)).isEqualTo(old);
+    Path first = Files.createDirectory(directory.resolve("first"));
+    group = new LocalCluster(first, "raft", 3, KvStateMachine::new).startAll();
+    put(group.node(n1), "key");
+    group.node(n1).takeSnapshot().join();
+    Path data = first.resolve("data/orders/n1");
+    List<Path> old = snapshots(data);
+    group.close();
+    create("raft", 3).startAll().nodes().forEach(node -> put(node, "key"));
+    String setting = "data-dir=" + first.resolve("data");
+    assertThat(repair(n1, "--set", setting).err()).contains("belongs to a different group");
+    assertThat(repair(n1, "--set", setting, "--from", "n9").err())
+        .contains("n9 is not a healthy peer");
+    assertThat(snapshots(data)).isEqualTo(old);
   }
 
   @Tag("full")
   @Test
   void waitsForAnElection() throws IOException {
-    try (LocalCluster group = new LocalCluster(folder, "raft", 3, KvStateMachine::new).startAll()) {
-      long index = put(group.node("n1"), "key");
-      group.killAll();
-      group.start("n2");
-      BackupProgress completesQuorum =
-          new BackupProgress() {
-            @Override
-            public void at(long doneBytes, long totalBytes) {}
+    create("raft", 3).startAll();
+    long index = put(group.node("n1"), "key");
+    group.killAll();
+    group.start("n2");
+    BackupProgress completesQuorum =
+        new BackupProgress() {
+          @Override
+          public void at(long doneBytes, long totalBytes) {}
 
-            @Override
-            public void begins(String step) {
-              if (!group.names().contains("n3")) {
-                group.start("n3");
-              }
+          @Override
+          public void begins(String step) {
+            if (!group.names().contains("n3")) {
+              group.start("n3");
             }
-          };
+          }
+        };
 
-      assertThat(ReplicaRepair.run(group.config("n1"), Optional.empty(), completesQuorum).index())
-          .isGreaterThanOrEqualTo(index);
-    }
+    assertThat(ReplicaRepair.run(group.config("n1"), Optional.empty(), completesQuorum).index())
+        .isGreaterThanOrEqualTo(index);
   }
 
   @Test
   void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
-    String config = new LocalCluster(folder, "raft", 1).config();
-    CommandResult.of("admin", "repair", "--config", config, "--node", "n1")
-        .assertFails(2)
-        .contains("contains no replica data");
-    assertThat(folder.resolve("data")).doesNotExist();
-    assertThat(
-            CommandResult.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")
-                .err())
-        .contains("must name different replicas");
+    create("raft", 1);
+    repair("n1").assertFails(2).contains("contains no replica data");
+    assertThat(directory.resolve("data")).doesNotExist();
+    assertThat(repair("n1", "--from", "n1").err()).contains("must name different replicas");
   }
 }

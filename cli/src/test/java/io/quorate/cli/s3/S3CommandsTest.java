@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.support.Json;
 import io.quorate.s3.endpoint.FaultConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
@@ -56,7 +55,7 @@ class S3CommandsTest {
   @Test
   void printsJsonReport() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS)) {
-      JsonNode report = Json.parse(probe(endpoint, "--json").out());
+      JsonNode report = probe(endpoint, "--json").json();
       assertThat(report.get("fit").booleanValue()).isTrue();
       assertThat(report.get("refusal").isNull()).isTrue();
       assertThat(report.get("requirements")).hasSize(10);
@@ -70,9 +69,10 @@ class S3CommandsTest {
   void missingBucketFailsProbe() throws IOException {
     try (S3Endpoint endpoint =
         S3Endpoint.start(S3Endpoint.Options.DIRECTORY_BUCKETS.withBucket("other"))) {
-      CommandResult run = probe(endpoint);
-      assertThat(run.code()).isEqualTo(1);
-      assertThat(run.out()).contains("could not be probed").contains("the bucket does not exist");
+      probe(endpoint)
+          .assertExits(1)
+          .contains("could not be probed")
+          .contains("the bucket does not exist");
     }
   }
 
@@ -81,9 +81,9 @@ class S3CommandsTest {
     try (S3Endpoint endpoint =
         S3Endpoint.start(
             S3Endpoint.Options.DIRECTORY_BUCKETS.withFaults(FaultConfig.parse("lost=1")))) {
-      CommandResult run = probe(endpoint);
-      assertThat(run.code()).isEqualTo(1);
-      assertThat(run.out()).contains("orders at " + endpoint.uri() + " could not be probed");
+      probe(endpoint)
+          .assertExits(1)
+          .contains("orders at " + endpoint.uri() + " could not be probed");
     }
   }
 

@@ -2,6 +2,7 @@
 
 package io.quorate.cli.serve;
 
+import static io.quorate.cli.GroupFixture.increment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,6 @@ import io.quorate.node.QuorateHost;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
-import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
@@ -62,12 +62,6 @@ final class HostedGroupsTest {
 
   private QuorateConfig config(String group, String settings) throws IOException {
     return QuorateConfig.load(file(group, settings), N1);
-  }
-
-  private static long increment(QuorateNode node) {
-    try (KvClient store = Await.value(KvClient.open(node.log()))) {
-      return Await.value(store.increment("count", 1));
-    }
   }
 
   private CommandResult status(String... options) {

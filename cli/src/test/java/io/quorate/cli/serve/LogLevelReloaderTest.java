@@ -10,11 +10,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.cli.CapturedLog;
 import io.quorate.cli.support.Json;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.LoggingObserver;
@@ -29,7 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Iterator;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -38,17 +38,9 @@ import org.slf4j.LoggerFactory;
 @Isolated("changes the process-wide log level")
 class LogLevelReloaderTest {
   private final Logger all = (Logger) LoggerFactory.getLogger("io.quorate");
-  private final Level before = all.getLevel();
-  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+  @AutoClose private final CapturedLog captured = new CapturedLog("io.quorate", Level.INFO);
   @TempDir private Path tempDir;
   private int changes;
-
-  @AfterEach
-  void restore() {
-    all.detachAppender(lines);
-    all.setLevel(before);
-    all.setAdditive(true);
-  }
 
   private ServeSettings read(Path file) {
     try {
@@ -67,62 +59,49 @@ class LogLevelReloaderTest {
 
   @Test
   void reloadsLevelAndIgnoresInvalidFile() throws IOException {
-    lines.start();
-    all.addAppender(lines);
-    all.setAdditive(false); // suppress console output
-    all.setLevel(Level.INFO);
     Path file = tempDir.resolve("quorate.conf");
     write(file, "INFO");
     LogLevelReloader log = new LogLevelReloader(file, LogLevel.INFO, () -> read(file));
 
     log.reloadIfChanged();
-    assertThat(lines.list).isEmpty();
+    assertThat(captured.events()).isEmpty();
     write(file, "WARN");
     log.reloadIfChanged();
     assertThat(all.getLevel()).isEqualTo(Level.WARN);
-    assertThat(lines.list).last().hasToString("[INFO] log level changed to WARN");
+    assertThat(captured.events()).last().hasToString("[INFO] log level changed to WARN");
 
     write(file, "LOUD");
     log.reloadIfChanged();
     log.reloadIfChanged();
     assertThat(all.getLevel()).isEqualTo(Level.WARN);
-    assertThat(lines.list).hasSize(2);
-    assertThat(lines.list.get(1).getFormattedMessage())
+    assertThat(captured.events()).hasSize(2);
+    assertThat(captured.events().get(1).getFormattedMessage())
         .startsWith("cannot reload " + file + "; the log level stays WARN: invalid level: ");
 
     Files.delete(file); // some editors delete a file before they save it
     log.reloadIfChanged();
-    assertThat(lines.list).hasSize(2);
+    assertThat(captured.events()).hasSize(2);
     write(file, "DEBUG");
     log.reloadIfChanged();
     assertThat(all.getLevel()).isEqualTo(Level.DEBUG);
   }
 
   /** Returns the line that {@code serve} logs for a role change. */
-  private static String line(String format) throws Exception {
+  private String line(String format) throws Exception {
     LoggerContext context = new LoggerContext();
     context.putProperty("quorate.log", "INFO");
     context.putProperty("quorate.log.format", format);
     JoranConfigurator configurator = new JoranConfigurator();
     configurator.setContext(context);
     configurator.doConfigure(LogLevelReloaderTest.class.getResource("/logback.xml"));
-    Logger replica = (Logger) LoggerFactory.getLogger("io.quorate.replica");
-    ListAppender<ILoggingEvent> events = new ListAppender<>();
-    events.start();
-    replica.addAppender(events);
-    replica.setLevel(Level.INFO);
-    try {
-      new LoggingObserver(GroupId.of("orders"), NodeId.of("n1"))
-          .onRole(new RoleChange(Role.LEADER, 4, NodeId.of("n1"), "elected"));
-    } finally {
-      replica.detachAppender(events);
-      replica.setLevel(null);
-    }
+    new LoggingObserver(GroupId.of("orders"), NodeId.of("n1"))
+        .onRole(new RoleChange(Role.LEADER, 4, NodeId.of("n1"), "elected"));
     Iterator<?> appenders = context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders();
     @SuppressWarnings("unchecked")
     ConsoleAppender<ILoggingEvent> console = (ConsoleAppender<ILoggingEvent>) appenders.next();
     assertThat(appenders.hasNext()).isFalse();
-    return new String(console.getEncoder().encode(events.list.get(0)), StandardCharsets.UTF_8);
+    return new String(
+        console.getEncoder().encode(captured.events().getFirst()), StandardCharsets.UTF_8);
   }
 
   @Test

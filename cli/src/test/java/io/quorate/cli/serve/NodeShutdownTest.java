@@ -9,24 +9,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.cli.GroupFixture;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.local.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Closes replicas whose state is slow to write. */
 @Tag("full")
-final class NodeShutdownTest {
+final class NodeShutdownTest extends GroupFixture {
   private static final byte[] COMMAND = {0};
-
-  @TempDir private Path directory;
 
   /** Counts commands. The wording is part of each result, but not of the state. */
   private static final class Counter implements StateMachine {
@@ -74,60 +72,57 @@ final class NodeShutdownTest {
     }
   }
 
+  private final Counter hung = new Counter(7);
+
+  @AfterEach
+  void endWrite() {
+    hung.mayFinish.complete(true);
+  }
+
   private static byte[] submit(QuorateNode node) {
     return Await.value(node.log().submit(COMMAND)).result();
   }
 
   @Test
   void largeStateSurvivesARestartWithRewordedResults() {
-    try (var cluster = new LocalCluster(directory, "raft", 1)) {
-      assertThat(submit(cluster.start("n1", new Counter(7).takingSeconds(2))))
-          .containsExactly(1, 7);
-      cluster.stop("n1");
+    group = new LocalCluster(directory, "raft", 1);
+    assertThat(submit(group.start("n1", new Counter(7).takingSeconds(2)))).containsExactly(1, 7);
+    group.stop("n1");
 
-      assertThat(submit(cluster.start("n1", new Counter(8).takingSeconds(0))))
-          .containsExactly(2, 8);
-    }
+    assertThat(submit(group.start("n1", new Counter(8).takingSeconds(0)))).containsExactly(2, 8);
   }
 
   @Test
   void shutdownDuringASnapshotAllowsRewordedResults() {
     Counter slow = new Counter(7).takingSeconds(3);
-    try (var cluster = new LocalCluster(directory, "raft", 1)) {
-      QuorateNode node = cluster.start("n1", slow);
-      assertThat(submit(node)).containsExactly(1, 7);
-      var _ = node.takeSnapshot();
-      assertThat(Await.value(slow.writing)).isTrue();
-      assertThat(submit(node)).containsExactly(2, 7);
-      cluster.stop("n1");
+    group = new LocalCluster(directory, "raft", 1);
+    QuorateNode node = group.start("n1", slow);
+    assertThat(submit(node)).containsExactly(1, 7);
+    var _ = node.takeSnapshot();
+    assertThat(Await.value(slow.writing)).isTrue();
+    assertThat(submit(node)).containsExactly(2, 7);
+    group.stop("n1");
 
-      assertThat(submit(cluster.start("n1", new Counter(8).takingSeconds(0))))
-          .containsExactly(3, 8);
-    }
+    assertThat(submit(group.start("n1", new Counter(8).takingSeconds(0)))).containsExactly(3, 8);
   }
 
   @Test
   void closeGivesUpOnAnEndlessWriteAndKeepsTheDirectoryLocked() {
-    Counter hung = new Counter(7);
+
     hung.trickles = true;
-    try (var cluster = new LocalCluster(directory, "raft", 1)) {
-      cluster
-          .set("state-machine.apply-timeout", "5s")
-          .set("state-machine.shutdown-hash-timeout", "1s");
-      QuorateNode node = cluster.start("n1", hung);
-      assertThat(submit(node)).containsExactly(1, 7);
-      var _ = node.takeSnapshot();
-      assertThat(Await.value(hung.writing)).isTrue();
+    group = new LocalCluster(directory, "raft", 1);
+    group.set("state-machine.apply-timeout", "5s").set("state-machine.shutdown-hash-timeout", "1s");
+    QuorateNode node = group.start("n1", hung);
+    assertThat(submit(node)).containsExactly(1, 7);
+    var _ = node.takeSnapshot();
+    assertThat(Await.value(hung.writing)).isTrue();
 
-      cluster.stop("n1");
+    group.stop("n1");
 
-      Runnable restart = () -> cluster.start("n1", new Counter(7).takingSeconds(0));
-      assertThatThrownBy(restart::run).hasMessageContaining("in use");
-      hung.mayFinish.complete(true);
-      Await.untilAsserted(() -> assertThatCode(restart::run).doesNotThrowAnyException());
-      assertThat(submit(cluster.node("n1"))).containsExactly(2, 7);
-    } finally {
-      hung.mayFinish.complete(true);
-    }
+    Runnable restart = () -> group.start("n1", new Counter(7).takingSeconds(0));
+    assertThatThrownBy(restart::run).hasMessageContaining("in use");
+    hung.mayFinish.complete(true);
+    Await.untilAsserted(() -> assertThatCode(restart::run).doesNotThrowAnyException());
+    assertThat(submit(group.node("n1"))).containsExactly(2, 7);
   }
 }

@@ -51,20 +51,4 @@ class MutantClassLoaderTest {
       assertThat(run.out()).contains(rule.word() + " (").contains(rule.heading());
     }
   }
-
-  @Test
-  void unknownRuleListsAvailableRules() {
-    CommandResult.of("sim", "--without", "luck")
-        .assertFails(2)
-        .contains("unknown rule \"luck\"")
-        .contains("own-term")
-        .contains("seal");
-  }
-
-  @Test
-  void aRuleOfAnotherProtocolIsRefused() {
-    CommandResult.of("sim", "--without", "seal", "--backend", "raft")
-        .assertFails(2)
-        .contains("seal applies only to s3, but --backend is raft");
-  }
 }

@@ -2,14 +2,12 @@
 
 package io.quorate.cli.sim;
 
+import static io.quorate.cli.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.CommandLines;
-import io.quorate.cli.support.Json;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,12 +28,12 @@ class SimCommandTest {
 
   @Test
   void theSameSeedGivesTheSameRun() throws IOException {
-    CommandResult one = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--json");
-    CommandResult two = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--json");
+    CommandResult one = run("sim --seed 3 --time 2s --json");
+    CommandResult two = run("sim --seed 3 --time 2s --json");
 
     assertThat(one.code()).isZero();
     assertThat(two.out()).isEqualTo(one.out());
-    assertThat(Json.parse(one.out()).get("passed").booleanValue()).isTrue();
+    assertThat(one.json().get("passed").booleanValue()).isTrue();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -50,22 +48,21 @@ class SimCommandTest {
   void seedAtALimitOfTheFaultModelPasses(String limit, String backend, String seed) {
     String command = "sim --time 60s --faults swarm --minimise none --seed %s --backend %s";
 
-    CommandResult run = CommandResult.of(command.formatted(seed, backend).split(" "));
+    CommandResult run = run(command.formatted(seed, backend));
 
     assertThat(run.out()).as(limit).contains("seed " + seed + ": ok");
   }
 
   @Test
   void jsonListsFeatures() throws IOException {
-    CommandResult run = CommandResult.of("sim", "--time", "1s", "--features", "watch", "--json");
+    CommandResult run = run("sim --time 1s --features watch --json");
 
-    assertThat(Json.parse(run.out()).get("features").toString()).isEqualTo("[\"watch\"]");
+    assertThat(run.json().get("features").toString()).isEqualTo("[\"watch\"]");
   }
 
   @Test
   void seedRangeIsReportedInOrder() {
-    CommandResult run =
-        CommandResult.of("sim", "--seed", "1..3", "--time", "1s", "--faults", "none");
+    CommandResult run = run("sim --seed 1..3 --time 1s --faults none");
 
     assertThat(run.out().lines())
         .hasSize(4)
@@ -79,9 +76,7 @@ class SimCommandTest {
   void allBackendsGetTheSameWorkloadAndFaults() throws IOException {
     Path trace = tempDir.resolve("together.txt");
 
-    CommandResult run =
-        CommandResult.of(
-            "sim", "--backend", "all", "--seed", "3", "--time", "3s", "--trace", trace);
+    CommandResult run = run("sim --backend all --seed 3 --time 3s --trace", trace);
 
     assertThat(run.code()).isZero();
     assertThat(run.out().lines().toList())
@@ -101,8 +96,7 @@ class SimCommandTest {
     try (Stream<Path> files = Files.list(root.resolve("samples/scenarios"))) {
       for (Path file : files.filter(each -> !each.endsWith(LATE_PUT)).sorted().toList()) {
         Path trace = tempDir.resolve(file.getFileName());
-        CommandResult.of("sim", "--backend", "all", "--scenario", "" + file, "--trace", "" + trace)
-            .assertSucceeds();
+        run("sim --backend all --scenario", file, "--trace", trace).assertSucceeds();
         assertThat(Files.readString(trace))
             .containsPattern("longest time without a commit( +\\d+ ms){4}");
       }
@@ -115,8 +109,7 @@ class SimCommandTest {
     Path trace = tempDir.resolve("late.txt");
     Path scenario = Path.of(System.getProperty("quorate.root"), "samples", "scenarios", LATE_PUT);
 
-    CommandResult.of("sim", "--backend", "s3", "--scenario", scenario, "--trace", trace)
-        .assertSucceeds();
+    run("sim --backend s3 --scenario", scenario, "--trace", trace).assertSucceeds();
     List<String> lines = Files.readAllLines(trace);
     String late =
         lines.stream()
@@ -138,7 +131,7 @@ class SimCommandTest {
   void warnsAboutScenarioWithOnlyComments() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "# at 1s crash n1\n");
 
-    CommandResult run = CommandResult.of("sim", "--time", "1s", "--scenario", scenario);
+    CommandResult run = run("sim --time 1s --scenario", scenario);
 
     assertThat(run.err()).contains("no faults are injected");
   }
@@ -149,8 +142,7 @@ class SimCommandTest {
         Files.writeString(tempDir.resolve("a.txt"), "# a crash\n\nat 1s crash n1 for 500ms\n");
     Path trace = tempDir.resolve("trace.txt");
 
-    CommandResult run =
-        CommandResult.of("sim", "--time", "2s", "--scenario", scenario, "--trace", trace);
+    CommandResult run = run("sim --time 2s --scenario", scenario, "--trace", trace);
 
     assertThat(run.out()).contains("1 faults");
     assertThat(Files.readString(trace)).contains("crash");
@@ -163,9 +155,8 @@ class SimCommandTest {
             tempDir.resolve("b.txt"),
             "seed 5\ntime 1s\nbase swarm\nnodes 3\nclients 2\nat 500ms isolate n1 for 100ms\n");
 
-    CommandResult whole = CommandResult.of("sim", "--scenario", scenario);
-    CommandResult other =
-        CommandResult.of("sim", "--scenario", scenario, "--seed", "6", "--time", "2s");
+    CommandResult whole = run("sim --scenario", scenario);
+    CommandResult other = run("sim --scenario", scenario, "--seed", "6", "--time", "2s");
 
     assertThat(whole.out()).startsWith("seed 5: ok").contains("1 faults");
     assertThat(other.out()).startsWith("seed 6: ok").contains("1 faults");
@@ -176,12 +167,8 @@ class SimCommandTest {
   void minimizedFailureIsReproducible() throws IOException {
     Path kept = tempDir.resolve("kept run.txt");
 
-    CommandResult run =
-        runBrokenBackend(
-            "--seed", "4..9", "--time", "5s", "--trace", kept.toString(), "--minimise", "20s");
-
-    assertThat(run.code()).isEqualTo(1);
-    assertThat(run.out())
+    runBrokenBackend("--seed 4..9 --time 5s --minimise 20s --trace", kept)
+        .assertExits(1)
         .contains(": FAILED at ")
         .contains("is not durable on a quorum of ")
         .contains("  ./quorate sim --backend hasty --seed 4 --time 5s --faults swarm\n")
@@ -197,10 +184,9 @@ class SimCommandTest {
         .contains("VIOLATION")
         .doesNotContain("\nat ");
 
-    CommandResult again = runBrokenBackend("--scenario", kept.toString(), "--minimise", "none");
+    CommandResult again = runBrokenBackend("--scenario", kept, "--minimise", "none");
 
-    assertThat(again.code()).isEqualTo(1);
-    assertThat(again.out()).contains(text.lines().findFirst().orElseThrow().substring(10));
+    again.assertExits(1).contains(text.lines().findFirst().orElseThrow().substring(10));
     assertThat(again.out()).doesNotContain("  minimized: ");
   }
 
@@ -208,13 +194,11 @@ class SimCommandTest {
   void jsonIncludesMinimizedRun() throws IOException {
     Path kept = tempDir.resolve("kept.txt");
 
-    CommandResult run =
-        runBrokenBackend(
-            "--seed", "2", "--trace", kept.toString(), "--minimise", "100ms", "--json");
+    CommandResult run = runBrokenBackend("--seed 2 --minimise 100ms --json --trace", kept);
 
     assertThat(run.code()).isEqualTo(1);
-    assertThat(Json.parse(run.out()).get("verdict").textValue()).isEqualTo("failed");
-    assertThat(Json.parse(run.out()).get("smaller_reproduce").textValue())
+    assertThat(run.json().get("verdict").textValue()).isEqualTo("failed");
+    assertThat(run.json().get("smaller_reproduce").textValue())
         .isEqualTo("./quorate sim --backend hasty --scenario " + kept);
     assertThat(kept).exists();
   }
@@ -223,7 +207,7 @@ class SimCommandTest {
   void writesMinimizedRunToCurrentDirectory() throws IOException {
     Path kept = Path.of("quorate-sim-hasty-seed-2.txt");
     try {
-      CommandResult run = runBrokenBackend("--seed", "2", "--minimise", "100ms");
+      CommandResult run = runBrokenBackend("--seed 2 --minimise 100ms");
 
       assertThat(run.out()).contains("the annotated trace was written to " + kept);
       assertThat(Files.readString(kept)).startsWith("# failed: ");
@@ -236,8 +220,7 @@ class SimCommandTest {
   void withoutMinimisingEveryEventIsTraced() throws IOException {
     Path kept = tempDir.resolve("kept.txt");
 
-    runBrokenBackend("--seed", "2", "--trace", kept.toString(), "--minimise", "none")
-        .assertFails(1);
+    runBrokenBackend("--seed 2 --minimise none --trace", kept).assertFails(1);
     assertThat(Files.readString(kept))
         .startsWith("    0.0")
         .contains("life  starts\n")
@@ -246,9 +229,9 @@ class SimCommandTest {
 
   @Test
   void stopsAtFirstFailureUnlessKeepGoing() {
-    CommandResult ended = runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none");
+    CommandResult ended = runBrokenBackend("--seed 4..6 --time 2s --minimise none");
     CommandResult continued =
-        runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
+        runBrokenBackend("--seed 4..6 --time 2s --minimise none --keep-going");
 
     assertThat(ended.out()).contains("seed 4: FAILED").doesNotContain("seed 5: ", "seed 6: ");
     assertThat(ended.out()).contains("0 simulations of 2 s passed, 1 failed");
@@ -258,94 +241,49 @@ class SimCommandTest {
 
   @Test
   void switchStepFaultsRequireTheSwitchOption() {
-    CommandResult with =
-        CommandResult.of("sim", "--switch", "--time", "2s", "--faults", "switch-step");
-    CommandResult without = CommandResult.of("sim", "--time", "2s", "--faults", "switch-step");
+    CommandResult with = run("sim --switch --time 2s --faults switch-step");
+    CommandResult without = run("sim --time 2s --faults switch-step");
 
     assertThat(with.code()).isZero();
-    assertThat(without.code()).isEqualTo(2);
-    assertThat(without.err()).contains("\"switch-step\" requires --switch");
+    without.assertFails(2).contains("\"switch-step\" requires --switch");
   }
 
   @Test
   void operatorRunIsReproducible() {
-    CommandResult.of("sim", "--operator", "--time", "10s")
+    run("sim --operator --time 10s")
         .assertSucceeds()
         .startsWith("seed 1: ok")
-        .isEqualTo(CommandResult.of("sim", "--operator", "--time", "10s").out());
+        .isEqualTo(run("sim --operator --time 10s").out());
   }
 
   @Test
   void auditDoesNotChangeRun() {
-    CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
-    CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit")
-        .assertSucceeds()
-        .isEqualTo(plain.out());
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "--backend zab             | --backend: \"zab\" cannot be simulated; available: paxos,"
-            + " raft",
-        "--seed 5..1               | Invalid value for option '--seed': \"5..1\" must be a seed",
-        "--seed x                  | Invalid value for option '--seed': \"x\" must be a seed",
-        "--time 0s                 | --time must be positive",
-        "--time 5                  | Invalid value for option '--time': has no unit",
-        "--time -5s                | Invalid value for option '--time': cannot be negative",
-        "--faults rain             | --faults: fault family \"rain\" is unknown; use 'swarm',"
-            + " 'none'",
-        "--scenario no/such        | the scenario no/such does not exist",
-        "--scenario x --faults none| --faults cannot be combined with --scenario",
-        "--operator --switch       | --switch cannot be combined with --operator",
-        "--switch --features random,-switch | --switch cannot be combined with --features -switch",
-        "--features none,sleep     | --features: \"none\" cannot be combined with other features",
-        "--features random,sleep,-sleep | --features: \"sleep\" is both selected and excluded",
-        "--operator --faults switch-missed | --faults: the fault family \"switch-missed\" cannot",
-        "--minimise soon           | Invalid value for option '--minimise': must be a duration",
-        "--trace no/such/trace.txt | --trace: the parent directory of no/such/trace.txt is missing",
-        "--trace .                 | --trace: . is not a writable file",
-        "--jobs 0                  | --jobs must be between 1 and 1024, was 0",
-        "--jobs many               | Invalid value for option '--jobs': 'many' is not an int",
-        "--nonsense                | Unknown option: '--nonsense'",
-      })
-  void reportsUsageError(String arguments, String message) {
-    CommandResult run = CommandResult.of(("sim " + arguments.strip()).split(" "));
-
-    assertThat(run.err()).startsWith("quorate: " + message.strip());
-    assertThat(run.code()).isEqualTo(2);
-    assertThat(run.out()).isEmpty();
+    CommandResult plain = run("sim --seed 3 --time 2s");
+    run("sim --seed 3 --time 2s --audit").assertSucceeds().isEqualTo(plain.out());
   }
 
   @Test
   void warnsIfARangeOfSeedsWritesNoTrace(@TempDir Path directory) {
     String file = directory.resolve("trace.txt").toString();
 
-    CommandResult run = CommandResult.of("sim", "--seed", "1..2", "--time", "1s", "--trace", file);
+    CommandResult run = run("sim --seed 1..2 --time 1s --trace", file);
 
     assertThat(run.code()).isZero();
     assertThat(run.err()).contains("was not written, because no run failed");
   }
 
-  private static CommandResult runBrokenBackend(String... options) {
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    int code =
-        CommandLines.create(new SimCommand(Map.of("hasty", EarlyAckRaftBackend.simulated())))
-            .setOut(new PrintWriter(out, true))
-            .setErr(new PrintWriter(err, true))
-            .execute(
-                Stream.concat(Stream.of("--backend", "hasty"), Stream.of(options))
-                    .toArray(String[]::new));
-    return new CommandResult(code, out.toString(), err.toString());
+  private static CommandResult runBrokenBackend(String options, Object... more) {
+    var command =
+        CommandLines.create(new SimCommand(Map.of("hasty", EarlyAckRaftBackend.simulated())));
+    return CommandResult.execute(
+        command, err -> {}, "--backend", "hasty", options.split(" "), more);
   }
 
   @Test
   void rejectsUnsupportedFault() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "at 1s store-outage for 1s\n");
 
-    CommandResult.of("sim", "--backend", "RAFT", "--scenario", scenario)
+    run("sim --backend RAFT --scenario", scenario)
         .assertFails(2)
         .isEqualTo(
             "quorate: "
@@ -358,7 +296,7 @@ class SimCommandTest {
   void reportsInvalidScenarioLine() throws IOException {
     Path scenario = Files.writeString(tempDir.resolve("a.txt"), "\nat noon rain\n");
 
-    CommandResult.of("sim", "--scenario", scenario)
+    run("sim --scenario", scenario)
         .assertFails(2)
         .startsWith("quorate: " + scenario + ", line 2: ");
   }

@@ -6,43 +6,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.support.Json;
-import io.quorate.samples.kv.KvStateMachine;
-import io.quorate.sim.local.LocalCluster;
+import io.quorate.cli.GroupFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests {@code status} and {@code admin inspect} on the S3 backend with a local directory store.
  */
 @Tag("full")
-class S3StatusTest {
-  @TempDir private Path tempDir;
-  @AutoClose private LocalCluster cluster;
+class S3StatusTest extends GroupFixture {
 
   @BeforeEach
   void configure() {
-    cluster = new LocalCluster(tempDir, "s3", 1, KvStateMachine::new);
+    create("s3", 1);
   }
 
   @Test
   void statusShowsS3DetailsAndRequestLoad() throws IOException {
-    cluster.startAll().awaitLeader();
-    CommandResult.on(cluster, "kv", "put", "a", "1").assertSucceeds();
-    CommandResult.on(cluster, "status", "--sample-time", "100ms")
+    group.startAll().awaitLeader();
+    run("kv put a 1").assertSucceeds();
+    run("status --sample-time 100ms")
         .assertSucceeds()
         .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
         .contains(" per hour at this load");
-    CommandResult run = CommandResult.on(cluster, "status", "--sample-time", "0s", "--json");
-    JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
+    CommandResult run = run("status --sample-time 0s --json");
+    JsonNode replica = run.json().get("replicas").get(0);
     assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
     assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();
     assertThat(replica.get("load").get("dollars_per_hour").doubleValue()).isPositive();
@@ -51,13 +45,13 @@ class S3StatusTest {
   /** The shared configuration lists no members, so each replica registers its own address. */
   @Test
   void membersRegisterWithoutConfiguredList() throws IOException {
-    Path config = cluster.configFile();
+    Path config = group.configFile();
     Files.writeString(config, Files.readString(config).replaceFirst("members.n1 .*", ""));
-    assertThat(CommandResult.on(cluster, "serve", "--node", "n1").err())
+    assertThat(run("serve --node n1").err())
         .contains("quorate.members is missing or empty", "'--join HOST:PORT' to 'quorate serve'");
 
-    String address = cluster.join("n1");
-    cluster.awaitLeader();
+    String address = group.join("n1");
+    group.awaitLeader();
     CommandResult members = CommandResult.of("admin", "members", "--connect", address);
     assertThat(members.out())
         .contains("n1    " + address)
@@ -66,9 +60,9 @@ class S3StatusTest {
     CommandResult refused = CommandResult.of(add);
     assertThat(refused.code()).isNotZero();
     assertThat(refused.err()).contains("To add a replica, start it; to remove a replica, stop it");
-    cluster.stop("n1");
-    CommandResult.on(cluster, "admin", "inspect").assertSucceeds();
-    try (var objects = Files.walk(tempDir.resolve("bucket"))) {
+    group.stop("n1");
+    run("admin inspect").assertSucceeds();
+    try (var objects = Files.walk(directory.resolve("bucket"))) {
       assertThat(objects.filter(path -> path.getParent().endsWith("nodes")))
           .as("registrations after a clean shutdown")
           .isEmpty();
@@ -77,16 +71,12 @@ class S3StatusTest {
 
   @Test
   void inspectsLogOfStoppedGroup() throws IOException {
-    assertThat(CommandResult.on(cluster, "admin", "inspect"))
-        .satisfies(run -> {
-          assertThat(run.code()).isEqualTo(2);
-          assertThat(run.err()).contains("directory ").contains(" does not exist");
-        });
-    cluster.startAll().awaitLeader();
-    CommandResult.on(cluster, "kv", "put", "a", "1").assertSucceeds();
-    cluster.kill("n1");
+    run("admin inspect").assertFails(2).contains("directory ", " does not exist");
+    group.startAll().awaitLeader();
+    run("kv put a 1").assertSucceeds();
+    group.kill("n1");
 
-    CommandResult.on(cluster, "admin", "inspect")
+    run("admin inspect")
         .assertSucceeds()
         .contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
 
@@ -94,33 +84,21 @@ class S3StatusTest {
     byte[] bytes = Files.readAllBytes(first);
     bytes[bytes.length - 1] ^= 1;
     Files.write(first, bytes);
-    CommandResult damaged = CommandResult.on(cluster, "admin", "inspect", "--json");
+    CommandResult damaged = run("admin inspect --json");
     assertThat(damaged.code()).isEqualTo(1);
-    JsonNode json = Json.parse(damaged.out());
+    JsonNode json = damaged.json();
     assertThat(json.get("whole").booleanValue()).isFalse();
     assertThat(json.get("damage")).hasSize(1);
     assertThat(json.get("last_hour").get("objects").longValue()).isPositive();
   }
 
   private Path entryOfSlotOne() throws IOException {
-    try (Stream<Path> files = Files.walk(tempDir.resolve("bucket"))) {
+    try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
       return files
           .filter(Files::isRegularFile)
           .filter(file -> String.valueOf(file.getFileName()).startsWith("0000000000000001"))
           .findFirst()
           .orElseThrow();
-    }
-  }
-
-  @Test
-  void inspectRequiresEitherDirectoryOrConfig() {
-    for (String[] wrong :
-        new String[][] {
-          {"admin", "inspect"},
-          {"admin", "inspect", "data", "--config", "quorate.conf"},
-          {"admin", "inspect", "data", "--json"}
-        }) {
-      CommandResult.of(wrong).assertFails(2).startsWith("quorate: ").hasLineCount(1);
     }
   }
 
