@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +37,7 @@ final class ContenderRegistryTest {
   private final List<Replica> replicas = new ArrayList<>();
   private ClusterUnderTestConfig setup;
   private Contender contender;
-  @AutoClose private ClusterResources resources;
+  private ClusterResources resources;
 
   @BeforeEach
   void configure() {
@@ -52,6 +51,9 @@ final class ContenderRegistryTest {
   @AfterEach
   void stopReplicas() {
     replicas.forEach(replica -> replica.abort().join());
+    if (resources != null) {
+      resources.close();
+    }
   }
 
   /** Allocates a group in which each client has its own connection. */
