@@ -3,45 +3,70 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Checks the actions of one process against the {@link BackendSwitchHistory}. */
-final class BackendSwitchChecker implements ReplicaObserver {
+final class BackendSwitchChecker implements ProcessChecker {
+  private final SimCluster cluster;
   private final SimNode node;
   private final World world;
   private final BackendSwitchHistory history;
-  private final Supplier<@Nullable LogSeal> pendingSeal;
-  private final Consumer<BackendSwitchStep> steps;
+  private final SwitchSupport.PerProcess process;
+  private boolean converted;
 
   BackendSwitchChecker(
+      SimCluster cluster,
       SimNode node,
-      World world,
       BackendSwitchHistory history,
-      Supplier<@Nullable LogSeal> pendingSeal,
-      Consumer<BackendSwitchStep> steps) {
+      SwitchSupport.PerProcess process) {
+    this.cluster = cluster;
     this.node = node;
-    this.world = world;
     this.history = history;
-    this.pendingSeal = pendingSeal;
-    this.steps = steps;
+    this.process = process;
+    world = cluster.world();
+  }
+
+  @Override
+  public String storedBackend() {
+    return history.spec(node.disk().configuredGeneration()).name();
+  }
+
+  @Override
+  public SimBackendGeneration open(int generation, BackendSpec spec) {
+    history.checkSuccessor(node.id().value(), generation, spec);
+    history.checkStart(node, generation, converted);
+    if (generation > 0 || node.disk().configuredGeneration() <= 0) {
+      return history.get(generation);
+    }
+    // A new data directory starts in generation 0, even if the configuration names a later backend.
+    SimBackendGeneration configured = history.get(node.disk().configuredGeneration());
+    return new SimBackendGeneration(
+        0,
+        configured.backend(),
+        configured.usesObjectStore() ? configured.invariants() : List.of(),
+        configured.oracle());
+  }
+
+  @Override
+  public void beforeLogDeletion() {
+    history.checkLogDeletion(node);
+    converted = true;
   }
 
   /** Wraps a state machine so that the run fails if it is used after the log has been sealed. */
-  StateMachine observe(StateMachine machine) {
+  @Override
+  public StateMachine observe(StateMachine machine) {
     return new ObservedStateMachine(
         machine,
         index -> history.checkCommand(node.id(), node.generation(), index),
         () -> {
-          if (pendingSeal.get() != null) {
+          if (node.pendingSeal() != null) {
             world.fail(node.id() + " served a read after its log was sealed");
           }
         });
@@ -54,18 +79,18 @@ final class BackendSwitchChecker implements ReplicaObserver {
 
   @Override
   public void onApplied(Entry entry, Outbox outbox) {
-    LogSeal seal = pendingSeal.get();
+    LogSeal seal = node.pendingSeal();
     history.onApplied(node.id(), node.generation(), entry, seal);
     haltChecker().onApplied(entry, outbox);
     if (seal != null) {
-      steps.accept(BackendSwitchStep.SEALED);
+      process.onStep(BackendSwitchStep.SEALED);
     }
   }
 
   @Override
   public void onSwitch(String backend) {
     node.backend().onStopped();
-    steps.accept(BackendSwitchStep.STOPPED);
+    process.onStep(BackendSwitchStep.STOPPED);
   }
 
   @Override
@@ -74,9 +99,9 @@ final class BackendSwitchChecker implements ReplicaObserver {
       // This exclusion is expected: a backend switch has retired the replica's log, so it must
       // catch up from its peers.
       world.coverage().hit("switch.found a retired log");
-      trace("is excluded from the quorum: " + reason);
+      node.trace("is excluded from the quorum: " + reason);
     } else if (history.wasRemoved(node.id(), node.generation())) {
-      trace("was removed: " + reason);
+      node.trace("was removed: " + reason);
       node.decommission();
     } else {
       haltChecker().onExcluded(reason);
@@ -89,10 +114,6 @@ final class BackendSwitchChecker implements ReplicaObserver {
   }
 
   private HaltChecker haltChecker() {
-    return new HaltChecker(node, world, history.get(node.generation()).oracle());
-  }
-
-  private void trace(String what) {
-    world.tell(TraceKind.LIFE, node.id().value(), null, what, 0);
+    return new HaltChecker(cluster, node, history.get(node.generation()).oracle());
   }
 }

@@ -2,36 +2,40 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
-import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.protocol.Trace;
-import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.sim.oracle.Oracle;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.Violation;
 import io.quorate.sim.world.World;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fails the run if a replica halts or is excluded from the quorum, unless an injected fault or a
  * membership change explains it.
  */
-final class HaltChecker implements ReplicaObserver {
+final class HaltChecker implements ProcessChecker {
+  private final SimCluster cluster;
   private final SimNode node;
   private final World world;
   private final Oracle oracle;
 
-  HaltChecker(SimNode node, World world, Oracle oracle) {
+  HaltChecker(SimCluster cluster, SimNode node, Oracle oracle) {
+    this.cluster = cluster;
     this.node = node;
-    this.world = world;
+    this.world = cluster.world();
     this.oracle = oracle;
   }
 
   @Override
-  public void onRole(RoleChange change) {}
+  public @Nullable String storedBackend() {
+    return null;
+  }
 
   @Override
-  public void onCommit(long slot) {}
+  public SimBackendGeneration open(int generation, BackendSpec spec) {
+    return cluster.generation();
+  }
 
   @Override
   public void onApplied(Entry entry, Outbox outbox) {
@@ -39,12 +43,9 @@ final class HaltChecker implements ReplicaObserver {
   }
 
   @Override
-  public void onTrace(Trace trace) {}
-
-  @Override
   public void onExcluded(String reason) {
     world.coverage().hit("node.stands aside");
-    traceLifecycle("is excluded from the quorum: " + reason);
+    node.trace("is excluded from the quorum: " + reason);
     if (oracle.isRemoved(node.id())) {
       world.coverage().hit("members.removed stops");
       node.decommission();
@@ -55,17 +56,13 @@ final class HaltChecker implements ReplicaObserver {
 
   @Override
   public void onHalt(String reason) {
-    traceLifecycle("halted: " + reason);
+    node.trace("halted: " + reason);
     if (!node.process().redeployIfTooOld(reason)
         && !node.process().mayHalt(reason)
         && world.failure() == null) {
       failSoon("halted unexpectedly: " + reason);
     }
     node.process().scheduleRestart();
-  }
-
-  private void traceLifecycle(String what) {
-    world.tell(TraceKind.LIFE, node.id().value(), null, what, 0);
   }
 
   private void failSoon(String what) {

@@ -138,15 +138,13 @@ final class NodeProcess {
       backend.connect();
     } catch (StartRefusedException refusal) {
       world.coverage().hit("node.start refused");
-      world.tell(
-          TraceKind.LIFE, node.machine().value(), null, "cannot start: " + refusal.getMessage(), 0);
+      node.trace("cannot start: " + refusal.getMessage());
       clearVolatileState();
       startRefusal = refusal;
       retryStart();
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
-      world.tell(
-          TraceKind.LIFE, node.machine().value(), null, "cannot start: " + fault.getMessage(), 0);
+      node.trace("cannot start: " + fault.getMessage());
       clearVolatileState();
       String reason = String.valueOf(fault.getMessage());
       if (redeployIfTooOld(reason)
@@ -203,7 +201,7 @@ final class NodeProcess {
   private void exit(Runnable then) {
     node.lifecycle().close();
     world.coverage().hit("node.shut down");
-    world.tell(TraceKind.LIFE, node.machine().value(), null, "shuts down", 0);
+    node.trace("shuts down");
     clearVolatileState();
     cluster.nodes().stream()
         .filter(node::canReach)
@@ -216,7 +214,7 @@ final class NodeProcess {
       return;
     }
     world.coverage().hit("node.crash");
-    world.tell(TraceKind.LIFE, node.machine().value(), null, "crashes", 0);
+    node.trace("crashes");
     clearVolatileState();
   }
 
@@ -229,8 +227,7 @@ final class NodeProcess {
   void onPowerCut(SimulatedCrash cut) {
     if (replica != null || scheduler.hasHost()) {
       world.coverage().hit("node.crash inside a turn");
-      world.tell(
-          TraceKind.LIFE, node.machine().value(), null, "crashes at: " + cut.getMessage(), 0);
+      node.trace("crashes at: " + cut.getMessage());
       clearVolatileState();
       node.disk().losePower();
       cluster.onCrashed(node);

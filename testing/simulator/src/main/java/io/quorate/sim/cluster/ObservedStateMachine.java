@@ -4,23 +4,17 @@ package io.quorate.sim.cluster;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.apply.StateMachineWrapper;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** A state machine wrapper that notifies a listener before each command and query. */
-class ObservedStateMachine implements StateMachineWrapper {
-  private final StateMachine machine;
+class ObservedStateMachine extends ForwardingStateMachine {
   private final LongConsumer onCommand;
   private final Runnable onQuery;
 
   /** Creates a wrapper whose {@code onCommand} receives the index of each command. */
   ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery) {
-    this.machine = machine;
+    super(machine);
     this.onCommand = onCommand;
     this.onQuery = onQuery;
   }
@@ -41,55 +35,5 @@ class ObservedStateMachine implements StateMachineWrapper {
   public byte[] query(byte[] query, QueryContext context) {
     onQuery.run();
     return machine.query(query, context);
-  }
-
-  @Override
-  public String name() {
-    return machine.name();
-  }
-
-  @Override
-  public int version() {
-    return machine.version();
-  }
-
-  @Override
-  public StateMachine wrapped() {
-    return machine;
-  }
-
-  @Override
-  public int requiredVersion(byte[] command) {
-    return machine.requiredVersion(command);
-  }
-
-  @Override
-  public boolean validatesConcurrently() {
-    return machine.validatesConcurrently();
-  }
-
-  @Override
-  public boolean frees(byte[] command) {
-    return machine.frees(command);
-  }
-
-  @Override
-  public byte @Nullable [] digest() {
-    return machine.digest();
-  }
-
-  @Override
-  public SnapshotSource capture() {
-    return machine.capture();
-  }
-
-  @Override
-  public int snapshotVersion() {
-    return machine.snapshotVersion();
-  }
-
-  @Override
-  public void restore(InputStream in, int version) throws IOException {
-    machine.restore(in, version);
   }
 }

@@ -2,15 +2,12 @@
 
 package io.quorate.sim.cluster;
 
-import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimBackendSwitchManager implements AutoCloseable {
   private final SimCluster cluster;
   private final BackendSwitchHistory history;
-  private final BiConsumer<SimNode, BackendSwitchStep> steps;
-  private final Map<NodeId, SwitchingReplicaEnvironment> processes = new TreeMap<>();
+  private final SwitchSupport support;
 
   /**
    * Attaches to a cluster that has not started yet.
@@ -37,26 +33,31 @@ public final class SimBackendSwitchManager implements AutoCloseable {
   public SimBackendSwitchManager(
       SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, BackendSwitchStep> steps) {
     this.cluster = cluster;
-    this.steps = steps;
+
     history = new BackendSwitchHistory(cluster, plugins);
+    support = new SwitchSupport(cluster, history.catalog());
+    support.setListener(steps);
     SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
     bucket.watch(history.catalog().bucketInvariant());
     cluster.enableSwitching(this::newEnvironment, history::spec, bucket);
   }
 
   private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
-    var process =
-        new CheckedSwitchEnvironment(cluster, node, context, history, step -> onStep(node, step));
-    SwitchingReplicaEnvironment previous = processes.put(node.id(), process);
-    if (previous != null) {
-      previous.close();
+    SwitchSupport.PerProcess process = support.start(node, context);
+    if (node.disk().configuredGeneration() < 0) {
+      // A new machine is sometimes configured with the initial backend, which may be outdated. A
+      // machine whose disk was replaced is configured with the current backend by default.
+      boolean outdated =
+          node.runNumber() == 1 && process.random.coin() && !node.config().isWritten();
+      node.disk().configure(outdated ? 0 : history.generationOf(node.configFile().backend()));
     }
-    return process;
+    return new SimReplicaEnvironment(
+        cluster, node, context, new BackendSwitchChecker(cluster, node, history, process), process);
   }
 
   /** Reports that a switch has reached a step on the given node. */
   public void onStep(SimNode node, BackendSwitchStep step) {
-    steps.accept(node, step);
+    support.onStep(node, step);
   }
 
   /** Checks that a switch that was acknowledged to the operator matches the committed seal. */
@@ -101,6 +102,6 @@ public final class SimBackendSwitchManager implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(SwitchingReplicaEnvironment::close);
+    support.close();
   }
 }

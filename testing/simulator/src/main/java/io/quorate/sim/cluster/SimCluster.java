@@ -49,7 +49,9 @@ public final class SimCluster {
   private final ClusterOptions options;
   private SimBackendGeneration generation;
   private BiFunction<SimNode, SimNode.ProcessContext, SimReplicaEnvironment> environments =
-      (node, process) -> new SimReplicaEnvironment(this, node, process);
+      (node, process) ->
+          new SimReplicaEnvironment(
+              this, node, process, new HaltChecker(this, node, oracle()), null);
 
   /** The backend of each generation, or null in a run without switches. */
   private @Nullable Function<Integer, BackendSpec> specs;

@@ -7,6 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.Membership;
 import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartRefusedException;
@@ -19,10 +20,12 @@ import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.PeerConnections;
+import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.SimulatedCrash;
@@ -221,6 +224,12 @@ public final class SimNode implements SimActorHost.HostMachine {
   /** Returns the state of the replica's process. */
   public LifecycleState state() {
     return isUp() ? lifecycle().state() : LifecycleState.STOPPED;
+  }
+
+  /** Returns the seal that the running replica has accepted, or null. */
+  @Nullable LogSeal pendingSeal() {
+    Replica running = isUp() ? lifecycle().replica() : null;
+    return running == null ? null : running.seal();
   }
 
   /** Returns the life cycle of a replica that is up. */
@@ -465,6 +474,11 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   void connect(ServerConnection connection) {
     process.connect(connection);
+  }
+
+  /** Adds an event in the life of this machine to the trace. */
+  public void trace(String what) {
+    world.tell(TraceKind.LIFE, machine.value(), null, what, 0);
   }
 
   int runNumber() {

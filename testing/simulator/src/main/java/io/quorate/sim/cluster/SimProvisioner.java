@@ -9,9 +9,7 @@ import io.quorate.core.runtime.switching.BackendSwitchStatus;
 import io.quorate.core.runtime.switching.ReplicaLifecycle;
 import io.quorate.sim.objectstore.SimBucket;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -22,14 +20,14 @@ public final class SimProvisioner implements AutoCloseable {
   private final SimCluster cluster;
   private final BackendCatalog catalog;
   private final OperatedLogs logs;
-  private final Map<NodeId, OperatedEnvironment> processes = new TreeMap<>();
-  private BiConsumer<SimNode, BackendSwitchStep> switchListener = (node, step) -> {};
+  private final SwitchSupport support;
 
   /** Attaches to a cluster without machines. One plugin must be a {@link RemoteLogPlugin}. */
   public SimProvisioner(SimCluster cluster, List<SimPlugin> plugins) {
     this.cluster = cluster;
     catalog = new BackendCatalog(cluster, plugins, epoch -> {});
     logs = new OperatedLogs(cluster, catalog);
+    support = new SwitchSupport(cluster, catalog);
     cluster.enableSwitching(
         this::newEnvironment,
         generation -> new BackendSpec(cluster.protocol(), ""),
@@ -37,14 +35,9 @@ public final class SimProvisioner implements AutoCloseable {
   }
 
   private SimReplicaEnvironment newEnvironment(SimNode node, SimNode.ProcessContext context) {
-    var process =
-        new OperatedEnvironment(
-            cluster, node, context, catalog, logs, step -> onSwitchStep(node, step));
-    OperatedEnvironment previous = processes.put(node.machine(), process);
-    if (previous != null) {
-      previous.close();
-    }
-    return process;
+    SwitchSupport.PerProcess process = support.start(node, context);
+    return new SimReplicaEnvironment(
+        cluster, node, context, new OperatedProcessChecker(node, logs, process), process);
   }
 
   /** Sets the operator. Call this before any machine starts. */
@@ -54,12 +47,12 @@ public final class SimProvisioner implements AutoCloseable {
 
   /** Sets the listener for {@link #onSwitchStep}. */
   public void setSwitchListener(BiConsumer<SimNode, BackendSwitchStep> listener) {
-    switchListener = listener;
+    support.setListener(listener);
   }
 
   /** Reports that a backend switch has reached a step on the given machine. */
   public void onSwitchStep(SimNode node, BackendSwitchStep step) {
-    switchListener.accept(node, step);
+    support.onStep(node, step);
   }
 
   /** Makes faults and checks apply to the log of a running member. */
@@ -166,6 +159,6 @@ public final class SimProvisioner implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(OperatedEnvironment::close);
+    support.close();
   }
 }

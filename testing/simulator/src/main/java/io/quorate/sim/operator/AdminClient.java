@@ -82,8 +82,8 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         fleet
             .machines(SimNode::isUp)
             .forEach(machine ->
-                fleet.trace(
-                    machine, report(machine).health() + "; members: " + status(machine).members()));
+                machine.trace(
+                    report(machine).health() + "; members: " + status(machine).members()));
         fleet.world().fail("no progress while waiting for " + goal);
       }
       sleep(POLL_NANOS);
@@ -108,7 +108,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
         member.isUp() ? status(member).problem() : String.valueOf(member.startRefusal());
     if (message.contains("its configuration does not name")) {
       fleet.world().coverage().hit("operator.adds a bucket to a file");
-      fleet.trace(member, "gets the settings of all buckets");
+      member.trace("gets the settings of all buckets");
       fleet.stop(member);
       SimProvisioner.nameAllStores(member);
       fleet.start(member);
@@ -159,7 +159,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
     if (member.isUp()
         && (inventory.unrecorded.containsKey(member) || isReplacement)
         && report(member).health().contains("the name is in use")) {
-      fleet.trace(member, "has its directory moved aside");
+      member.trace("has its directory moved aside");
       fleet.stop(member);
       member.loseDisk();
       fleet.start(member);
@@ -169,7 +169,7 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
   /** Ends the partition, and starts those of the given members that are intact. */
   void reconnect(List<SimNode> members) {
     for (SimNode machine : fleet.machines(fleet::isPartitioned)) {
-      fleet.trace(machine, "is reconnected");
+      machine.trace("is reconnected");
       fleet.setPartitioned(machine, false);
     }
     members.stream()

@@ -13,7 +13,6 @@ import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.cluster.SimProvisioner;
 import io.quorate.sim.net.Link;
-import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +79,7 @@ final class Fleet implements AutoCloseable {
   /** Starts a machine unless it is running. Powers off any other machine at its address. */
   void start(SimNode machine) {
     if (!SimProvisioner.isPoweredOn(machine)) {
-      trace(machine, "is powered on at " + Replicas.address(machine) + " with " + file(machine));
+      machine.trace("is powered on at " + Replicas.address(machine) + " with " + file(machine));
     }
     provisioner.powerOn(machine);
   }
@@ -131,7 +130,7 @@ final class Fleet implements AutoCloseable {
   /** Puts the backend with which a directory was created back into its machine's file. */
   void restoreFirstBackend(SimNode machine) {
     BackendSpec first = Objects.requireNonNull(firstBackends.get(machine));
-    trace(machine, "gets its first backend back: " + first);
+    machine.trace("gets its first backend back: " + first);
     setFile(machine, file(machine).withBackend(first));
   }
 
@@ -158,10 +157,6 @@ final class Fleet implements AutoCloseable {
       }
     }
     cut.forEach(Link::cut);
-  }
-
-  void trace(SimNode machine, String what) {
-    world().tell(TraceKind.LIFE, machine.machine().value(), null, what, 0);
   }
 
   @Override

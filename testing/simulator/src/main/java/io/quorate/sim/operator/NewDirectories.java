@@ -57,7 +57,7 @@ record NewDirectories(Fleet fleet, Inventory inventory) {
       fleet.world().fail(machine + " has taken the id of another group: " + taken);
     }
     fleet.world().coverage().hit("operator.new directory trusts another group");
-    fleet.trace(machine, "is emptied, because it has taken the id of another group");
+    machine.trace("is emptied, because it has taken the id of another group");
     machine.disk().putBack(new SimDisk().copy());
     fleet.setFile(machine, file.withGroupId(inventory.groupId));
   }

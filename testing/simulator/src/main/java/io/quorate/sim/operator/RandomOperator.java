@@ -456,7 +456,7 @@ final class RandomOperator {
     try {
       tools.forceMembers(survivor, inventory.backend);
     } catch (Backend.CannotRecover e) {
-      fleet.trace(survivor, "cannot be forced: " + e.getMessage());
+      survivor.trace("cannot be forced: " + e.getMessage());
       return false;
     }
     inventory.beginHistory();
