@@ -11,13 +11,12 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.client.ClientOptions;
-import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
-import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.world.World;
+import io.quorate.sim.scenario.Scenario;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,21 +25,20 @@ import java.util.concurrent.CompletableFuture;
  * Checks that on full disks, refused commands fail promptly and the deletes behind them succeed.
  */
 final class FullDiskDeletesScenario {
-  private static final long SECOND = 1_000_000_000;
   private static final byte[] PUT = {0};
   private static final byte[] DELETE = {1};
 
   private FullDiskDeletesScenario() {}
 
   static void run(SimBackend backend, int nodes) {
-    World world = new World(7, 1_000_000, new TraceLog(false));
-    var cluster = new SimCluster(world, ClusterOptions.calm(nodes), backend, node -> new Counter());
-    cluster.start();
+    Scenario s =
+        Scenario.of(backend).nodes(nodes).seed(7).stateMachines(_ -> new Counter()).startCold();
+    SimCluster cluster = s.cluster();
     ReplicatedLog log = cluster.client("c1", ClientOptions.DEFAULT);
-    world.runUntil(log.submit(PUT)::isDone, 20 * SECOND);
+    s.untilDone(log.submit(PUT));
     cluster.nodes().forEach(node -> node.disk().setFull(true));
     log.submit(PUT); // Replicas check their free space after a write.
-    world.runUntil(world.now() + SECOND / 2);
+    s.run(Duration.ofMillis(500));
 
     List<CompletableFuture<Receipt>> puts = new ArrayList<>();
     List<CompletableFuture<Receipt>> deletes = new ArrayList<>();
@@ -51,7 +49,7 @@ final class FullDiskDeletesScenario {
       deletes.add(log.submit(DELETE));
       puts.add(log.submit(PUT));
       puts.add(log.submitIdempotent(PUT));
-      world.runUntil(world.now() + SECOND / 4);
+      s.run(Duration.ofMillis(250));
     }
     assertThat(deletes).as("deletes behind refused commands").allMatch(CompletableFuture::isDone);
     assertThat(deletes)
@@ -64,11 +62,10 @@ final class FullDiskDeletesScenario {
                 .hasMessageContaining("disk"));
 
     cluster.heal();
-    world.runUntil(world.now() + SECOND);
+    s.run(Duration.ofSeconds(1));
     CompletableFuture<Receipt> last = log.submit(PUT);
-    world.runUntil(last::isDone, world.now() + SECOND);
+    s.until(last::isDone, Duration.ofSeconds(1), "a put succeeds");
     assertThat(last.resultNow().result()).containsExactly(13);
-    assertThat(world.failure()).isNull();
   }
 
   /** Returns the number of commands that it has applied. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.Role;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.port.SubmitRequest;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -18,7 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -68,33 +69,28 @@ public interface LostConnectionContract {
         () -> followers.stream().allMatch(LostConnectionContract::hasNoLeader),
         timeout,
         "both followers detect the loss of the leader");
-    Map<SimNode, RecordingReplySink> replies = new LinkedHashMap<>();
+    // A member has an entry once it has responded, which is empty unless it refused.
+    Map<SimNode, Optional<Refusal>> replies = new LinkedHashMap<>();
     for (SimNode node : followers) {
-      RecordingReplySink answer = new RecordingReplySink();
-      replies.put(node, answer);
+      ReplySink answer =
+          ReplyUtils.sink(
+              _ -> replies.put(node, Optional.empty()),
+              refusal -> replies.put(node, Optional.of(refusal)));
       byte[] command = KeepAliveCommand.encode(new long[] {1}, 1);
       assertThat(
-              node.ask(handler -> {
-                handler.submit(SubmitRequest.of(CommandKind.KEEP_ALIVE, command), answer, 0);
-                handler.flush();
-              }))
+              node.send(handler ->
+                  handler.submit(SubmitRequest.of(CommandKind.KEEP_ALIVE, command), answer, 0)))
           .isTrue();
     }
-    s.until(
-        () -> replies.values().stream().anyMatch(RecordingReplySink::hasReply),
-        timeout,
-        "one command has received a response");
+    s.until(() -> !replies.isEmpty(), timeout, "one command has received a response");
     boolean early = followers.stream().allMatch(LostConnectionContract::hasNoLeader);
-    s.until(
-        () -> replies.values().stream().allMatch(RecordingReplySink::hasReply),
-        timeout,
-        "both commands have received a response");
+    s.until(() -> replies.size() == 2, timeout, "both commands have received a response");
     SimNode leader = s.untilAnotherLeads(timeout, old);
     replies.forEach((node, answer) -> {
       if (node == leader) {
-        assertThat(answer.refusal).as("error from the new leader").isNull();
+        assertThat(answer).as("error from the new leader").isEmpty();
       } else {
-        assertThat(answer.refusal)
+        assertThat(answer.orElse(null))
             .as("error from the remaining follower")
             .extracting(Refusal::code, Refusal::leader)
             .containsExactly(RefusalCode.NOT_LEADER, leader.id());
@@ -107,29 +103,6 @@ public interface LostConnectionContract {
   private static boolean hasNoLeader(SimNode node) {
     ReplicaStatus status = node.status();
     return status != null && status.role() != Role.LEADER && status.leader() == null;
-  }
-
-  /** Records the response to one command. */
-  final class RecordingReplySink implements ReplySink {
-    private boolean done;
-    private @Nullable Refusal refusal;
-
-    boolean hasReply() {
-      return done || refusal != null;
-    }
-
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      done = true;
-    }
-
-    @Override
-    public void refused(long tag, Refusal reason) {
-      refusal = reason;
-    }
-
-    @Override
-    public void flush() {}
   }
 
   /** Checks that no election occurs when one follower loses its connection to a healthy leader. */

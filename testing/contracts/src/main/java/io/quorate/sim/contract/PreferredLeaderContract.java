@@ -10,16 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.sim.SimPlan;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.scenario.Scenario;
-import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.workload.KvWorkload;
-import io.quorate.sim.world.World;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,38 +161,10 @@ public interface PreferredLeaderContract {
   private void runRandomFaults(int seeds) {
     Simulation simulation =
         Simulation.of(backend())
-            .features("none")
+            .features("preferred")
             .nodes(3)
             .faults("crash,pause,partition,flap,loss,disk-stall");
-    for (int seed = 1; seed <= seeds; seed++) {
-      SimPlan plan = simulation.seed(seed).plan();
-      World world = new World(seed, 20_000_000, new TraceLog(false));
-      KvWorkload workload = new KvWorkload(world, plan.workload());
-      SimCluster cluster = new SimCluster(world, plan.cluster(), backend(), workload::stateMachine);
-      cluster
-          .members()
-          .forEach(node -> cluster.settings().preferLeaders(node, preferring("n3", "n2")));
-      workload.connect(cluster);
-      FaultInjector injector = new FaultInjector(world, cluster, workload);
-      cluster.start();
-      workload.start();
-      injector.plan(plan.faults());
-      world.runUntil(plan.timeNanos());
-      injector.stop();
-      workload.stop();
-
-      boolean returned =
-          world.runUntil(
-              () ->
-                  workload.inFlight() == 0
-                      && workload.describePendingWork() == null
-                      && cluster.node(NodeId.of("n3")).isLeader(),
-              world.now() + ofMinutes(5).toNanos());
-      workload.checkAll();
-
-      assertThat(world.failure()).as("seed %s", seed).isNull();
-      assertThat(returned).as("n3 is the leader (seed %s)", seed).isTrue();
-    }
+    assertThat(SwarmContract.staysRight(simulation, 1, seeds)).containsKey("feature.preferred");
   }
 
   private static Scenario startPreferring(SimBackend backend, String... names) {

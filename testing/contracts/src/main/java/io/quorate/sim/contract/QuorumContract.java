@@ -4,6 +4,7 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.port.Backend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
@@ -95,8 +96,8 @@ public interface QuorumContract
   }
 
   @Test
-  default void deposedLeaderWithLongerLogIsNotChosen() {
-    assertThat(SurvivorChoiceSimulation.run(withDefaults(), 1)).isNull();
+  default void deposedLeaderWithLongerLogIsNotChosen() throws Backend.CannotRecover {
+    SurvivorChoiceScenario.run(withDefaults());
   }
 
   @Test

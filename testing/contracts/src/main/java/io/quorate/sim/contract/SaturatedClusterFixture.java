@@ -2,19 +2,17 @@
 
 package io.quorate.sim.contract;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Session;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.net.SimNetwork;
-import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient;
 import io.quorate.sim.world.World;
 import java.util.ArrayDeque;
@@ -29,7 +27,6 @@ final class SaturatedClusterFixture {
   private static final int COMMANDS = 150;
   private static final int COMMANDS_IN_FLIGHT = 24;
   private static final long FAST_NANOS_PER_BYTE = 2;
-  private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
   /**
    * The outcome of a run.
@@ -46,7 +43,8 @@ final class SaturatedClusterFixture {
     }
   }
 
-  private final World world = new World(1, 5_000_000, new TraceLog(false));
+  private final Scenario scenario;
+  private final World world;
   private final Map<NodeId, Long> busyUntilNanos = new HashMap<>();
   private final SimCluster cluster;
   private final Session session;
@@ -54,13 +52,13 @@ final class SaturatedClusterFixture {
   private final SimNode slow;
 
   SaturatedClusterFixture(SimBackend backend) {
-    cluster =
-        new SimCluster(
-            world, ClusterOptions.calm(3), backend.ordinarily(), node -> new DiscardingMachine());
-    cluster.start();
-    session = await(cluster.client("c1", KvClient.PATIENT).openSession());
-    leader = requireNonNull(cluster.leader());
-    slow = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    scenario =
+        Scenario.of(backend.ordinarily()).stateMachines(_ -> new DiscardingMachine()).startCold();
+    world = scenario.world();
+    cluster = scenario.cluster();
+    session = scenario.untilDone(cluster.client("c1", KvClient.PATIENT).openSession()).join();
+    leader = scenario.leader();
+    slow = scenario.follower(1);
   }
 
   /** Runs the workload while one follower is down. */
@@ -86,11 +84,11 @@ final class SaturatedClusterFixture {
     for (int i = 0; i < COMMANDS; i++) {
       calls.add(session.submit(command));
       if (calls.size() == COMMANDS_IN_FLIGHT) {
-        await(calls.remove());
+        scenario.untilDone(calls.remove()).join();
       }
       lagSlotsMax = Math.max(lagSlotsMax, leader.commitSlot() - slow.disk().lastSlot());
     }
-    calls.forEach(this::await);
+    calls.forEach(call -> scenario.untilDone(call).join());
     assertThat(cluster.leader()).isSameAs(leader);
     double idealNanos = (double) (FAST_NANOS_PER_BYTE * COMMANDS * COMMAND_BYTES);
     return new Result(lagSlotsMax * COMMAND_BYTES, idealNanos / (world.now() - startNanos));
@@ -121,12 +119,5 @@ final class SaturatedClusterFixture {
       world.at(arrivalNanos, () -> cluster.network().deliver(from, to, single));
     }
     return true;
-  }
-
-  private <T> T await(CompletableFuture<T> call) {
-    boolean done = world.runUntil(call::isDone, world.now() + TIMEOUT_NANOS);
-    assertThat(world.failure()).isNull();
-    assertThat(done).as("the call completes").isTrue();
-    return call.join();
   }
 }

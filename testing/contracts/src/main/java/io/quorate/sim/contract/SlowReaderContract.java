@@ -65,10 +65,8 @@ public interface SlowReaderContract {
     SlowReader reader = new SlowReader();
     reader.resultsMax = READS;
     for (int i = 0; i < 3; i++) {
-      follower.ask(handler -> {
-        handler.read(ReadConsistency.LINEARIZABLE, SimKvStateMachine.queryOf(1), reader, 0);
-        handler.flush();
-      });
+      follower.send(handler ->
+          handler.read(ReadConsistency.LINEARIZABLE, SimKvStateMachine.queryOf(1), reader, 0));
       s.run(SECOND);
     }
     // The first read may time out before the follower knows that replies are slow.

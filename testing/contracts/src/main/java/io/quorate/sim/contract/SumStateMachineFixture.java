@@ -14,14 +14,12 @@ import io.quorate.core.client.LogClient;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.version.UpgradeRequest;
-import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.SumStateMachine.Variant;
-import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.scenario.Scenario;
 import io.quorate.sim.workload.KvClient;
-import io.quorate.sim.world.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,9 +31,8 @@ import java.util.function.BooleanSupplier;
 
 /** Three simulated replicas of a {@link SumStateMachine}, each of which may run different code. */
 final class SumStateMachineFixture {
-  private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
-  private final World world = new World(1, 5_000_000, new TraceLog(false));
+  private final Scenario scenario;
   private final Map<NodeId, Variant> installed = new TreeMap<>();
   private final SimCluster cluster;
   private final LogClient client;
@@ -51,18 +48,18 @@ final class SumStateMachineFixture {
    * the sum.
    */
   SumStateMachineFixture(SimBackend backend, Variant variant, ApplyOptions options) {
-    cluster =
-        new SimCluster(
-            world,
-            ClusterOptions.calm(3),
-            backend.ordinarily(),
-            node -> new SumStateMachine(installed.getOrDefault(node, variant), ++instances));
+    scenario =
+        Scenario.of(backend.ordinarily())
+            .stateMachines(
+                node -> new SumStateMachine(installed.getOrDefault(node, variant), ++instances))
+            .startCold();
+    cluster = scenario.cluster();
     nodes().forEach(node -> node.useApplyOptions(options));
     if (variant == Variant.UNSTABLE_RESULT) {
       // Snapshots contain the cached results.
       cluster.oracle().allowDifferentSnapshots();
     }
-    cluster.start();
+
     client = cluster.client("c1", KvClient.PATIENT);
     session = await(client.openSession()).join();
     add(1);
@@ -75,7 +72,7 @@ final class SumStateMachineFixture {
   }
 
   void stallDisk(SimNode node, Duration time) {
-    node.disk().stallUntil(world.now() + time.toNanos());
+    scenario.stallDisk(node, time);
   }
 
   List<SimNode> nodes() {
@@ -87,8 +84,7 @@ final class SumStateMachineFixture {
   }
 
   SimNode leader() {
-    runUntil("a leader is elected", () -> cluster.leader() != null);
-    return requireNonNull(cluster.leader());
+    return scenario.untilLeader();
   }
 
   /** Returns the first or second follower, counted from 0. */
@@ -138,12 +134,7 @@ final class SumStateMachineFixture {
 
   /** Cuts a replica off from its peers, but not from the client or the object store. */
   void isolate(SimNode node) {
-    for (SimNode peer : nodes()) {
-      if (peer != node) {
-        cluster.network().link(node.id().value(), peer.id().value()).cut();
-        cluster.network().link(peer.id().value(), node.id().value()).cut();
-      }
-    }
+    scenario.isolate(node);
   }
 
   void stop(SimNode node) {
@@ -223,25 +214,14 @@ final class SumStateMachineFixture {
   }
 
   <T> CompletableFuture<T> await(CompletableFuture<T> call) {
-    runUntil("the call completes", call::isDone);
-    return call;
+    return scenario.untilDone(call);
   }
 
   void run(Duration time) {
-    world.runUntil(world.now() + time.toNanos());
-    assertThat(world.failure()).isNull();
+    scenario.run(time);
   }
 
   void runUntil(String what, BooleanSupplier condition) {
-    boolean reached = world.runUntil(condition, world.now() + TIMEOUT_NANOS);
-    assertThat(world.failure()).isNull();
-    assertThat(reached)
-        .as("%s: %s", what, nodes().stream().map(SumStateMachineFixture::healthOf).toList())
-        .isTrue();
-  }
-
-  private static String healthOf(SimNode node) {
-    ReplicaReport report = node.report();
-    return node.id() + " " + (report == null ? "is down" : report.role() + " " + report.health());
+    scenario.until(condition, Duration.ofSeconds(30), what);
   }
 }

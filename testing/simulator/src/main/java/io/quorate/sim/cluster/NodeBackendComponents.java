@@ -177,7 +177,7 @@ final class NodeBackendComponents {
     Consumer<Runnable> process =
         callback -> {
           if (node.runNumber() == own) {
-            node.dispatch(handler -> callback.run());
+            node.ask(handler -> callback.run());
           }
         };
     return called == null

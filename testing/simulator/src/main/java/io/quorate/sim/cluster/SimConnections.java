@@ -94,7 +94,7 @@ final class SimConnections implements GatewayDirectory {
     private void deliver(
         @Nullable GroupIdentity id, long seenIndex, Request request, ReplySink sink, long tag) {
       boolean delivered =
-          node.dispatch(handler -> {
+          node.ask(handler -> {
             ServerConnection server = server();
             long serverTag = server.register(sink, tag);
             if (check == null) {

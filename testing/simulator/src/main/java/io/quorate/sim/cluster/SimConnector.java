@@ -113,7 +113,7 @@ final class SimConnector implements ReplicaConnector {
         machine,
         32,
         () -> {
-          if (!node.dispatch(
+          if (!node.ask(
               replica ->
                   reply.accept(
                       new Identity(

@@ -452,24 +452,20 @@ public final class SimNode implements SimActorHost.HostMachine {
     backend.useApplyOptions(options);
   }
 
-  /**
-   * Passes a call to the replica, or defers it during a pause.
-   *
-   * @return false if the replica is down
-   */
-  boolean dispatch(Consumer<ReplicaDoor> call) {
+  /** Calls the replica directly, or defers the call during a pause. Returns false if it is down. */
+  public boolean ask(Consumer<ReplicaDoor> call) {
     return process.dispatch(call);
   }
 
-  /** Calls the replica directly, bypassing the client API. Returns false if it is down. */
-  public boolean ask(Consumer<ReplicaDoor> call) {
-    return dispatch(call);
+  /** Like {@link #ask}, but also flushes the request, as a client does. */
+  public boolean send(Consumer<ReplicaDoor> call) {
+    return ask(call.andThen(ReplicaDoor::flush));
   }
 
   /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
     // A replica takes a request with ReplyUtils.IGNORED for its own, not for an operator's.
-    dispatch(handler -> handler.admin(command, ReplyUtils.onReply(_ -> {}), 0));
+    ask(handler -> handler.admin(command, ReplyUtils.onReply(_ -> {}), 0));
   }
 
   void connect(ServerConnection connection) {

@@ -10,8 +10,8 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.group.Part;
 import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.port.ReplyUtils;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Refusal;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
@@ -64,7 +64,7 @@ final class MembershipChanger {
           handler.admin(
               new AdminCommand.ChangeMembers(
                   new ChangeRequest(change, random.chance(0.5) ? current : null, forced)),
-              new CountingReplySink(() -> {
+              countReplies(() -> {
                 requested.remove(change);
                 resumeDamageIfSafe(cluster.oracle().configurationOf(leader.id()));
               }),
@@ -93,8 +93,7 @@ final class MembershipChanger {
     } else {
       world.coverage().hit("members.stopped");
 
-      toStop.ask(
-          handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(() -> {}), 0));
+      toStop.ask(handler -> handler.admin(new AdminCommand.Leave(), countReplies(() -> {}), 0));
       world.after(random.between(1, 1_000_000_000), toStop::retire);
     }
   }
@@ -159,27 +158,14 @@ final class MembershipChanger {
     }
   }
 
-  private final class CountingReplySink implements ReplySink {
-    private final Runnable onNotApplied;
-
-    CountingReplySink(Runnable onNotApplied) {
-      this.onNotApplied = onNotApplied;
-    }
-
-    @Override
-    public void done(long tag, long index, long epoch, byte[] result) {
-      world.coverage().hit("members.granted");
-    }
-
-    @Override
-    public void refused(long tag, Refusal refusal) {
-      world.coverage().hit("members.refused " + refusal.code());
-      if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
-        onNotApplied.run();
-      }
-    }
-
-    @Override
-    public void flush() {}
+  private ReplySink countReplies(Runnable onNotApplied) {
+    return ReplyUtils.sink(
+        _ -> world.coverage().hit("members.granted"),
+        refusal -> {
+          world.coverage().hit("members.refused " + refusal.code());
+          if (refusal.code().outcome() == Outcome.NOT_APPLIED) {
+            onNotApplied.run();
+          }
+        });
   }
 }

@@ -369,10 +369,8 @@ record AdminClient(Fleet fleet, Inventory inventory, HistoryChecker checker, Sim
 
   private static void ask(
       SimNode machine, BackendSwitchRequest request, Consumer<byte[]> onResult) {
-    machine.ask(gateway -> {
-      gateway.ask(Gateway.Subject.SWITCH, request.encode(), new ResultSink(onResult), 0);
-      gateway.flush();
-    });
+    machine.send(gateway ->
+        gateway.ask(Gateway.Subject.SWITCH, request.encode(), new ResultSink(onResult), 0));
   }
 
   static void send(SimNode machine, AdminCommand command) {

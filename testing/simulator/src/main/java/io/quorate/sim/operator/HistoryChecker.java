@@ -207,10 +207,7 @@ final class HistoryChecker {
           first ? marker(inventory.history) : world.coverage().count(OperatorRun.WRITES) + ",";
       byte[] command = WriteList.encode(write);
       var sink = new ResultSink(state -> onAcknowledged(leader, WriteList.stateIn(state)));
-      leader.ask(gateway -> {
-        gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0);
-        gateway.flush();
-      });
+      leader.send(gateway -> gateway.submit(SubmitRequest.of(CommandKind.PLAIN, command), sink, 0));
     }
   }
 

@@ -51,10 +51,8 @@ final class ReadChecker {
   /** Reads on an intact member, which may be a follower or a deposed leader. */
   void readOn(SimNode member) {
     var sink = new ResultSink(begin(member.toString(), SimProvisioner.isRolledBack(member)));
-    member.ask(gateway -> {
-      gateway.read(ReadConsistency.LINEARIZABLE, WriteList.encode(""), sink, 0);
-      gateway.flush();
-    });
+    member.send(
+        gateway -> gateway.read(ReadConsistency.LINEARIZABLE, WriteList.encode(""), sink, 0));
   }
 
   private void checkIncludes(String reader, String state, String earlier) {

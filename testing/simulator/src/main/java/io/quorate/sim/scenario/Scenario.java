@@ -2,8 +2,11 @@
 
 package io.quorate.sim.scenario;
 
+import io.quorate.api.NodeId;
 import io.quorate.api.SessionOptions;
 import io.quorate.api.effect.EffectOptions;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
@@ -30,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +77,10 @@ public final class Scenario {
             world,
             ClusterOptions.calm(builder.nodes).withLimits(builder.limits).withStore(builder.store),
             builder.backend,
-            workload::stateMachine);
-    workload.connect(cluster);
+            builder.machines == null ? workload::stateMachine : builder.machines);
+    if (builder.machines == null) {
+      workload.connect(cluster);
+    }
     if (effects != null) {
       receiver().begin(effects);
     }
@@ -90,6 +97,7 @@ public final class Scenario {
     private RuntimeLimits limits = RuntimeLimits.DEFAULT;
     private StoreOptions store = StoreOptions.CALM;
     private @Nullable EffectOptions effects;
+    private @Nullable Function<NodeId, StateMachine> machines;
 
     private Builder(SimBackend backend) {
       this.backend = backend;
@@ -131,6 +139,15 @@ public final class Scenario {
       return this;
     }
 
+    /**
+     * Runs other state machines than the key-value store. Call them with clients of the {@link
+     * #cluster}, because {@link #client} and {@link #check} need that store.
+     */
+    public Builder stateMachines(Function<NodeId, StateMachine> factory) {
+      machines = factory;
+      return this;
+    }
+
     /** Schedules the start of all replicas and returns before any virtual time has passed. */
     public Scenario startCold() {
       return new Scenario(this);
@@ -139,8 +156,7 @@ public final class Scenario {
     /** Starts all replicas and waits for a leader. */
     public Scenario start() {
       Scenario scenario = startCold();
-      scenario.until(
-          () -> scenario.cluster.leader() != null, DEFAULT_TIMEOUT, "a leader is elected");
+      scenario.untilLeader();
       return scenario;
     }
   }
@@ -309,7 +325,8 @@ public final class Scenario {
     boolean reached = world.runUntil(condition, world.now() + timeout.toNanos());
     verify();
     if (!reached) {
-      throw failureWithTrace("condition not met within " + timeout + ": " + what);
+      List<String> health = cluster.nodes().stream().map(Scenario::describe).toList();
+      throw failureWithTrace("condition not met within " + timeout + ": " + what + "; " + health);
     }
   }
 
@@ -339,6 +356,18 @@ public final class Scenario {
     Pending read = client(client).get(key);
     await(read);
     return read.value();
+  }
+
+  /** Runs until a call completes, successfully or not, and returns it. */
+  public <T> CompletableFuture<T> untilDone(CompletableFuture<T> call) {
+    until(call::isDone, DEFAULT_TIMEOUT, "the call completes");
+    return call;
+  }
+
+  /** Runs until there is a leader, and returns it. */
+  public SimNode untilLeader() {
+    until(() -> cluster.leader() != null, DEFAULT_TIMEOUT, "a leader is elected");
+    return leader();
   }
 
   /** Makes each command take the given time on one replica, and no time on the others. */
@@ -382,9 +411,7 @@ public final class Scenario {
     }
     for (SimNode node : cluster.nodes().stream().filter(each -> !each.isGone()).toList()) {
       var status = node.status();
-      if (node.isGone()) {
-        continue;
-      }
+
       if (!node.isLive()
           || status == null
           || !leader.id().equals(status.leader())
@@ -426,6 +453,11 @@ public final class Scenario {
   /** Returns the value of a {@link io.quorate.sim.world.Coverage} counter. */
   public long count(String name) {
     return world.coverage().count(name);
+  }
+
+  private static String describe(SimNode node) {
+    ReplicaReport report = node.report();
+    return node + " " + (report == null ? "is down" : report.role() + " " + report.health());
   }
 
   private void verify() {

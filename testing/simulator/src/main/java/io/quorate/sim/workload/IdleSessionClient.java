@@ -65,13 +65,11 @@ public final class IdleSessionClient {
     }
     world.after(leader == null ? RETRY_DELAY_NANOS : REQUEST_TIMEOUT_NANOS, this::open);
     if (leader != null) {
-      leader.ask(handler -> {
-        handler.submit(
-            SubmitRequest.of(CommandKind.OPEN_SESSION, request),
-            ReplyUtils.onReply(succeeded -> opened |= succeeded),
-            0);
-        handler.flush();
-      });
+      leader.send(handler ->
+          handler.submit(
+              SubmitRequest.of(CommandKind.OPEN_SESSION, request),
+              ReplyUtils.onReply(succeeded -> opened |= succeeded),
+              0));
     }
   }
 }
