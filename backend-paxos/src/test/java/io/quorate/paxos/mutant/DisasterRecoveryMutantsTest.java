@@ -2,9 +2,8 @@
 
 package io.quorate.paxos.mutant;
 
-import io.quorate.paxos.scenario.PaxosScenariosTest;
 import io.quorate.paxos.world.PaxosWorlds;
-import io.quorate.sim.contract.DisasterRecoverySimulation;
+import io.quorate.sim.contract.DisasterRecoveryScenarios;
 import io.quorate.sim.mutant.DisasterRecoveryMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -14,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Checks that random disaster scenarios detect each injected recovery bug. */
 final class DisasterRecoveryMutantsTest implements MutantSuite {
   private static @Nullable String disasterSeeds(long seed) {
-    return DisasterRecoverySimulation.run(PaxosWorlds.swarm(), null, seed).failure();
+    return DisasterRecoveryScenarios.run(PaxosWorlds.swarm(), seed).failure();
   }
 
   @Override
   public List<MutantCase> mutants() {
-    return DisasterRecoveryMutants.foundBy(
-        DisasterRecoveryMutantsTest::disasterSeeds, PaxosScenariosTest.class);
+    return DisasterRecoveryMutants.foundBy(DisasterRecoveryMutantsTest::disasterSeeds);
   }
 }

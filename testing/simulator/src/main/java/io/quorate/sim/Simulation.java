@@ -387,7 +387,9 @@ public final class Simulation {
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
     if (plan.has(SimFeature.OPERATOR)) {
-      BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
+      if (plan.has(SimFeature.SWITCH)) {
+        BUILT_IN.forEach(Backends::plugin); // Throws if one is not on the class path.
+      }
       SimWorkload.Factory user = options.workloadFactory;
       return workloadFactory((world, workload) ->
               new OperatorRun(

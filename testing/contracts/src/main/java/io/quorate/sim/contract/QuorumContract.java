@@ -99,11 +99,4 @@ public interface QuorumContract
   default void deposedLeaderWithLongerLogIsNotChosen() throws Backend.CannotRecover {
     SurvivorChoiceScenario.run(withDefaults());
   }
-
-  @Test
-  @Tag("full")
-  default void forcedRecoveryFromDeposedLeaderReusesNoSession() {
-    assertThat(DisasterRecoverySimulation.runFromDeposedLeader(withDefaults(), 1).failure())
-        .isNull();
-  }
 }

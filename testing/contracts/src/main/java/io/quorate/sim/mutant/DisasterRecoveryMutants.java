@@ -14,9 +14,8 @@ public final class DisasterRecoveryMutants {
    * Returns the mutants.
    *
    * @param seeds runs random disasters, which must detect a mutant within 40 seeds
-   * @param scenarios the test class that implements {@code QuorumContract}
    */
-  public static List<MutantCase> foundBy(LongFunction<@Nullable String> seeds, Class<?> scenarios) {
+  public static List<MutantCase> foundBy(LongFunction<@Nullable String> seeds) {
     return List.of(
         SourceMutant.named("do not advance the index in a forced recovery")
             .replace("ForcedRecovery", "head.hash(), floor + 1,", "head.hash(), head.nextIndex(),")
@@ -29,10 +28,7 @@ public final class DisasterRecoveryMutants {
             .failsSeeds(seeds, 1, 40, "decreased from"),
         SourceMutant.named("keep the sessions of entries that may have been replaced")
             .replace("ForcedRecovery", "if (!sessions.isEmpty())", "if (false)")
-            .failsTest(
-                scenarios,
-                "forcedRecoveryFromDeposedLeaderReusesNoSession",
-                "was assigned to both"),
+            .failsSeeds(seeds, 1, 40, "was assigned to both"),
         SourceMutant.named("derive the index floor from the data instead of the clock")
             .replace(
                 "RecoveryStartPosition",

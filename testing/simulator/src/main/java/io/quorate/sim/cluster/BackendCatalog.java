@@ -2,6 +2,7 @@
 
 package io.quorate.sim.cluster;
 
+import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.RemoteLogManager;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,8 @@ public final class BackendCatalog {
 
   private final SimCluster cluster;
   private final Map<String, SimBackend> backends = new TreeMap<>();
-  private final RemoteLogPlugin remote;
-  private final BucketInvariant bucketInvariant;
+  private final @Nullable RemoteLogPlugin remote;
+  private final @Nullable BucketInvariant bucketInvariant;
   private final Map<BackendSpec, BucketInvariant> defaultLogs = new HashMap<>();
 
   BackendCatalog(SimCluster cluster, List<SimPlugin> plugins, LongConsumer onRetire) {
@@ -41,15 +43,21 @@ public final class BackendCatalog {
             .filter(RemoteLogPlugin.class::isInstance)
             .map(RemoteLogPlugin.class::cast)
             .findFirst()
-            .orElseThrow();
-    bucketInvariant = remote.invariant(PREFIXES, onRetire);
+            .orElse(null);
+    bucketInvariant = remote == null ? null : remote.invariant(PREFIXES, onRetire);
+    backends.put(cluster.protocol(), cluster.tested()); // A custom backend may have no plugin.
+
     plugins.stream()
         .map(SimPlugin::backend)
         .forEach(backend -> backends.put(backend.name(), backend));
   }
 
   BucketInvariant bucketInvariant() {
-    return bucketInvariant;
+    return Objects.requireNonNull(bucketInvariant);
+  }
+
+  private RemoteLogPlugin remote() {
+    return Objects.requireNonNull(remote, "no backend can create a log in an object store");
   }
 
   BackendSpec randomSpec(SimRandom random) {
@@ -67,25 +75,40 @@ public final class BackendCatalog {
 
   /** Returns a backend's default settings. Those for an object store have an unused prefix. */
   public BackendSpec newDefaultSpec(String name) {
-    var spec = new BackendSpec(name, "");
+    return newSpec(name, "");
+  }
+
+  /** Like {@link #newDefaultSpec}, but with random settings. */
+  public BackendSpec newRandomSpec(String name, SimRandom random) {
+    return newSpec(name, Integer.toString(random.below(1 << 30)));
+  }
+
+  private BackendSpec newSpec(String name, String seed) {
+    var spec = new BackendSpec(name, seed);
     if (usesObjectStore(spec)) {
-      spec = new BackendSpec(name, "p" + (defaultLogs.size() + 1) + "/");
-      BucketInvariant invariant = remote.invariant(List.of(prefix(spec)), epoch -> {});
+      spec = new BackendSpec(name, "p" + (defaultLogs.size() + 1) + "/" + seed);
+      BucketInvariant invariant = remote().invariant(List.of(prefix(spec)), epoch -> {});
       defaultLogs.put(spec, invariant);
       Objects.requireNonNull(cluster.objectStore()).watch(invariant);
     }
     return spec;
   }
 
-  /** Returns the invariants for a result of {@link #newDefaultSpec}. */
-  List<ProtocolInvariant> defaultInvariants(BackendSpec spec) {
+  /** Returns the invariants for a result of {@link #newDefaultSpec} or {@link #newRandomSpec}. */
+  List<ProtocolInvariant> invariants(BackendSpec spec) {
     if (usesObjectStore(spec)) {
       return List.of(Objects.requireNonNull(defaultLogs.get(spec)));
     }
+    if (!(template(spec).create() instanceof ConfigurableBackendFactory<?> configurable)) {
+      return template(spec).invariants().get();
+    }
     // A name can pass to a machine with another clock, so leases are measured in true time.
-    return template(spec).create() instanceof ConfigurableBackendFactory<?> configurable
-        ? configurable.withDefaults(0, node -> cluster.world().now()).invariants().get()
-        : template(spec).invariants().get();
+    ToLongFunction<NodeId> clocks = _ -> cluster.world().now();
+    return (hasDefaults(spec)
+            ? configurable.withDefaults(0, clocks)
+            : configurable.withRandomConfig(random(spec), 0, clocks))
+        .invariants()
+        .get();
   }
 
   /** Returns true if the backend keeps its log in the object store. */
@@ -98,9 +121,9 @@ public final class BackendCatalog {
     if (usesObjectStore(spec)) {
       return new SimBackend(
           spec.name(),
-          random -> remote.backendAt(prefix(spec), random),
+          random -> remote().backendAt(prefix(spec), random),
           template.traits(),
-          () -> List.of(bucketInvariant));
+          () -> List.of(bucketInvariant()));
     }
     return template.create() instanceof ConfigurableBackendFactory<?> configurable
         ? configurable.withRandomConfig(
@@ -112,7 +135,7 @@ public final class BackendCatalog {
   public Backend backend(BackendSpec spec) {
     if (hasDefaults(spec)) {
       return usesObjectStore(spec)
-          ? remote.defaultBackendAt(prefix(spec))
+          ? remote().defaultBackendAt(prefix(spec))
           : template(spec).ordinarily().create().apply(random(spec));
     }
     return configure(spec).create().apply(random(spec));
@@ -125,8 +148,8 @@ public final class BackendCatalog {
       return null;
     }
     return hasDefaults(spec)
-        ? remote.defaultRemoteLog(prefix(spec), cluster.group(), context, random)
-        : remote.remoteLog(prefix(spec), cluster.group(), context, random);
+        ? remote().defaultRemoteLog(prefix(spec), cluster.group(), context, random)
+        : remote().remoteLog(prefix(spec), cluster.group(), context, random);
   }
 
   private static boolean hasDefaults(BackendSpec spec) {

@@ -51,15 +51,13 @@ final class OperatedLogs {
             key,
             _ ->
                 new Log(
-                    newOracle(spec),
-                    new ArrayList<>(catalog.defaultInvariants(spec)),
-                    new HashMap<>()));
+                    newOracle(spec), new ArrayList<>(catalog.invariants(spec)), new HashMap<>()));
     Holder previous = log.holders.remove(machine.id());
     if (previous != null) {
       previous.invariants.clear();
       // A member that was added again is not bound by the votes of its predecessor.
       if (previous.machine != machine && machine.configFile().joins()) {
-        List<ProtocolInvariant> fresh = catalog.defaultInvariants(spec);
+        List<ProtocolInvariant> fresh = catalog.invariants(spec);
         Collections.copy(log.invariants, fresh);
         log.holders.values().forEach(holder -> Collections.copy(holder.invariants, fresh));
       }

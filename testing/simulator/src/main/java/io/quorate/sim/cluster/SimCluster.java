@@ -47,6 +47,7 @@ public final class SimCluster {
 
   private final World world;
   private final ClusterOptions options;
+  private final SimBackend tested;
   private SimBackendGeneration generation;
   private BiFunction<SimNode, SimNode.ProcessContext, SimReplicaEnvironment> environments =
       (node, process) ->
@@ -94,6 +95,7 @@ public final class SimCluster {
       Function<NodeId, StateMachine> stateMachines) {
     this.world = world;
     this.options = options;
+    tested = backend;
     addresses = new SimAddresses(world);
     Backend created = backend.create().apply(world.random("backend"));
     List<ProtocolInvariant> protocolInvariants = backend.invariants().get();
@@ -144,6 +146,10 @@ public final class SimCluster {
     var clock = new SimClock(world, random.between(1, 1L << 40), offset + clockStepNanos, ppm);
     timeChecker.watch(clock);
     return clock;
+  }
+
+  SimBackend tested() {
+    return tested;
   }
 
   ConsensusTimeChecker timeChecker() {
@@ -473,7 +479,7 @@ public final class SimCluster {
 
   /**
    * Creates a client that looks up the cluster on every call, so that it keeps working after a
-   * disaster recovery replaces the cluster.
+   * rollback replaces the cluster.
    */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {

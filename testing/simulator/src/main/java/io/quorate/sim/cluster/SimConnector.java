@@ -66,7 +66,9 @@ final class SimConnector implements ReplicaConnector {
       return cluster().addresses().nodeAt(address);
     }
     List<SimNode> running =
-        cluster().joinedNodes().stream().map(cluster()::node).filter(SimNode::isUp).toList();
+        cluster().isOperated()
+            ? cluster().operator().members().stream().filter(SimNode::isUp).toList()
+            : cluster().joinedNodes().stream().map(cluster()::node).filter(SimNode::isUp).toList();
     return running.isEmpty()
         ? cluster().nodes().getFirst()
         : running.get(balanced++ % running.size());

@@ -22,7 +22,7 @@ public final class SimProvisioner implements AutoCloseable {
   private final OperatedLogs logs;
   private final SwitchSupport support;
 
-  /** Attaches to a cluster without machines. One plugin must be a {@link RemoteLogPlugin}. */
+  /** Attaches to a cluster without machines. */
   public SimProvisioner(SimCluster cluster, List<SimPlugin> plugins) {
     this.cluster = cluster;
     catalog = new BackendCatalog(cluster, plugins, epoch -> {});

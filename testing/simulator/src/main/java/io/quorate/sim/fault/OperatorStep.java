@@ -43,7 +43,12 @@ public enum OperatorStep {
   /** Forces a recovery on one member. */
   FORCE(true, 2_000),
   /** Restores a backup to new machines. */
-  RESTORE(true, 2_000);
+  RESTORE(true, 2_000),
+  /**
+   * Loses all machines, and recovers the group up to decades later. It checks fencing tokens, which
+   * wrong clocks and other recoveries may reuse, so only scenarios have this step.
+   */
+  DISASTER(true, 0);
 
   private static final long MILLI = 1_000_000;
 
@@ -86,7 +91,7 @@ public enum OperatorStep {
   public static List<Fault> generate(
       SimRandom random, int nodes, long timeNanos, boolean switches) {
     List<OperatorStep> mix = new ArrayList<>();
-    for (OperatorStep step : values()) {
+    for (OperatorStep step : List.of(values()).subList(0, DISASTER.ordinal())) {
       boolean optional = step.procedure || step == IDLE || step == REUSE_IPS;
       mix.addAll(Collections.nCopies(random.below(3) + (optional ? 0 : 1), step));
     }

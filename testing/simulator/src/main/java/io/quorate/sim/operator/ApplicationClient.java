@@ -7,6 +7,7 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.log.RecoveryStartPosition;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ final class ApplicationClient {
   private String acknowledged = "";
   private String read = "";
   private String watched = "";
+  private long watchedIndex;
   private String problem = "no response";
 
   ApplicationClient(
@@ -80,7 +82,7 @@ final class ApplicationClient {
     try {
       for (var event = open.next(Duration.ZERO); event != null; event = open.next(Duration.ZERO)) {
         if (WriteList.isOwn(event.payload())) {
-          onEvent(WriteList.decode(event.payload()));
+          onEvent(event.index(), WriteList.decode(event.payload()));
         }
       }
     } catch (ConsensusException e) {
@@ -93,7 +95,7 @@ final class ApplicationClient {
     }
   }
 
-  private void onEvent(String state) {
+  private void onEvent(long index, String state) {
     world.coverage().hit("operator.client watches");
     if (!watched.isEmpty() && !WriteList.follows(watched, state)) {
       world.fail(
@@ -104,7 +106,24 @@ final class ApplicationClient {
               + " after "
               + watched);
     }
+    // No run has a million commands, so only a recovery skips to another second's indexes.
+    if (!watched.isEmpty()
+        && index / RecoveryStartPosition.PER_SECOND
+            != watchedIndex / RecoveryStartPosition.PER_SECOND) {
+      world.fail(
+          "expected the watch to fail at a recovery, but "
+              + name
+              + " got index "
+              + index
+              + " after "
+              + watchedIndex);
+    }
     watched = state;
+    watchedIndex = index;
+  }
+
+  boolean hasWatched(String state) {
+    return watched.startsWith(state);
   }
 
   /** Describes why this client has not seen a later state than the given one, or returns null. */
@@ -115,8 +134,6 @@ final class ApplicationClient {
     if (!read.startsWith(state)) {
       return name + " cannot read";
     }
-    return watch == null || watched.startsWith(state)
-        ? null
-        : "the watch of " + name + " is silent";
+    return watch == null || hasWatched(state) ? null : "the watch of " + name + " is silent";
   }
 }

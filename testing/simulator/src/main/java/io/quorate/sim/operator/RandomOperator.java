@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes steps from the manual, and makes mistakes between them. Each step picks random machines.
@@ -51,6 +52,7 @@ final class RandomOperator {
   private final boolean switches;
   private final List<RecoveryTools.Backup> backups = new ArrayList<>();
   private final Set<String> restores = new HashSet<>();
+  private @Nullable Disasters disasters;
 
   RandomOperator(Fleet fleet, Inventory inventory, HistoryChecker checker, boolean switches) {
     this.fleet = fleet;
@@ -80,7 +82,7 @@ final class RandomOperator {
       fleet.world().coverage().hit(OperatorRun.STEPS);
       admin.sleep(step.atNanos() - fleet.world().now());
       random = new SimRandom(step.amount()).child("step");
-      take(OperatorStep.named(step.place()));
+      take(OperatorStep.named(step.place()), clients);
       damage.tolerate(Tolerance.ANY);
       if (random.chance(0.1)) {
         trace("restarts the clients of", inventory.intact());
@@ -109,7 +111,7 @@ final class RandomOperator {
     }
   }
 
-  private void take(OperatorStep step) {
+  private void take(OperatorStep step, Applications clients) {
     if (step.isProcedure()) {
       repair();
     }
@@ -134,7 +136,17 @@ final class RandomOperator {
       case SWITCH -> switchBackend();
       case FORCE -> force();
       case RESTORE -> restore();
+      case DISASTER -> recoverFromDisaster(clients);
     }
+  }
+
+  private void recoverFromDisaster(Applications clients) {
+    if (disasters == null) {
+      disasters = new Disasters(admin, tools, clients.reads(), this::provisionGroup);
+    }
+    trace("loses", inventory.intact());
+    disasters.loseAndRecover(random);
+    growSometimes();
   }
 
   /** Lets the group fall asleep. The next steps may find it sleeping. */

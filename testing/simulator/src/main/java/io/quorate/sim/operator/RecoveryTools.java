@@ -97,6 +97,11 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
 
   /** Runs {@code recover --force-members}. */
   void forceMembers(SimNode survivor, BackendSpec backend) throws Backend.CannotRecover {
+    forceMembers(survivor, backend, wallSecond(survivor));
+  }
+
+  void forceMembers(SimNode survivor, BackendSpec backend, long second)
+      throws Backend.CannotRecover {
     survivor.disk().heal();
     ForcedRecovery.plan(
             fleet.backends().backend(backend),
@@ -104,16 +109,21 @@ record RecoveryTools(Fleet fleet, SimRandom random) implements RemoteLogPlugin.B
             Replicas.stored(survivor),
             survivor.disk().openLog(),
             snapshots(survivor),
-            wallSecond(survivor),
+            second,
             seal -> !fleet.backends().usesObjectStore(seal.successor()))
         .execute(random.nextLong() | 1);
   }
 
   /** Runs {@code admin restore} for empty machines that have the same configuration file. */
   void restore(Backup backup, List<SimNode> machines) throws IOException, Backend.CannotRecover {
+    restore(backup, machines, wallSecond(machines.getFirst()));
+  }
+
+  void restore(Backup backup, List<SimNode> machines, long second)
+      throws IOException, Backend.CannotRecover {
     ConfigFile file = fleet.file(machines.getFirst());
     SnapshotRef old = backup.snapshot();
-    long second = wallSecond(machines.getFirst());
+
     long floor =
         RecoveryStartPosition.floor(second, backup.takenSecond(), old.epoch(), old.lastIndex());
     var restored = new RestoredGroupState(fleet.cluster().group(), second, floor);
