@@ -4,7 +4,6 @@ package io.quorate.sim.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.port.Backend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +95,7 @@ public interface QuorumContract
   }
 
   @Test
-  default void deposedLeaderWithLongerLogIsNotChosen() throws Backend.CannotRecover {
+  default void deposedLeaderWithLongerLogIsNotChosen() {
     SurvivorChoiceScenario.run(withDefaults());
   }
 }

@@ -48,7 +48,7 @@ final class SurvivorChoiceScenario {
 
   private SurvivorChoiceScenario() {}
 
-  static void run(SimBackend backend) throws Backend.CannotRecover {
+  static void run(SimBackend backend) {
     Scenario s = Scenario.of(backend).nodes(5).start();
     s.puts(1, 1, 0);
     SimNode deposed = s.leader();
@@ -87,18 +87,22 @@ final class SurvivorChoiceScenario {
     return survivors.stream().filter(one -> one.hasCommittedEntriesOf(committer)).toList();
   }
 
-  private static Survivor dryRun(SimCluster group, SimNode node) throws Backend.CannotRecover {
+  private static Survivor dryRun(SimCluster group, SimNode node) {
     SimDisk disk = node.disk();
     Membership members = Membership.read(disk.members(), node.id(), group.members(), 0);
-    return new Survivor(
-        node,
-        ForcedRecovery.plan(
-            group.backend(),
-            node.id(),
-            members,
-            disk.openLog(),
-            disk.openSnapshots(),
-            0,
-            _ -> true));
+    try {
+      return new Survivor(
+          node,
+          ForcedRecovery.plan(
+              group.backend(),
+              node.id(),
+              members,
+              disk.openLog(),
+              disk.openSnapshots(),
+              0,
+              _ -> true));
+    } catch (Backend.CannotRecover e) {
+      throw new AssertionError("the dry run rejected " + node, e);
+    }
   }
 }
