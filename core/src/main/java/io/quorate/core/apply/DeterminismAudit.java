@@ -5,11 +5,8 @@ package io.quorate.core.apply;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.error.CommandRejected;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.api.statemachine.QueryContext;
-import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,33 +93,8 @@ public final class DeterminismAudit implements StateMachineWrapper {
   }
 
   @Override
-  public String name() {
-    return audited.name();
-  }
-
-  @Override
-  public int version() {
-    return audited.version();
-  }
-
-  @Override
-  public int snapshotVersion() {
-    return audited.snapshotVersion();
-  }
-
-  @Override
-  public boolean validatesConcurrently() {
-    return audited.validatesConcurrently();
-  }
-
-  @Override
   public StateMachine wrapped() {
     return audited;
-  }
-
-  @Override
-  public int requiredVersion(byte[] command) {
-    return audited.requiredVersion(command);
   }
 
   @Override
@@ -193,36 +165,6 @@ public final class DeterminismAudit implements StateMachineWrapper {
   private static byte[] digestOf(StateMachine machine) {
     byte[] digest = RocksDigestSelector.comparedDigest(machine);
     return digest == null ? new byte[0] : digest.clone();
-  }
-
-  @Override
-  public byte @Nullable [] digest() {
-    return audited.digest();
-  }
-
-  @Override
-  public boolean frees(byte[] command) {
-    return audited.frees(command);
-  }
-
-  @Override
-  public byte[] query(byte[] query) {
-    return audited.query(query);
-  }
-
-  @Override
-  public byte[] query(byte[] query, QueryContext context) {
-    return audited.query(query, context);
-  }
-
-  @Override
-  public SnapshotSource capture() {
-    return audited.capture();
-  }
-
-  @Override
-  public void restore(InputStream in, int version) throws IOException {
-    audited.restore(in, version);
   }
 
   /** The result of a command, or the exception that it threw. */

@@ -310,7 +310,7 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void overridesEveryStateMachineMethod() {
+  void forwardsEveryStateMachineMethod() {
     assertThat(StateMachine.class.getMethods())
         .allSatisfy(method ->
             assertThat(
@@ -318,7 +318,7 @@ final class DeterminismAuditTest {
                         .getMethod(method.getName(), method.getParameterTypes())
                         .getDeclaringClass())
                 .as("%s", method)
-                .isEqualTo(DeterminismAudit.class));
+                .isNotEqualTo(StateMachine.class));
   }
 
   @Test

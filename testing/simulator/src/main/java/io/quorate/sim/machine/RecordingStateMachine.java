@@ -77,33 +77,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   }
 
   @Override
-  public String name() {
-    return machine.name();
-  }
-
-  @Override
-  public int version() {
-    return machine.version();
-  }
-
-  @Override
-  public int snapshotVersion() {
-    return machine.snapshotVersion();
-  }
-
-  @Override
-  public boolean validatesConcurrently() {
-    return machine.validatesConcurrently();
-  }
-
-  @Override
   public StateMachine wrapped() {
     return machine;
-  }
-
-  @Override
-  public int requiredVersion(byte[] command) {
-    return machine.requiredVersion(command);
   }
 
   @Override
@@ -198,11 +173,6 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   }
 
   @Override
-  public boolean frees(byte[] command) {
-    return machine.frees(command);
-  }
-
-  @Override
   public byte[] query(byte[] query, QueryContext context) {
     if (tree.allowsBranches()) {
       return queryAndRecord(query, context);
@@ -227,11 +197,6 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
         new RecordedQuery(
             index, asked.timeNanos(), asked.version(), asked.query(), answer.clone()));
     return answer;
-  }
-
-  @Override
-  public byte @Nullable [] digest() {
-    return machine.digest();
   }
 
   @Override

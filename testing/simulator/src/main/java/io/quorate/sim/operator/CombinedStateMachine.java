@@ -10,7 +10,6 @@ import io.quorate.core.apply.StateMachineWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a user's state machine beside the {@link WriteList}, from which the operator learns the
@@ -19,21 +18,6 @@ import org.jspecify.annotations.Nullable;
 record CombinedStateMachine(WriteList writes, StateMachine user) implements StateMachineWrapper {
   private StateMachine receiverOf(byte[] request) {
     return WriteList.isOwn(request) ? writes : user;
-  }
-
-  @Override
-  public String name() {
-    return user.name();
-  }
-
-  @Override
-  public int version() {
-    return user.version();
-  }
-
-  @Override
-  public int snapshotVersion() {
-    return user.snapshotVersion();
   }
 
   @Override
@@ -53,11 +37,6 @@ record CombinedStateMachine(WriteList writes, StateMachine user) implements Stat
   }
 
   @Override
-  public boolean validatesConcurrently() {
-    return user.validatesConcurrently();
-  }
-
-  @Override
   public boolean frees(byte[] command) {
     return receiverOf(command).frees(command);
   }
@@ -70,11 +49,6 @@ record CombinedStateMachine(WriteList writes, StateMachine user) implements Stat
   @Override
   public byte[] query(byte[] query, QueryContext context) {
     return receiverOf(query).query(query, context);
-  }
-
-  @Override
-  public byte @Nullable [] digest() {
-    return user.digest();
   }
 
   @Override
