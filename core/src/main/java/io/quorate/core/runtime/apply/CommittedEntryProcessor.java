@@ -167,7 +167,7 @@ final class CommittedEntryProcessor {
       if (entries.isEmpty()) {
         stalled = true;
         repairsWhenStalled = repairsBefore;
-        shared.corruption.report(damage);
+        shared.reportDamage(damage);
         return 0;
       }
     } catch (NoSpace e) {

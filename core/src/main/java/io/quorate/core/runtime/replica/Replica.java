@@ -273,8 +273,7 @@ public final class Replica implements AutoCloseable {
         hashTimeout,
         record -> {
           // With an object store, the replica may restart with an empty disk, so also write the
-          // results
-          // to the log.
+          // results to the log.
           if (record == null
               || !components.backend().needs().objects()
               || role().role() != Role.LEADER) {

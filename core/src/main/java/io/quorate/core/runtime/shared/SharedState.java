@@ -12,7 +12,10 @@ import io.quorate.core.log.LogHead;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Clock;
+import io.quorate.core.port.LogStore.DamagedEntries;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.time.ConsensusClock;
@@ -42,7 +45,6 @@ public final class SharedState {
   public final ApplyProgress progress;
   public final ReplicationStallDetector stall;
   public final ApplyLagDetector lag = new ApplyLagDetector();
-  public final CorruptionReporter corruption;
   public final ConsensusClock time;
   public final StateMachineVersionManager versions;
 
@@ -96,7 +98,6 @@ public final class SharedState {
     disk = new DiskMonitor(storage.log(), components.stateMachine(), !onObjectStore, clock);
     progress = new ApplyProgress(applier);
     stall = new ReplicationStallDetector(progress::appliedSlot, tasks::isApplying);
-    corruption = new CorruptionReporter(queue, components.backend().repairs());
     time =
         new ConsensusClock(
             seat.self(),
@@ -134,6 +135,18 @@ public final class SharedState {
           ? now
           : OptionalLong.of(now.getAsLong() - (clock.monotonicNanos() - monotonicNanos));
     }
+  }
+
+  /**
+   * Reports damaged log entries to the protocol so that it can repair them. Thread-safe.
+   *
+   * @throws StorageFault if the protocol does not support repair; this halts the replica
+   */
+  public void reportDamage(DamagedEntries damage) {
+    if (!components.backend().repairs()) {
+      throw new StorageFault(String.valueOf(damage.getMessage()), damage);
+    }
+    queue.report(new Event.Damaged(damage.slots()));
   }
 
   /** Returns the definition that the setting or the data directory specifies. */

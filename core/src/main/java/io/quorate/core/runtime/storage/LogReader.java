@@ -165,7 +165,7 @@ public final class LogReader implements Actor {
     try {
       return shared.storage.log().read(fromSlot, throughSlot, bytesMax);
     } catch (DamagedEntries damage) {
-      shared.corruption.report(damage);
+      shared.reportDamage(damage);
       return damage.before();
     }
   }

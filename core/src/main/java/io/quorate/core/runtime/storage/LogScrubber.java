@@ -79,7 +79,7 @@ public final class LogScrubber implements Actor {
     try {
       entries = shared.storage.log().read(nextSlot, lastSlot, BYTES_PER_TURN_MAX);
     } catch (DamagedEntries damage) {
-      shared.corruption.report(damage);
+      shared.reportDamage(damage);
       nextSlot = damage.slots().getLast().slot() + 1;
       return;
     } catch (NoSpace e) {

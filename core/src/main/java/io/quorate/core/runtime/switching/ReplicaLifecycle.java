@@ -15,6 +15,7 @@ import io.quorate.core.lifecycle.LifecycleState;
 import io.quorate.core.lifecycle.StartupConfig;
 import io.quorate.core.lifecycle.StartupPolicy;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore.NoSpace;
@@ -147,8 +148,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
       transitionTo(LifecycleState.SWITCHING);
     }
     synchronized (this) {
-      ActorHost.Handle handle = host.host(actorName("switch"), driver, this::fail);
-      handles.add(handle);
+      ActorHost.Handle handle = startActor("switch", driver);
       startWorker("switch-io", gateway.worker());
       waker.attach(handle);
     }
@@ -157,9 +157,13 @@ public final class ReplicaLifecycle implements AutoCloseable {
 
   private synchronized void startWorker(String job, BackendSwitchWorker worker) {
     if (state != LifecycleState.STOPPED) {
-      handles.add(host.host(actorName(job), worker, this::fail));
-      worker.waker.attach(handles.getLast());
+      worker.waker.attach(startActor(job, worker));
     }
+  }
+
+  private synchronized ActorHost.Handle startActor(String job, Actor actor) {
+    handles.add(host.host(actorName(job), actor, this::fail));
+    return handles.getLast();
   }
 
   private String actorName(String job) {
@@ -230,8 +234,7 @@ public final class ReplicaLifecycle implements AutoCloseable {
 
   private synchronized void startResolver(Replica started) {
     var resolver = new GroupIdResolver(config, environment, started, waker::wake);
-    handles.add(host.host(actorName("group-id"), resolver, this::fail));
-    resolver.waker.attach(handles.getLast());
+    resolver.waker.attach(startActor("group-id", resolver));
   }
 
   /** Starts the new backend if the last switch could not open its object store. */
