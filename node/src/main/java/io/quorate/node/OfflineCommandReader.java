@@ -4,7 +4,6 @@ package io.quorate.node;
 
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.Slab;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -131,11 +130,10 @@ public final class OfflineCommandReader {
     if (entry.lastIndex() < from || entry.firstIndex() > to) {
       return;
     }
-    Slab.Cursor cursor = new Slab.Cursor().reset(entry);
-    for (long index = entry.firstIndex(); index <= to && cursor.advance(); index++) {
-      if (index >= from) {
+    for (LoggedCommand command : LoggedCommand.allIn(entry)) {
+      if (command.index() >= from && command.index() <= to) {
         matches++;
-        commands.accept(LoggedCommand.at(cursor, index));
+        commands.accept(command);
       }
     }
   }

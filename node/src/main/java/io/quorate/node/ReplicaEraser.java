@@ -2,7 +2,7 @@
 
 package io.quorate.node;
 
-import io.quorate.core.apply.SealedLogScanner;
+import io.quorate.core.apply.SealedLogRewriter;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.GroupHistory;
@@ -10,6 +10,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.Tombstone;
 import io.quorate.core.lifecycle.StartupProbe;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -137,7 +138,9 @@ record ReplicaEraser(QuorateConfig config, ReplicaPlugins plugins) {
     }
     try {
       LogStore log = replica.files().log();
-      LogSeal logged = SealedLogScanner.findSeal(log, log.recover(newest, 1));
+      DurableState state = log.recover(newest, 1);
+      LogSeal logged =
+          state.supersedingSnapshot() == null ? new SealedLogRewriter(log, state).seal() : null;
       return logged == null ? List.of() : List.of(logged);
     } catch (StorageFault | LogStore.DamagedEntries | InvariantViolation e) {
       return List.of(); // Damaged entries must not prevent the deletion.

@@ -4,11 +4,13 @@ package io.quorate.core.apply;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
-import io.quorate.core.check.Check;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.session.GroupMetadata;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -28,12 +30,18 @@ public record LoggedCommand(
 
   /** Returns the command with the given index from an entry. */
   public static LoggedCommand in(Entry entry, long index) {
-    Slab.Cursor cursor = new Slab.Cursor().reset(entry);
-    for (long at = entry.firstIndex(); at <= index; at++) {
-      Check.that(
-          cursor.advance(), "entry %s does not contain a command with index %s", entry, index);
+    return allIn(entry).get((int) (index - entry.firstIndex()));
+  }
+
+  /** Returns the commands of an entry, which may have none. */
+  public static List<LoggedCommand> allIn(Entry entry) {
+    List<LoggedCommand> commands = new ArrayList<>();
+    if (entry.kind() == EntryKind.COMMANDS) {
+      for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
+        commands.add(at(cursor, entry.firstIndex() + commands.size()));
+      }
     }
-    return at(cursor, index);
+    return commands;
   }
 
   /** Returns the id with which an operator can skip this command. */

@@ -5,12 +5,16 @@ package io.quorate.core.apply;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.DurableState;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.LogStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +29,23 @@ public final class SealedLogRewriter {
   private final LogSealTracker state = new LogSealTracker();
   private final List<Entry> replacements = new ArrayList<>();
 
-  /** Creates a rewriter for the entries after a snapshot, or for the whole log if it is null. */
-  public SealedLogRewriter(@Nullable SnapshotRef snapshot) {
+  /** Reads the intact entries after the snapshot from the log of a stopped replica. */
+  public SealedLogRewriter(LogStore log, DurableState recovered) {
+    SnapshotRef snapshot = recovered.snapshot();
     if (snapshot != null) {
       state.restore(snapshot);
       state.startGeneration(LogSeal.generationOf(LogSeal.of(snapshot)));
     }
+    long slot = Math.max(recovered.base().slot(), snapshot == null ? 0 : snapshot.slot());
+    SortedSet<Long> unreadable = new TreeSet<>(List.of(recovered.head().slot() + 1));
+    recovered.faulty().forEach(entry -> unreadable.add(entry.slot()));
+    for (long end : unreadable.tailSet(slot + 1)) {
+      log.forEach(slot + 1, end - 1, this::accept);
+      slot = end;
+    }
   }
 
-  /** Processes the next log entry. */
-  public void accept(Entry entry) {
+  private void accept(Entry entry) {
     if (entry.kind() == EntryKind.CONFIGURATION) {
       state.configure(entry.body());
     }

@@ -84,4 +84,15 @@ public record DurableState(
     return new DurableState(
         null, LogBase.EMPTY, new EpochRuns(LogBase.EMPTY), List.of(), List.of(), null, true);
   }
+
+  /**
+   * Returns the snapshot that supersedes the whole log, or null if there is none. Such a snapshot
+   * exists if the replica crashed after receiving it but before discarding the log.
+   */
+  public @Nullable SnapshotRef supersedingSnapshot() {
+    boolean continued =
+        snapshot == null
+            || (epochs.has(snapshot.slot()) && epochs.epochAt(snapshot.slot()) == snapshot.epoch());
+    return continued ? null : snapshot;
+  }
 }

@@ -9,6 +9,7 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +161,15 @@ public interface LogStore extends AutoCloseable {
     long token = recover(null, 1).head().slot() + 1;
     if (hardState != null || base != null) {
       write(List.of(new DurableWrite(token, hardState, 0, base, List.of())));
+    }
+  }
+
+  /** Passes a range of intact entries to a consumer, and reads a few megabytes at a time. */
+  default void forEach(long fromSlot, long throughSlot, Consumer<Entry> consumer) {
+    for (long next = fromSlot; next <= throughSlot; ) {
+      List<Entry> entries = read(next, throughSlot, 4 << 20);
+      entries.forEach(consumer);
+      next = entries.getLast().slot() + 1;
     }
   }
 }

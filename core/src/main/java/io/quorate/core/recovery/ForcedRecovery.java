@@ -3,8 +3,8 @@
 package io.quorate.core.recovery;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.apply.SealedLogRewriter;
-import io.quorate.core.apply.SealedLogScanner;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.LogSeal;
 import io.quorate.core.identity.DirectoryTools;
@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * reported to another client. The rows that hold group ids are not sessions, and stay.
  */
 public final class ForcedRecovery {
-  private static final int READ_BYTES_MAX = 4 << 20;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final LogStore log;
@@ -74,7 +73,7 @@ public final class ForcedRecovery {
       throws Backend.CannotRecover {
     this.log = log;
     this.membership = membership;
-    SnapshotRef replacement = SealedLogScanner.supersedingSnapshot(recovered);
+    SnapshotRef replacement = recovered.supersedingSnapshot();
     newBase = replacement == null ? null : replacement.base();
     if (replacement == null) {
       entries.addAll(withoutSeal(recovered, cancelSwitch));
@@ -184,7 +183,7 @@ public final class ForcedRecovery {
 
   /** Returns the entries that replace the end of a sealed log, or an empty list to keep the log. */
   private List<Entry> withoutSeal(DurableState recovered, Predicate<LogSeal> cancelSwitch) {
-    SealedLogRewriter remover = SealedLogScanner.scan(log, recovered);
+    var remover = new SealedLogRewriter(log, recovered);
     LogSeal seal = remover.seal();
     completesSwitch = seal != null && !cancelSwitch.test(seal);
     return seal != null && !completesSwitch ? remover.replacements() : List.of();
@@ -202,25 +201,20 @@ public final class ForcedRecovery {
 
   private static SortedSet<Long> uncertainSessions(LogStore log, long commitSlot, long lastSlot) {
     SortedSet<Long> sessions = new TreeSet<>();
-    Slab.Cursor cursor = new Slab.Cursor();
-    long slot = commitSlot;
-    while (slot < lastSlot) {
-      List<Entry> read = log.read(slot + 1, lastSlot, READ_BYTES_MAX);
-      for (Entry entry : read) {
-        if (entry.kind() == EntryKind.COMMANDS) {
-          cursor.reset(entry);
-          for (long index = entry.firstIndex(); cursor.advance(); index++) {
-            if (cursor.kind() == CommandKind.OPEN_SESSION
-                && !GroupMetadata.isGroupIdProposal(cursor.payload(), 0, cursor.payloadBytes())) {
-              sessions.add(index);
-            } else if (cursor.kind() == CommandKind.SESSION) {
-              sessions.add(cursor.session());
+    log.forEach(
+        commitSlot + 1,
+        lastSlot,
+        entry -> {
+          for (LoggedCommand command : LoggedCommand.allIn(entry)) {
+            byte[] payload = command.payload();
+            if (command.kind() == CommandKind.OPEN_SESSION
+                && !GroupMetadata.isGroupIdProposal(payload, 0, payload.length)) {
+              sessions.add(command.index());
+            } else if (command.kind() == CommandKind.SESSION) {
+              sessions.add(command.session());
             }
           }
-        }
-      }
-      slot = read.getLast().slot();
-    }
+        });
     return sessions;
   }
 

@@ -7,7 +7,6 @@ import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.LoggedCommand;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotSection;
@@ -121,17 +120,14 @@ public final class LogReplayer {
   }
 
   private void count(Entry entry) {
-    if (entry.count() == 0) {
-      return;
-    }
     boolean hashed =
         nextSample < samples().size() && samples().getFirst().index() < entry.firstIndex();
-    for (Slab.Cursor cursor = new Slab.Cursor().reset(entry); cursor.advance(); ) {
-      if (cursor.kind().isUserCommand()) {
-        commands++;
-        comparedCommands += hashed || old != null ? 1 : 0;
-      }
-    }
+    long count =
+        LoggedCommand.allIn(entry).stream()
+            .filter(command -> command.kind().isUserCommand())
+            .count();
+    commands += count;
+    comparedCommands += hashed || old != null ? count : 0;
   }
 
   private void compare(@Nullable ResultHashCheckpoint expected, Entry entry, List<Reply> replies) {
